@@ -3,15 +3,15 @@ import "./app/styles"; // first: the rules of components come after the library'
 import { createRoot } from "react-dom/client";
 
 import { loadRevision } from "./api/live";
-import { firstSession } from "./api/session";
+import { loadInitialSession } from "./api/session";
 import { App } from "./app/App";
 
 // Requested before anything is drawn: the first page depends on the session, and live updates on the revision.
 // Without a login, the node would refuse the revision, and record that in the audit log.
-const session = firstSession().then(
-  async (now) => {
-    if (now.user) await loadRevision();
-    return now;
+const session = loadInitialSession().then(
+  async (current) => {
+    if (current.user) await loadRevision();
+    return current;
   },
   () => null,
 );

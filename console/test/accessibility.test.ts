@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
-import { emptyPages, fill, fullPages } from "./places.ts";
-import { goTo, quiet } from "./quiet.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
+import { emptyPages, seed, seededPages } from "./places.ts";
+import { goTo, waitForIdle } from "./quiet.ts";
 
-const console = useConsole({ empty: true, keepPages: true });
+const console = setUpConsole({ empty: true, keepPages: true });
 
 // Each language with each scheme, each scheme at each width, each width in each language: the pages take turns.
 const looks = [
@@ -38,15 +38,15 @@ const nameOf = (path: string, { language, dark, width }: Look) =>
 
 for (const [turn, path] of emptyPages.entries())
   test(`${nameOf(path, lookAt(turn))} of a new node`, async () =>
-    assert.deepEqual(await violations(await visit(path, lookAt(turn))), []));
+    assert.deepEqual(await findViolations(await visit(path, lookAt(turn))), []));
 
 test("with data", async (t) => {
   await console.closePages(); // they may show the empty node for some more seconds
   pages.clear();
-  await fill(console.node);
-  for (const [turn, path] of fullPages.entries())
+  await seed(console.node);
+  for (const [turn, path] of seededPages.entries())
     await t.test(nameOf(path, lookAt(turn + 1)), async () =>
-      assert.deepEqual(await violations(await visit(path, lookAt(turn + 1))), []),
+      assert.deepEqual(await findViolations(await visit(path, lookAt(turn + 1))), []),
     );
 });
 
@@ -55,7 +55,7 @@ const over = "[data-portal]:not(:empty)";
 
 // Whatever opens something says so by aria-haspopup. Rows of a table have the same menus: one of each name will do.
 async function checkAllThatOpens(page: Page, within: string) {
-  const found: string[] = [];
+  const result: string[] = [];
   const names = new Set<string>();
   for (const opener of await page.locator(`${within} [aria-haspopup]:visible:enabled`).all()) {
     const name = (await opener.getAttribute("aria-label")) ?? (await opener.innerText());
@@ -63,11 +63,11 @@ async function checkAllThatOpens(page: Page, within: string) {
     names.add(name);
     await opener.click();
     await page.locator(over).first().waitFor({ state: "attached" });
-    await quiet(page);
-    found.push(...(await violations(page, over)).map((violation) => `${name}: ${violation}`));
+    await waitForIdle(page);
+    result.push(...(await findViolations(page, over)).map((violation) => `${name}: ${violation}`));
     await page.keyboard.press("Escape");
   }
-  return found;
+  return result;
 }
 
 test("menus, lists and dialogs that are open", async (t) => {
@@ -83,9 +83,9 @@ test("menus, lists and dialogs that are open", async (t) => {
     "/nodes",
     "/",
   ].entries()) {
-    const look = lookAt(turn % 2);
-    await t.test(nameOf(path, look), async () =>
-      assert.deepEqual(await checkAllThatOpens(await visit(path, look), path === "/apps" ? "body" : "main"), []),
+    const check = lookAt(turn % 2);
+    await t.test(nameOf(path, check), async () =>
+      assert.deepEqual(await checkAllThatOpens(await visit(path, check), path === "/apps" ? "body" : "main"), []),
     );
   }
 });
@@ -95,10 +95,10 @@ test("palette and shortcuts", async () => {
   await page.keyboard.press("Control+k");
   await page.getByRole("combobox", { name: "Search and commands" }).fill("shop prod port");
   await page.getByRole("option", { name: /port/ }).first().waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await page.emulateMedia({ colorScheme: "dark" });
   await page.getByRole("combobox", { name: "Search and commands" }).fill("shortcuts");
   await page.keyboard.press("Enter");
   await page.getByRole("dialog", { name: "Keyboard shortcuts" }).waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
 });

@@ -3,12 +3,12 @@ import { readFile } from "node:fs/promises";
 import { afterEach, test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
 const password = "correct horse battery";
 
-const console = useConsole({
+const console = setUpConsole({
   settings: { CONFIG_CENTER_SECURITY_LOGIN_LOCK: "24h" }, // a locked user stays locked during the test
   prepare: async (node) => {
     await node.addApplication("shop", { team: "<b>trade" });
@@ -16,7 +16,7 @@ const console = useConsole({
     await node.publish("prod/shop/default/application.yaml", "port: 8081\n");
     await node.addUser("zhang", password);
     await node.addUser("li", password);
-    await node.ask("PUT", "users/li", { display_name: `<img src=x onerror="document.title='run'">` });
+    await node.request("PUT", "users/li", { display_name: `<img src=x onerror="document.title='run'">` });
     await node.addUser("viewer", password, { role: "viewer", environment: "dev" });
   },
 });
@@ -58,7 +58,7 @@ test("two people get a role in two environments with six clicks", async () => {
   await page.getByText("Developer granted to").waitFor();
   assert.ok((await clicks()) <= 6, `${await clicks()} clicks`);
   for (const name of ["zhang", "li"]) {
-    const { grants } = await console.node.ask<User>("GET", `users/${name}`);
+    const { grants } = await console.node.request<User>("GET", `users/${name}`);
     assert.deepEqual(grants.map(({ role, environment }) => `${role} ${environment}`).sort(), [
       "developer dev",
       "developer staging",
@@ -68,11 +68,11 @@ test("two people get a role in two environments with six clicks", async () => {
   // What is taken away comes back with one click.
   await page.getByRole("button", { name: "Revoke Developer · dev from zhang" }).click();
   await page.getByText("Revoked from zhang").waitFor();
-  assert.equal((await console.node.ask<User>("GET", "users/zhang")).grants.length, 1);
+  assert.equal((await console.node.request<User>("GET", "users/zhang")).grants.length, 1);
   await page.getByRole("alert").filter({ hasText: "Revoked from zhang" }).getByRole("button", { name: "Undo" }).click();
   await eventually(
     "the role is back",
-    async () => (await console.node.ask<User>("GET", "users/zhang")).grants.length === 2,
+    async () => (await console.node.request<User>("GET", "users/zhang")).grants.length === 2,
   );
 });
 
@@ -84,24 +84,24 @@ test("a new user's password is shown once, and can be changed by its owner", asy
   await page.getByRole("option", { name: "New user" }).click();
   await page.getByLabel("Username").fill("wang");
   await page.keyboard.press("Enter");
-  const made =
+  const created =
     (await page.getByRole("status").filter({ hasText: "Password for wang" }).locator(".mono").textContent()) ?? "";
-  await console.node.logIn("wang", made);
+  await console.node.logIn("wang", created);
   assert.equal(await page.getByRole("combobox", { name: "Role" }).inputValue(), "Viewer");
   await page.getByRole("button", { name: "Done" }).click();
   await page.reload();
   await page.getByRole("button", { name: "Actions for wang" }).waitFor();
-  assert.equal(await page.getByText(made).count(), 0);
+  assert.equal(await page.getByText(created).count(), 0);
 
-  const wangs = await console.open("/apps", { username: "wang", password: made });
+  const wangs = await console.open("/apps", { username: "wang", password: created });
   await wangs.getByRole("button", { name: "Account: wang" }).click();
   await wangs.getByRole("menuitem", { name: "Change password" }).click();
-  await wangs.getByRole("textbox", { name: "Current password" }).fill(made);
+  await wangs.getByRole("textbox", { name: "Current password" }).fill(created);
   await wangs.getByRole("textbox", { name: "New password" }).fill("a sentence of my own");
   await wangs.getByRole("button", { name: "Change password" }).click();
   await wangs.getByText("Password changed").waitFor();
   await console.node.logIn("wang", "a sentence of my own");
-  await assert.rejects(console.node.logIn("wang", made));
+  await assert.rejects(console.node.logIn("wang", created));
   await wangs.reload(); // still logged in
   await wangs.getByRole("button", { name: "Account: wang" }).waitFor();
 });
@@ -141,7 +141,7 @@ test("an access key is shown once", async () => {
   await page.getByRole("button", { name: "Create", exact: true }).click();
   const key = (await page.getByRole("status").locator(".mono").filter({ hasText: "ck_" }).textContent()) ?? "";
   assert.equal(
-    await console.node.ask("GET", "configs/prod/shop/default/application.yaml", undefined, key),
+    await console.node.request("GET", "configs/prod/shop/default/application.yaml", undefined, key),
     "port: 8081\n",
   );
   await page.getByRole("button", { name: "I have copied it" }).click();
@@ -150,7 +150,7 @@ test("an access key is shown once", async () => {
   await page.getByRole("dialog").getByText("This access key is in use.").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).click();
   await eventually("the key is refused", async () =>
-    console.node.ask("GET", "configs/prod/shop/default/application.yaml", undefined, key).then(
+    console.node.request("GET", "configs/prod/shop/default/application.yaml", undefined, key).then(
       () => false,
       () => true,
     ),
@@ -159,7 +159,7 @@ test("an access key is shown once", async () => {
 
 test("a user with the role keys creates a key with no more than their own permissions", async () => {
   await console.node.addUser("sun", password, { role: "publisher", environment: "dev", application: "shop" });
-  await console.node.ask("POST", "users/sun/grants", { role: "keys", environment: "dev", application: "shop" });
+  await console.node.request("POST", "users/sun/grants", { role: "keys", environment: "dev", application: "shop" });
   const page = await console.open("/apps/shop?tab=keys", { username: "sun", password });
   await page.getByRole("button", { name: "New access key" }).click();
   assert.ok(await page.getByRole("checkbox", { name: "Reads secret configs" }).isDisabled());
@@ -175,7 +175,7 @@ test("environments have an order, a colour, and one is production", async () => 
   await page.getByRole("switch", { name: "staging is production" }).click({ force: true });
   await eventually(
     "it is production",
-    async () => (await console.node.ask<{ production: boolean }>("GET", "environments/staging")).production,
+    async () => (await console.node.request<{ production: boolean }>("GET", "environments/staging")).production,
   );
   await page.getByRole("button", { name: "Delete prod" }).click();
   await page.getByText("prod still contains configs").waitFor();
@@ -183,21 +183,21 @@ test("environments have an order, a colour, and one is production", async () => 
 
 test("two environments are moved one right after the other", async () => {
   for (const [index, name] of ["dev", "staging", "prod"].entries())
-    await console.node.ask("PUT", `environments/${name}`, { order: index + 1 });
+    await console.node.request("PUT", `environments/${name}`, { order: index + 1 });
   const page = await console.open("/settings?tab=environments");
   await page.getByRole("button", { name: "Move prod up" }).waitFor();
   await page.route(/\/v1\/environments\?limit=1000$/, () => undefined); // the page still shows the first order
   await page.getByRole("button", { name: "Move prod up" }).click();
   await page.getByRole("button", { name: "Move dev down" }).click();
   await eventually("both are moved", async () => {
-    const { items } = await console.node.ask<{ items: { name: string }[] }>("GET", "environments");
+    const { items } = await console.node.request<{ items: { name: string }[] }>("GET", "environments");
     return items.map(({ name }) => name).join() === "prod,dev,staging";
   });
 });
 
 test("the audit log shows refused requests with their user and reason", async () => {
   const viewers = await console.node.logIn("viewer", password);
-  await assert.rejects(console.node.ask("PUT", "configs/prod/shop/default/application.yaml", "port: 1\n", viewers));
+  await assert.rejects(console.node.request("PUT", "configs/prod/shop/default/application.yaml", "port: 1\n", viewers));
   const page = await console.open("/audit?actor=viewer");
   await page.getByRole("row", { name: /Permission denied/ }).click();
   await page.getByText('viewer may not publish in environment "prod"').waitFor();
@@ -226,11 +226,11 @@ test("the audit log shows refused requests with their user and reason", async ()
 test("the audit log can be filtered by who has read secrets", async () => {
   const secret = "dev/shop/default/secret.txt";
   await console.node.publish(secret, "hunter2", "secret=true");
-  await console.node.ask("GET", `configs/${secret}`);
+  await console.node.request("GET", `configs/${secret}`);
   const reveals = "audit?action=config.reveal";
   await eventually(
     "it is recorded",
-    async () => (await console.node.ask<{ items: object[] }>("GET", reveals)).items.length > 0,
+    async () => (await console.node.request<{ items: object[] }>("GET", reveals)).items.length > 0,
   );
   const page = await console.open("/audit");
   await page.getByRole("combobox", { name: "Action" }).click();
@@ -292,7 +292,7 @@ test("a team gets a member, a role, an application and a rule on its page", asyn
   await section("Rules")
     .getByRole("combobox", { name: /mail in prod/ })
     .selectOption("2");
-  const stored = () => console.node.ask<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
+  const stored = () => console.node.request<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
   await eventually("the rule is stored", async () => (await stored()).rules[0]?.approvals === 2);
 });
 

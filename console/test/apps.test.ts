@@ -2,22 +2,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   empty: true,
   async prepare(node) {
     for (const [order, env] of ["dev", "test", "prod"].entries())
-      await node.ask("PUT", `environments/${env}`, { order: order + 1 });
+      await node.request("PUT", `environments/${env}`, { order: order + 1 });
   },
 });
 const { node } = console;
 
 const markup = "<img src=x onerror=document.title='hacked'>";
 
-const revisionOf = async (key: string) => {
-  const { items } = await node.ask<{ items: { revision: number; author: string }[] }>("GET", `releases/${key}`);
+const getRevision = async (key: string) => {
+  const { items } = await node.request<{ items: { revision: number; author: string }[] }>("GET", `releases/${key}`);
   return items[0]?.revision;
 };
 
@@ -72,21 +72,21 @@ test("the table shows what differs; one click opens a config or the comparison",
 
 test("several drafts are published together in one revision, each with its difference", async () => {
   await node.publish("dev/shop/default/limits.properties", "rate=1\n");
-  await node.ask("PUT", "drafts/dev/shop/default/limits.properties", "rate=2\n");
-  await node.ask("PUT", "drafts/dev/shop/default/application.yaml", "port: 3\n");
+  await node.request("PUT", "drafts/dev/shop/default/limits.properties", "rate=2\n");
+  await node.request("PUT", "drafts/dev/shop/default/application.yaml", "port: 3\n");
   const page = await console.open("/apps/shop", { language: "zh" });
   await page.getByRole("button", { name: "2 个草稿" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("rate=2").waitFor();
   await dialog.getByRole("button", { name: "发布 2 个配置到 dev" }).click();
   await page.getByText("已发布 2 个配置").waitFor();
-  assert.equal(await node.ask("GET", "configs/dev/shop/default/limits.properties"), "rate=2\n");
-  const revision = await revisionOf("dev/shop/default/limits.properties");
-  assert.equal(await revisionOf("dev/shop/default/application.yaml"), revision);
+  assert.equal(await node.request("GET", "configs/dev/shop/default/limits.properties"), "rate=2\n");
+  const revision = await getRevision("dev/shop/default/limits.properties");
+  assert.equal(await getRevision("dev/shop/default/application.yaml"), revision);
   await page.getByRole("button", { name: "撤销" }).click();
   await eventually(
     "both are as before",
-    async () => (await node.ask("GET", "configs/dev/shop/default/limits.properties")) === "rate=1\n",
+    async () => (await node.request("GET", "configs/dev/shop/default/limits.properties")) === "rate=1\n",
   );
 });
 
@@ -104,10 +104,10 @@ test("an import shows what it would change, and then does it", async () => {
   await dialog.getByRole("row", { name: "routes.json json new" }).waitFor();
   await dialog.getByRole("button", { name: "limits.properties" }).click();
   await dialog.getByText("rate=7").waitFor();
-  assert.equal(await node.ask("GET", "configs/dev/shop/default/limits.properties"), "rate=1\n");
+  assert.equal(await node.request("GET", "configs/dev/shop/default/limits.properties"), "rate=1\n");
   await dialog.getByRole("button", { name: "Import 2 configs into dev" }).click();
   await page.getByText("2 configs imported").waitFor();
-  assert.equal(await node.ask("GET", "configs/dev/shop/default/limits.properties"), "rate=7\n");
+  assert.equal(await node.request("GET", "configs/dev/shop/default/limits.properties"), "rate=7\n");
 });
 
 test("a new config has the format that was chosen for it", async () => {
@@ -123,7 +123,7 @@ test("a new config has the format that was chosen for it", async () => {
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByRole("button", { name: "Publish to dev" }).click();
   await page.getByText("Release 1 is live in dev.").waitFor();
-  const { items } = await node.ask<{ items: { format: string }[] }>("GET", "releases/dev/shop/default/gateway");
+  const { items } = await node.request<{ items: { format: string }[] }>("GET", "releases/dev/shop/default/gateway");
   assert.equal(items[0]?.format, "yaml");
 });
 
@@ -135,22 +135,22 @@ test("ticked configs are promoted to another environment, and deleted where one 
   await page.getByRole("option", { name: "prod" }).click();
   await page.getByRole("button", { name: "Save as drafts" }).click();
   await page.getByText("1 draft saved in prod").waitFor();
-  await node.ask("PUT", "configs/prod/shop/default/routes.json?from=draft");
+  await node.request("PUT", "configs/prod/shop/default/routes.json?from=draft");
 
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("checkbox", { name: "dev" }).check();
   await page.getByRole("button", { name: "Delete 1 config from dev" }).click();
   await page.getByRole("link", { name: "Create routes.json in dev" }).waitFor();
-  assert.deepEqual(await node.ask("GET", "configs/prod/shop/default/routes.json"), { a: 1 });
+  assert.deepEqual(await node.request("GET", "configs/prod/shop/default/routes.json"), { a: 1 });
 });
 
 test("a role is granted to several people at once", async () => {
   await node.addUser("li", "a password of li");
   await node.addUser("wang", "a password of wang");
   const page = await console.open("/apps/shop?tab=access");
-  const people = page.getByRole("combobox", { name: "Users" });
+  const usernames = page.getByRole("combobox", { name: "Users" });
   for (const name of ["li", "wang"]) {
-    await people.fill(name);
+    await usernames.fill(name);
     await page.getByRole("option", { name }).click();
   }
   await page.getByRole("button", { name: "Grant", exact: true }).click();
@@ -159,7 +159,7 @@ test("a role is granted to several people at once", async () => {
 
 test("an auditor exports who has access, and is offered no change", async () => {
   await node.addUser("zhou", "a password of zhou", { role: "auditor" });
-  await node.ask("POST", "keys", { application: "shop", environment: "dev", role: "publisher", name: "shop-ci" });
+  await node.request("POST", "keys", { application: "shop", environment: "dev", role: "publisher", name: "shop-ci" });
   const page = await console.open("/apps/shop?tab=access", { username: "zhou", password: "a password of zhou" });
   await page.getByRole("row", { name: /key:shop-ci:.*access key created by admin/ }).waitFor();
   assert.equal(await page.getByRole("button", { name: /Grant|Revoke/ }).count(), 0);
@@ -177,7 +177,7 @@ test("the lines to connect a program have its key, and the page says when it has
   const key = /'(ck_\w+)'/.exec(exported ?? "")?.[1];
   await page.getByText(`config.import: configserver:${console.url}/spring/dev`).waitFor();
   await node.publish("dev/unread/default/application.yaml", "port: 1\n");
-  await node.ask("GET", "configs/dev/unread/default/application.yaml", undefined, key);
+  await node.request("GET", "configs/dev/unread/default/application.yaml", undefined, key);
   await page.getByText("1 instance is connected").waitFor();
 });
 
@@ -209,10 +209,10 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await (await codeOf(name)).getByText("nginx.conf has none").waitFor();
   await (await codeOf("Files")).getByText("dev/guided/default/nginx.conf=nginx.conf").waitFor();
 
-  const { key } = await node.ask<{ key: string }>("POST", "keys", { application: "guided", environment: "prod" });
-  await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, key), /403/);
+  const { key } = await node.request<{ key: string }>("POST", "keys", { application: "guided", environment: "prod" });
+  await assert.rejects(node.request("GET", "configs/dev/guided/default/nginx.conf", undefined, key), /403/);
   await page.getByText("which cannot read guided in dev").waitFor();
-  await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, "ck_wrong"), /401/);
+  await assert.rejects(node.request("GET", "configs/dev/guided/default/nginx.conf", undefined, "ck_wrong"), /401/);
   await page.getByText("did not send a valid access key").waitFor();
 });
 
@@ -226,7 +226,7 @@ test("the name of a config opens it, and a missing one can be created in its cel
   await page.getByRole("link", { name: "Create a.properties in dev" }).click();
   await page.locator(".cm-content").fill("a=2");
   await page.getByRole("button", { name: "Save draft" }).click();
-  await eventually("the draft is saved", () => node.ask("GET", "drafts/dev/partial/default/a.properties"));
+  await eventually("the draft is saved", () => node.request("GET", "drafts/dev/partial/default/a.properties"));
 });
 
 test("a new access key is not lost by leaving the page", async () => {
@@ -251,9 +251,9 @@ test("keys to connect a program are not lost by choosing another environment or 
     await page.getByText(`Access key for ${env}`).waitFor();
   }
   assert.equal(await keys.count(), 2);
-  const asked = page.waitForEvent("dialog").then((question) => question.dismiss());
+  const requested = page.waitForEvent("dialog").then((question) => question.dismiss());
   await page.getByRole("tab", { name: "Configs" }).click();
-  await asked;
+  await requested;
   assert.equal(await keys.count(), 2);
 });
 
@@ -264,7 +264,7 @@ test("10,000 configs are loaded in pages, and each is found by its name", async 
       address: `dev/large/default/${name(start + index)}`,
       content: `a=${index}\n`,
     }));
-    await node.ask("POST", "configs", { configs });
+    await node.request("POST", "configs", { configs });
   }
   const page = await console.open("/apps/large");
   await page.getByRole("link", { name: `${name(0)} in dev` }).waitFor();
@@ -281,9 +281,9 @@ test("10,000 configs are loaded in pages, and each is found by its name", async 
 test("names full of markup are only text, and long ones break nothing", async () => {
   const long = `${"long-".repeat(49)}name.yaml`;
   await node.addApplication(encodeURIComponent(markup), { description: markup });
-  const place = `dev/${encodeURIComponent(markup)}/default`;
-  await node.publish(`${place}/${encodeURIComponent(markup)}.txt`, markup);
-  await node.publish(`${place}/${long}`, "a: 1\n");
+  const scope = `dev/${encodeURIComponent(markup)}/default`;
+  await node.publish(`${scope}/${encodeURIComponent(markup)}.txt`, markup);
+  await node.publish(`${scope}/${long}`, "a: 1\n");
   const page = await console.open("/apps");
   await page.getByRole("link", { name: markup }).click();
   await page.getByText(`${markup}.txt`, { exact: true }).waitFor();
@@ -307,8 +307,8 @@ test("the shared application is marked in the list, on its page and in a picker"
 
 test("an application shows its part of a Nacos group", async () => {
   await node.addApplication("order", {});
-  await node.ask("PUT", "mappings/nacos-group/DEFAULT_GROUP/order*", { target: "order" });
-  await node.ask("PUT", "mappings/nacos-group/DEFAULT_GROUP/pay*", { target: "pay" });
+  await node.request("PUT", "mappings/nacos-group/DEFAULT_GROUP/order*", { target: "order" });
+  await node.request("PUT", "mappings/nacos-group/DEFAULT_GROUP/pay*", { target: "pay" });
   const page = await console.open("/apps/order?tab=connect");
   await page.getByText("DEFAULT_GROUP/order*").waitFor();
   assert.equal(await page.getByText("DEFAULT_GROUP/pay*").count(), 0);

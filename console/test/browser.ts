@@ -7,18 +7,18 @@ import type { Browser, BrowserContext } from "playwright-core";
 const { chromium } = createRequire(import.meta.url)("playwright-core") as typeof import("playwright-core");
 
 function findChromium(): string {
-  const folders = (process.env["PATH"] ?? "").split(":");
+  const directories = (process.env["PATH"] ?? "").split(":");
   // The headless shell takes a third less processor time: it has no windows, tabs and extensions.
   const names = ["chromium-headless-shell", "chromium"];
-  const found = [
+  const result = [
     process.env["CHROMIUM"],
-    ...names.flatMap((name) => folders.map((folder) => `${folder}/${name}`)),
+    ...names.flatMap((name) => directories.map((directory) => `${directory}/${name}`)),
   ].find((path) => path && existsSync(path));
-  if (!found) throw new Error("chromium is not in PATH: run script/bootstrap, or set CHROMIUM");
-  return found;
+  if (!result) throw new Error("chromium is not in PATH: run script/bootstrap, or set CHROMIUM");
+  return result;
 }
 
-export const launch = (): Promise<Browser> =>
+export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({
     executablePath: findChromium(),
     args: [
@@ -29,7 +29,7 @@ export const launch = (): Promise<Browser> =>
     ],
   });
 
-export interface View {
+export interface ViewOptions {
   language?: "en" | "zh";
   width?: number;
   dark?: boolean;
@@ -37,7 +37,7 @@ export interface View {
 
 export const newContext = (
   browser: Browser,
-  { language = "en", width = 1280, dark = false }: View = {},
+  { language = "en", width = 1280, dark = false }: ViewOptions = {},
 ): Promise<BrowserContext> =>
   browser.newContext({
     locale: language === "zh" ? "zh-CN" : "en-US",

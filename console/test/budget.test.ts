@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 
-import { useConsole } from "./console.ts";
-import { quiet } from "./quiet.ts";
+import { setUpConsole } from "./console.ts";
+import { waitForIdle } from "./quiet.ts";
 
 const LIMIT = 350 * 1024;
 
 if (process.env["CONSOLE"] === "vite") process.env["CONSOLE"] = "built"; // only a build has the shipped sizes
-const console = useConsole();
+const console = setUpConsole();
 
 test("the start page loads at most 350 KiB, and neither editor nor charts", async () => {
   const page = await console.open("/");
-  await quiet(page);
+  await waitForIdle(page);
   const loaded = await page.evaluate(() => [
     location.href,
     ...performance.getEntriesByType("resource").map(({ name }) => name),

@@ -14,10 +14,10 @@ const absoluteLinks = (outDir: string) => ({
   },
 });
 
-export async function serveBuilt(node: string, folder?: string) {
+export async function serveBuild(node: string, directory?: string) {
   const root = join(import.meta.dirname, "..");
-  const outDir = folder ?? mkdtempSync(join(tmpdir(), "console-built-"));
-  if (!folder) await build({ root, logLevel: "error", build: { outDir, emptyOutDir: true } });
+  const outDir = directory ?? mkdtempSync(join(tmpdir(), "console-built-"));
+  if (!directory) await build({ root, logLevel: "error", build: { outDir, emptyOutDir: true } });
   const server = await preview({
     root,
     logLevel: "error",
@@ -29,7 +29,7 @@ export async function serveBuilt(node: string, folder?: string) {
     url: new URL(server.resolvedUrls?.local[0] ?? "").origin,
     async stop() {
       await server.close();
-      if (!folder) rmSync(outDir, { recursive: true });
+      if (!directory) rmSync(outDir, { recursive: true });
     },
   };
 }

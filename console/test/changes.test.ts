@@ -2,24 +2,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 import { Fleet } from "./fleet.ts";
 import { eventually } from "./node.ts";
-import { quiet } from "./quiet.ts";
+import { waitForIdle } from "./quiet.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     for (const name of ["anna", "ben"]) await node.addUser(name, `a password of ${name}`, { role: "publisher" });
     await node.publish("prod/shop/default/application.yaml", "pool:\n  size: 10\n  wait: 5\n");
-    await node.ask("PUT", "environments/prod", { approvals: 1 });
+    await node.request("PUT", "environments/prod", { approvals: 1 });
   },
 });
 const { node } = console;
 
 const key = "prod/shop/default/application.yaml";
 const as = (username: string) => ({ username, password: `a password of ${username}` });
-const live = () => node.ask<string>("GET", `configs/${key}`);
+const live = () => node.request<string>("GET", `configs/${key}`);
 
 test("one proposes, another comments on a line, sends back, approves and publishes", async () => {
   const annas = await console.open("/apps/shop/prod/default/application.yaml", as("anna"));
@@ -42,7 +42,7 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.keyboard.type("why 100?");
   await bens.keyboard.press("Control+Enter");
   await bens.getByRole("article", { name: "Comment by ben" }).waitFor();
-  assert.deepEqual(await violations(bens), []);
+  assert.deepEqual(await findViolations(bens), []);
   await bens.getByRole("textbox", { name: "Review", exact: true }).fill("50 is enough");
   await bens.getByRole("button", { name: "Request changes" }).click();
   await bens.getByText("Changes requested").first().waitFor(); // a page that misses this asks him to review again
@@ -58,7 +58,7 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.getByRole("button", { name: "Approve" }).waitFor();
   const editor = await console.open("/apps/shop/prod/default/application.yaml", as("ben"));
   await editor.getByText("by anna changes this config").waitFor();
-  await quiet(editor);
+  await waitForIdle(editor);
   assert.equal(await editor.getByText("has a draft").count(), 0, "the request and its draft are one notice");
 
   await bens.getByRole("button", { name: "Approve" }).click();
@@ -78,7 +78,7 @@ test("one proposes, another comments on a line, sends back, approves and publish
 });
 
 test("an approved request is published for some instances first, then for all", async () => {
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", {
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", {
     title: "Larger pool",
     configs: [{ address: key, content: "pool:\n  size: 60\n  wait: 5\n" }],
   });
@@ -89,7 +89,7 @@ test("an approved request is published for some instances first, then for all", 
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByText("Some instances", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Percentage of instances" }).fill("50");
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await dialog.getByRole("button", { name: "Publish" }).click();
   await page.getByRole("region", { name: "Gray release canary" }).getByText("50% of instances").waitFor();
   assert.doesNotMatch(await live(), /size: 60\n/);
@@ -134,18 +134,18 @@ test("a rollback and a deletion of several configs are proposed where changes ne
 
 test("an edit does not replace contents that another user has saved meanwhile, and stays on the page", async () => {
   const contents = (size: number) => ({ configs: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Pool", ...contents(70) });
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Pool", ...contents(70) });
   const page = await console.open(`/changes/${number}`, as("anna"));
   await page.getByRole("button", { name: "Edit" }).click();
   await page.locator(".cm-line", { hasText: "wait: 5" }).click();
   await page.keyboard.press("End");
   await page.keyboard.type("5");
-  await node.ask("PUT", `change-requests/${number}`, { title: "Larger pool", ...contents(80) });
+  await node.request("PUT", `change-requests/${number}`, { title: "Larger pool", ...contents(80) });
   await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByRole("alert").getByText("has changed since revision").waitFor();
   await page.locator(".cm-line", { hasText: "wait: 55" }).waitFor();
-  const now = await node.ask<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
+  const now = await node.request<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
   assert.equal(now.configs[0]?.content, contents(80).configs[0]?.content);
 });
 
@@ -153,7 +153,7 @@ test("the diff comes first, and the only main button is the next step", async (t
   const fleet = await new Fleet(node, key).start(1);
   t.after(() => fleet.stop());
   const configs = [{ address: key, content: "pool:\n  size: 90\n" }];
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const main = page.locator("main .mantine-Button-root:is([data-variant=filled], :not([data-variant]))");
   const mainIs = async (label: string) => {
@@ -169,28 +169,28 @@ test("the diff comes first, and the only main button is the next step", async (t
   await page.getByRole("textbox", { name: "Review", exact: true }).fill("Why?");
   await page.getByRole("button", { name: "Request changes" }).click();
   await mainIs("Request another review");
-  await node.ask("PUT", `change-requests/${number}`, {});
+  await node.request("PUT", `change-requests/${number}`, {});
   await page.getByRole("button", { name: "Approve" }).click();
   await mainIs("Publish");
 
-  await node.ask("POST", `change-requests/${number}/publish`, { gray: { name: "canary", percent: 100 } });
+  await node.request("POST", `change-requests/${number}/publish`, { gray: { name: "canary", percent: 100 } });
   await mainIs("Publish to all");
   assert.equal(await page.getByRole("button", { name: "Promote to all" }).count(), 0);
   await main.getByText("Publish to all").click();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await page.getByText("Published", { exact: true }).waitFor();
-  assert.deepEqual((await node.ask<{ items: object[] }>("GET", `gray?address=${key}`)).items, []);
+  assert.deepEqual((await node.request<{ items: object[] }>("GET", `gray?address=${key}`)).items, []);
 });
 
 test("the user who created a pipeline's access key is told why that rules out approving", async () => {
-  const pipeline = await node.ask<{ key: string }>("POST", "keys", {
+  const pipeline = await node.request<{ key: string }>("POST", "keys", {
     application: "shop",
     environment: "prod",
     role: "publisher",
     name: "shop-ci",
   });
   const request = { title: "From Git", configs: [{ address: key, content: "pool:\n  size: 95\n" }] };
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", request, pipeline.key);
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", request, pipeline.key);
   const page = await console.open(`/changes/${number}`);
   await page.getByText("You created the access key that submitted this change").waitFor();
 });
@@ -199,8 +199,8 @@ test("older closed requests are loaded with Show more", async () => {
   for (let count = 0; count <= 100; count++) {
     const configs = [{ address: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
     const opened = { title: `Closed ${count}`, configs };
-    const { number } = await node.ask<{ number: number }>("POST", "change-requests", opened);
-    await node.ask("POST", `change-requests/${number}/reviews`, { verdict: "withdraw" });
+    const { number } = await node.request<{ number: number }>("POST", "change-requests", opened);
+    await node.request("POST", `change-requests/${number}/reviews`, { verdict: "withdraw" });
   }
   const page = await console.open("/changes?show=closed");
   const oldest = page.getByRole("link", { name: "Closed 0", exact: true });
@@ -212,9 +212,9 @@ test("older closed requests are loaded with Show more", async () => {
 });
 
 test("a request that needs no approval and has none is not shown as approved", async () => {
-  await node.ask("PUT", "environments/dev", { approvals: 0 });
+  await node.request("PUT", "environments/dev", { approvals: 0 });
   const configs = [{ address: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
-  await node.ask("POST", "change-requests", { title: "Unreviewed", configs });
+  await node.request("POST", "change-requests", { title: "Unreviewed", configs });
   const page = await console.open("/changes");
   await page.getByRole("row", { name: "Unreviewed" }).getByText("Review optional").waitFor();
 });
@@ -222,7 +222,7 @@ test("a request that needs no approval and has none is not shown as approved", a
 test("the author is not told to wait for an approval that is not needed", async () => {
   const configs = [{ address: "dev/free/default/a.yaml", content: "pool: 6\n" }];
   await node.publish("dev/free/default/a.yaml", "pool: 5\n");
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Optional", configs });
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Optional", configs });
   const page = await console.open(`/changes/${number}`);
   await page.getByRole("textbox", { name: "Review", exact: true }).waitFor();
   assert.equal(await page.getByText("another user must approve it").count(), 0);

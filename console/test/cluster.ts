@@ -4,7 +4,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { eventually, freePort, Server, startGroup, type Node } from "./node.ts";
+import { eventually, freePort, Server, startCluster, type Node } from "./node.ts";
 
 const example = join(import.meta.dirname, "../../examples/three-nodes/haproxy.cfg");
 
@@ -16,7 +16,7 @@ export class Cluster extends Server {
 
   async start(settings: Record<string, string> = {}): Promise<this> {
     if (this.nodes.length > 0) await Promise.all(this.nodes.map((node) => node.start(settings)));
-    else this.nodes = await startGroup(3, { CONFIG_CENTER_SERVER_TRUSTED_PROXIES: "127.0.0.1", ...settings });
+    else this.nodes = await startCluster(3, { CONFIG_CENTER_SERVER_TRUSTED_PROXIES: "127.0.0.1", ...settings });
     this.balancer ??= await this.startBalancer();
     await eventually("the load balancer uses all nodes", async () => {
       const metrics = await (await fetch(`http://127.0.0.1:${this.metricsPort}/metrics`)).text();
@@ -32,7 +32,7 @@ export class Cluster extends Server {
     const ports = { 8800: this.port, 8801: this.metricsPort, 8858: first.port, 8868: second.port, 8878: third.port };
     let text = readFileSync(example, "utf8");
     for (const [from, to] of Object.entries(ports)) text = text.replaceAll(`127.0.0.1:${from}`, `127.0.0.1:${to}`);
-    const file = join(first.folder, "haproxy.cfg");
+    const file = join(first.directory, "haproxy.cfg");
     writeFileSync(file, text);
     return spawn("setpriv", ["--pdeathsig", "KILL", "--", "haproxy", "-f", file], {
       env: { PATH: `${process.env["PATH"]}:/usr/sbin` },
@@ -60,7 +60,7 @@ export class Cluster extends Server {
 }
 
 // unit-001 to unit-300
-export const manyApplications = Array.from({ length: 300 }, (_, at) => `unit-${String(at + 1).padStart(3, "0")}`);
+export const manyApplications = Array.from({ length: 300 }, (_, index) => `unit-${String(index + 1).padStart(3, "0")}`);
 
 // Each has default/service.yaml in dev and in prod. That is one revision for each environment.
 export async function addManyApplications(server: Server) {
@@ -69,6 +69,6 @@ export async function addManyApplications(server: Server) {
       address: `${environment}/${application}/default/service.yaml`,
       content: `pool:\n  size: 10\nredis:\n  host: redis.${environment}.example\n  timeout: 200\n`,
     }));
-    await server.ask("POST", "configs", { configs });
+    await server.request("POST", "configs", { configs });
   }
 }

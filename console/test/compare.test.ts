@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
 const markup = `banner: <img src=x onerror="window.hacked = true"><script>window.hacked = true</script>`;
@@ -24,8 +24,8 @@ before(async () => {
   await node.publish("staging/shop/default/key", "hunter3", "secret=true");
 });
 
-const published = (key: string) => node.ask<string>("GET", `configs/${key}`);
-const draft = (key: string) => node.ask<string>("GET", `drafts/${key}`).catch(() => null);
+const published = (key: string) => node.request<string>("GET", `configs/${key}`);
+const draft = (key: string) => node.request<string>("GET", `drafts/${key}`).catch(() => null);
 
 // The whole texts that the page shows beside each other.
 async function sides(page: Page): Promise<[string, string]> {
@@ -37,14 +37,14 @@ async function sides(page: Page): Promise<[string, string]> {
 }
 
 // Does something on the node when the page has decided to send this request, and before the node has it.
-async function justBefore(page: Page, method: string, path: string, act: () => Promise<unknown>) {
+async function justBefore(page: Page, method: string, path: string, run: () => Promise<unknown>) {
   let isDone = false;
   await page.route(
     (url) => url.pathname.startsWith(path),
     async (route) => {
       if (!isDone && route.request().method() === method) {
         isDone = true;
-        await act();
+        await run();
       }
       await route.continue();
     },
@@ -66,7 +66,7 @@ test("two environments: what differs is listed, and opened it shows what the nod
     await published("staging/shop/default/app.yaml"),
   ]);
   assert.equal(await page.evaluate(() => "hacked" in window), false);
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
 
   await page.getByRole("switch", { name: "Include environment-specific keys (1)" }).click();
   await page.getByRole("button", { name: "key" }).click();
@@ -94,7 +94,7 @@ test("another person's draft is shown, never replaced unseen", async () => {
   const key = "staging/shop/default/app.yaml";
   const page = await console.open("/compare?from=prod/shop/default/app.yaml&to=staging/shop/default/app.yaml");
   const bob = await node.logIn("bob", "a long password");
-  await justBefore(page, "PUT", "/v1/drafts/", () => node.ask("PUT", `drafts/${key}`, settings(7070, 5), bob));
+  await justBefore(page, "PUT", "/v1/drafts/", () => node.request("PUT", `drafts/${key}`, settings(7070, 5), bob));
   await page.getByTitle("Copy this line").first().click();
   await page.getByRole("alert").getByText("bob changed the draft in the meantime").waitFor();
   await page.getByText("port: 7070").waitFor();
@@ -137,7 +137,7 @@ test("any two versions are compared, and their address shows the same to others"
   await page.getByRole("checkbox", { name: "Compare Release 2", exact: true }).click();
   await page.getByText("version=58").waitFor();
   assert.deepEqual(await sides(page), ["version=2\n", "version=58\n"]);
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
 
   const other = await console.open(page.url().replace(/.*\/console/, ""), { language: "zh", width: 390 });
   await other.getByText("version=58").waitFor();
@@ -151,7 +151,7 @@ test("when the sides are swapped, the draft of the other side cannot be undone",
   const [prod, staging] = ["prod/cart/default/a.yaml", "staging/cart/default/a.yaml"] as const;
   await node.publish(prod, "port: 1\n");
   await node.publish(staging, "port: 2\n");
-  await node.ask("PUT", `drafts/${prod}`, "port: 3\n");
+  await node.request("PUT", `drafts/${prod}`, "port: 3\n");
   const page = await console.open("/compare?from=prod/cart/default&to=staging/cart/default&open=a.yaml");
   await page.getByTitle("Copy this line").first().click();
   await page.getByText("It is not live yet").waitFor();
@@ -164,7 +164,7 @@ test("when the sides are swapped, the draft of the other side cannot be undone",
 test("a comparison of environments shows the differences found so far, and is repeated only on request", async () => {
   for (const app of ["a", "b"])
     for (const env of ["left", "right"]) {
-      await node.ask("PUT", `environments/${env}`, {});
+      await node.request("PUT", `environments/${env}`, {});
       await node.publish(`${env}/${app}/default/long.yaml`, `size: ${env.length}\n`);
     }
   const page = await console.open("/compare");

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Text } from "@codemirror/state";
 
-import { placeAt } from "../src/editor/complete/place.ts";
-import { keysAt, valuesAt } from "../src/editor/complete/schema.ts";
+import { getCursorContext } from "../src/editor/complete/place.ts";
+import { getSchemaProperties, getSchemaValues } from "../src/editor/complete/schema.ts";
 
 const schema = {
   properties: {
@@ -16,13 +16,13 @@ const schema = {
 
 function proposed(format: "yaml" | "json" | "properties" | "toml", content: string) {
   const position = content.indexOf("|");
-  const place = placeAt(Text.of(content.replace("|", "").split("\n")), position, format);
-  if (!place) return null;
-  const typed = content.slice(place.from, position);
+  const scope = getCursorContext(Text.of(content.replace("|", "").split("\n")), position, format);
+  if (!scope) return null;
+  const typed = content.slice(scope.from, position);
   const options =
-    place.what === "key"
-      ? keysAt(schema, place.path).map(({ name }) => name)
-      : valuesAt(schema, place.path).map(String);
+    scope.kind === "key"
+      ? getSchemaProperties(schema, scope.path).map(({ name }) => name)
+      : getSchemaValues(schema, scope.path).map(String);
   return `${typed}: ${options.join(" ")}`;
 }
 

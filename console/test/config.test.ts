@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { quiet } from "./quiet.ts";
+import { waitForIdle } from "./quiet.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     for (const name of ["anna", "ben"]) await node.addUser(name, `a password of ${name}`, { role: "publisher" });
     await node.addUser("vera", "a password of vera", { role: "viewer" });
@@ -18,11 +18,11 @@ const { node } = console;
 
 const yaml = "# the shop\nserver:\n  port: 8080\n  name: shop\npool:\n  size: 10\n";
 
-const pageOf = (key: string) => {
+const pagePath = (key: string) => {
   const [env = "", app = "", cluster = "", ...name] = key.split("/").map(encodeURIComponent);
   return `/apps/${app}/${env}/${cluster}/${name.join("/")}`;
 };
-const live = (key: string) => node.ask<string>("GET", `configs/${key}`);
+const live = (key: string) => node.request<string>("GET", `configs/${key}`);
 const becomesLive = (key: string, content: string) =>
   eventually(`${key} is ${content}`, async () => (await live(key)) === content);
 
@@ -38,7 +38,7 @@ const publishTo = (page: Page, env: string) => page.getByRole("button", { name: 
 test("a changed value is live four clicks after the start page", async () => {
   const key = "prod/shop/default/application.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(pageOf(key));
+  const page = await console.open(pagePath(key));
   await page.locator(".cm-line").first().waitFor();
   await page.getByRole("link", { name: "config-center" }).click();
 
@@ -65,7 +65,7 @@ test("a changed value is live four clicks after the start page", async () => {
 test("by keyboard alone: Ctrl-S saves the draft, Ctrl-Enter twice publishes it with a comment", async () => {
   const key = "dev/shop/default/application.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(`${pageOf(key)}?line=6`);
+  const page = await console.open(`${pagePath(key)}?line=6`);
   await page.locator(".cm-focused").waitFor();
   await page.keyboard.press("End");
   await page.keyboard.type("0");
@@ -74,26 +74,26 @@ test("by keyboard alone: Ctrl-S saves the draft, Ctrl-Enter twice publishes it w
   assert.equal(await live(key), yaml);
   await page.keyboard.press("Control+Enter");
   await page.getByRole("textbox", { name: "Comment" }).and(page.locator(":focus")).waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await page.keyboard.type("more room");
   await page.keyboard.press("Control+Enter");
   await page.getByText("Release 2 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("10", "100"));
-  const { items } = await node.ask<{ items: { comment: string }[] }>("GET", `releases/${key}`);
+  const { items } = await node.request<{ items: { comment: string }[] }>("GET", `releases/${key}`);
   assert.equal(items[0]?.comment, "more room");
-  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", "drafts?environment=dev")).items, []);
+  assert.deepEqual((await node.request<{ items: unknown[] }>("GET", "drafts?environment=dev")).items, []);
 });
 
 test("mistakes are shown at their line while one types, and are not published", async () => {
   const key = "dev/shop/default/mistakes.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(pageOf(key), { dark: true });
+  const page = await console.open(pagePath(key), { dark: true });
   await goToLine(page, "name: shop");
   await page.keyboard.type("\nport: 1");
   const problem = page.getByRole("list", { name: "Problems" }).getByRole("button", { name: /Line 5.*port/ });
   await problem.waitFor();
   await page.locator(".cm-lint-marker-error").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await publish(page);
   assert.ok(await page.getByRole("button", { name: "Publish to dev" }).isDisabled());
 });
@@ -102,7 +102,7 @@ test("two people edit at once: what is on different lines is joined, for the sam
   const key = "staging/shop/default/application.yaml";
   await node.publish(key, yaml);
   const [anna, ben] = (await Promise.all(
-    ["anna", "ben"].map((username) => console.open(pageOf(key), { username, password: `a password of ${username}` })),
+    ["anna", "ben"].map((username) => console.open(pagePath(key), { username, password: `a password of ${username}` })),
   )) as [Page, Page];
   await goToLine(ben, "size: 10");
   await ben.keyboard.type("0");
@@ -136,8 +136,8 @@ test("two people edit at once: what is on different lines is joined, for the sam
 test("another person's draft is looked at before it is replaced", async () => {
   const key = "dev/shop/default/draft.yaml";
   await node.publish(key, yaml);
-  await node.ask("PUT", `drafts/${key}`, yaml.replace("8080", "9090"), await node.logIn("anna", "a password of anna"));
-  const page = await console.open(pageOf(key));
+  await node.request("PUT", `drafts/${key}`, yaml.replace("8080", "9090"), await node.logIn("anna", "a password of anna"));
+  const page = await console.open(pagePath(key));
   await page.getByText("anna has a draft, based on release 1.").waitFor();
   await goToLine(page, "size: 10");
   await page.keyboard.type("0");
@@ -146,15 +146,15 @@ test("another person's draft is looked at before it is replaced", async () => {
   await page.locator(".cm-line", { hasText: "port: 9090" }).first().waitFor();
   await page.getByRole("button", { name: "Save draft" }).click();
   await page.getByText("Draft by admin, based on release 1").waitFor();
-  assert.equal(await node.ask("GET", `drafts/${key}`), yaml.replace("8080", "9090").replace("10", "100"));
+  assert.equal(await node.request("GET", `drafts/${key}`), yaml.replace("8080", "9090").replace("10", "100"));
 });
 
 test("a publish waits for a node that is away, and for a new login", async () => {
   const key = "dev/shop/default/away.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(pageOf(key), { username: "ben", password: "a password of ben" });
+  const page = await console.open(pagePath(key), { username: "ben", password: "a password of ben" });
   await goToLine(page, "port: 8080");
-  await quiet(page);
+  await waitForIdle(page);
   await node.stop("SIGKILL");
   await page.keyboard.type("1");
   await publish(page);
@@ -180,7 +180,7 @@ test("what was typed is there again after the page was closed; that of a secret 
   const [key, secret] = ["dev/shop/default/kept.yaml", "dev/shop/default/secret.properties"] as const;
   await node.publish(key, yaml);
   await node.publish(secret, "password=hunter2\n", "secret=true");
-  const page = await console.open(pageOf(key));
+  const page = await console.open(pagePath(key));
   await goToLine(page, "port: 8080");
   await page.keyboard.type("1");
   await page.getByText("Not saved").waitFor();
@@ -193,7 +193,7 @@ test("what was typed is there again after the page was closed; that of a secret 
     .click();
   await page.locator(".cm-line", { hasText: /port: 8080$/ }).waitFor();
 
-  await page.goto(`${console.url}/console${pageOf(secret)}`);
+  await page.goto(`${console.url}/console${pagePath(secret)}`);
   await page.getByRole("button", { name: "Reveal" }).waitFor();
   assert.doesNotMatch(await page.content(), /hunter2/);
   await page.getByRole("button", { name: "Reveal" }).click();
@@ -206,7 +206,7 @@ test("what was typed is there again after the page was closed; that of a secret 
 test("what was typed is still there after a look at another tab, and can be undone", async () => {
   const key = "dev/shop/default/looks.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(pageOf(key));
+  const page = await console.open(pagePath(key));
   await goToLine(page, "port: 8080");
   await page.keyboard.type("1");
   await page.getByRole("tab", { name: "History" }).click();
@@ -221,7 +221,7 @@ test("without permission, the text of a secret config is hidden, and can be repl
   const key = "dev/shop/default/hidden.properties";
   await node.publish(key, "password=hunter2\n", "secret=true");
   await node.publish(key, "password=hunter3\n");
-  const veras = await console.open(pageOf(key), { username: "vera", password: "a password of vera" });
+  const veras = await console.open(pagePath(key), { username: "vera", password: "a password of vera" });
   await veras
     .getByText("This config is secret. You do not have permission to view it, so it appears as ***.")
     .waitFor();
@@ -229,7 +229,7 @@ test("without permission, the text of a secret config is hidden, and can be repl
   await veras.getByRole("tab", { name: "History" }).click();
   await veras.getByText("You do not have permission to view its content.").waitFor();
 
-  const annas = await console.open(pageOf(key), { username: "anna", password: "a password of anna" });
+  const annas = await console.open(pagePath(key), { username: "anna", password: "a password of anna" });
   await annas.getByText("To publish a new release, replace *** with the full content.").waitFor();
   await annas.getByRole("button", { name: "More actions" }).click();
   await annas.getByRole("menuitem", { name: "Download" }).waitFor();
@@ -246,23 +246,23 @@ test("without permission, the text of a secret config is hidden, and can be repl
 test("two tabs with one config have one text, until it is published in one of them", async () => {
   const key = "dev/shop/default/tabs.yaml";
   await node.publish(key, yaml);
-  const one = await console.open(pageOf(key));
-  const two = await console.openIn(one.context(), pageOf(key));
-  await two.locator(".cm-line", { hasText: "port: 8080" }).waitFor();
-  await goToLine(one, "port: 8080");
-  await one.keyboard.type("1");
-  await two.locator(".cm-line", { hasText: "port: 80801" }).waitFor();
-  await goToLine(two, "size: 10");
-  await two.keyboard.type("0");
-  await one.locator(".cm-line", { hasText: "size: 100" }).waitFor();
-  await two.close({ runBeforeUnload: true });
-  await one.reload();
-  await one.getByText("These are your earlier edits").waitFor();
+  const page = await console.open(pagePath(key));
+  const padTwoDigits = await console.openIn(page.context(), pagePath(key));
+  await padTwoDigits.locator(".cm-line", { hasText: "port: 8080" }).waitFor();
+  await goToLine(page, "port: 8080");
+  await page.keyboard.type("1");
+  await padTwoDigits.locator(".cm-line", { hasText: "port: 80801" }).waitFor();
+  await goToLine(padTwoDigits, "size: 10");
+  await padTwoDigits.keyboard.type("0");
+  await page.locator(".cm-line", { hasText: "size: 100" }).waitFor();
+  await padTwoDigits.close({ runBeforeUnload: true });
+  await page.reload();
+  await page.getByText("These are your earlier edits").waitFor();
 
-  const three = await console.openIn(one.context(), pageOf(key));
+  const three = await console.openIn(page.context(), pagePath(key));
   await three.getByText("These are your earlier edits").waitFor();
-  await publish(one);
-  await publishTo(one, "dev");
+  await publish(page);
+  await publishTo(page, "dev");
   await becomesLive(key, yaml.replace("8080", "80801").replace("10", "100"));
   await three.getByText("Not saved").waitFor({ state: "hidden" });
   await three.locator(".cm-line", { hasText: "size: 100" }).waitFor();
@@ -273,7 +273,7 @@ test("the table changes one value, and leaves every other byte as it was", async
   const key = "dev/shop/default/features.properties";
   const content = "# switches\r\n  gift.cards = false\r\nbanner:\\u6625\\u8282 \\\r\n   sale\r\n";
   await node.publish(key, content);
-  const page = await console.open(`${pageOf(key)}?tab=table`);
+  const page = await console.open(`${pagePath(key)}?tab=table`);
   await page.getByRole("textbox", { name: "Value of gift.cards" }).fill("true");
   await page.keyboard.press("Enter");
   await page.getByRole("tabpanel", { name: "Table" }).getByText("Not saved").waitFor();
@@ -285,7 +285,7 @@ test("the table changes one value, and leaves every other byte as it was", async
 test("several values of the table are changed one after the other, by keyboard alone", async () => {
   const key = "dev/shop/default/values.yaml";
   await node.publish(key, yaml);
-  const page = await console.open(`${pageOf(key)}?tab=table`);
+  const page = await console.open(`${pagePath(key)}?tab=table`);
   await page.getByRole("textbox", { name: "Value of server.port" }).fill("80801");
   await page.keyboard.press("Tab");
   await page.locator('input[value="80801"]').waitFor(); // the table shows the new text
@@ -298,14 +298,14 @@ test("several values of the table are changed one after the other, by keyboard a
 
 test("a new config begins with an empty text; a deleted one can be restored", async () => {
   const key = "test/shop/default/new.yaml";
-  await node.ask("PUT", "environments/test", {});
-  const page = await console.open(pageOf(key));
+  await node.request("PUT", "environments/test", {});
+  const page = await console.open(pagePath(key));
   await page.locator(".cm-focused").waitFor();
   await page.keyboard.type("a: 1");
   await publish(page);
   await publishTo(page, "test");
   await page.getByText("Release 1 is live in test.").waitFor();
-  await node.ask("DELETE", `configs/${key}`);
+  await node.request("DELETE", `configs/${key}`);
   await page.getByText("admin deleted this config.").waitFor();
   await page.getByRole("button", { name: "Restore" }).click();
   await page.getByRole("button", { name: "Roll back test to release 1" }).click();
@@ -321,7 +321,7 @@ test("a viewer sees the team, which can grant more; markup is text", async () =>
     `${markup}\n<script>document.title='hacked'</script>`,
     `comment=${encodeURIComponent(markup)}`,
   );
-  const page = await console.open(pageOf(key), { username: "vera", password: "a password of vera" });
+  const page = await console.open(pagePath(key), { username: "vera", password: "a password of vera" });
   await page.getByRole("heading", { level: 1, name: markup }).waitFor();
   await page.locator(".cm-line", { hasText: "<script>" }).waitFor();
   await page.getByText(`Ask an administrator of team ${markup}`).waitFor();
@@ -339,22 +339,22 @@ test("a document of 1 MiB is quick to type in", async () => {
       .slice(0, 1_040_000)
       .replace(/\n[^\n]*$/, "\n"),
   );
-  const page = await console.open(pageOf(key));
+  const page = await console.open(pagePath(key));
   await goToLine(page, "port: 0");
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   const processorTime = async () =>
     (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration")?.value ?? 0;
-  const begun = await processorTime();
+  const startedAt = await processorTime();
   for (let key = 0; key < 20; key++) await page.keyboard.press("1");
   await page.locator(".cm-line", { hasText: `port: 0${"1".repeat(20)}` }).waitFor();
-  const perKey = ((await processorTime()) - begun) / 20;
+  const perKey = ((await processorTime()) - startedAt) / 20;
   assert.ok(perKey < 0.05, `${perKey} s of processor time for a key`);
 });
 
 test("the editor offers each action once, and its tabs fit in one row beside a panel", async () => {
   await console.node.publish("dev/once/default/a.yaml", "pool: 1\n");
-  await console.node.ask("PUT", "gray/dev/once/default/a.yaml?gray=canary", { content: "pool: 2\n", percent: 50 });
+  await console.node.request("PUT", "gray/dev/once/default/a.yaml?gray=canary", { content: "pool: 2\n", percent: 50 });
   await console.node.addUser("olga", "a password of olga", { role: "developer" });
   const page = await console.open("/apps/once/dev/default/a.yaml", {
     username: "olga",

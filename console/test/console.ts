@@ -1,6 +1,6 @@
 // A node with its console, and browsers that are logged in. Of a test file:
 //
-//   const console = useConsole();
+//   const console = setUpConsole();
 //   test("…", async () => {
 //     const page = await console.open("/apps", { language: "zh" });
 //
@@ -12,16 +12,16 @@ import { after, afterEach, before } from "node:test";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import type { ViteDevServer } from "vite";
 
-import { launch, newContext, type View } from "./browser.ts";
+import { launchBrowser, newContext, type ViewOptions } from "./browser.ts";
 import { addManyApplications, Cluster } from "./cluster.ts";
 import { Node, TIMEOUT, type Server } from "./node.ts";
 import { watchRequests } from "./quiet.ts";
 
-export class Console {
+export class ConsoleFixture {
   browser!: Browser;
   private vite?: ViteDevServer;
   private built?: { url: string; stop(): Promise<void> };
-  private readonly complaints: string[] = [];
+  private readonly browserErrors: string[] = [];
   private contexts: BrowserContext[] = [];
 
   constructor(readonly node: Server = new Node()) {}
@@ -29,10 +29,10 @@ export class Console {
   async start(settings?: Record<string, string>) {
     const from = process.env["CONSOLE"];
     await this.node.start(settings);
-    this.browser = await launch();
+    this.browser = await launchBrowser();
     if (from && from !== "vite") {
-      const { serveBuilt } = await import("./built.ts");
-      this.built = await serveBuilt(this.node.url, from?.includes("/") ? from : undefined);
+      const { serveBuild } = await import("./built.ts");
+      this.built = await serveBuild(this.node.url, from?.includes("/") ? from : undefined);
       return;
     }
     if (from !== "vite") return;
@@ -51,7 +51,7 @@ export class Console {
     await this.vite?.close();
     await this.built?.stop();
     await this.node.remove();
-    if (this.complaints.length > 0) throw new Error(`the browser complained:\n${this.complaints.join("\n")}`);
+    if (this.browserErrors.length > 0) throw new Error(`the browser complained:\n${this.browserErrors.join("\n")}`);
   }
 
   get url() {
@@ -59,14 +59,14 @@ export class Console {
   }
 
   // `path` behind /console. Exceptions and refused styles or scripts on the page fail the test file.
-  async open(path: string, view: View & { username?: string; password?: string } = {}): Promise<Page> {
+  async open(path: string, view: ViewOptions & { username?: string; password?: string } = {}): Promise<Page> {
     const context = await newContext(this.browser, view);
     this.contexts.push(context);
-    const answer = await context.request.post(`${this.url}/v1/session`, {
+    const response = await context.request.post(`${this.url}/v1/session`, {
       data: { username: view.username ?? "admin", password: view.password ?? this.node.password },
       headers: { "X-Requested-With": "config-center-console" },
     });
-    if (!answer.ok()) throw new Error(await answer.text());
+    if (!response.ok()) throw new Error(await response.text());
     return this.openIn(context, path);
   }
 
@@ -80,13 +80,13 @@ export class Console {
   async openIn(context: BrowserContext, path: string): Promise<Page> {
     const page = await context.newPage();
     page.setDefaultTimeout(TIMEOUT);
-    page.on("pageerror", (error) => this.complaints.push(error.stack ?? error.message));
+    page.on("pageerror", (error) => this.browserErrors.push(error.stack ?? error.message));
     page.on(
       "console",
       (line) =>
         /Content Security Policy|React/.test(line.text()) &&
         line.type() === "error" &&
-        this.complaints.push(line.text()),
+        this.browserErrors.push(line.text()),
     );
     watchRequests(page);
     await page.goto(`${this.url}/console${path}`);
@@ -102,14 +102,14 @@ interface Options {
   keepPages?: boolean; // pages stay open from one test to the next. An open page draws each change again
 }
 
-export function useConsole({
+export function setUpConsole({
   settings,
   cluster = Boolean(process.env["CLUSTER"]),
   empty = false,
   prepare,
   keepPages = false,
-}: Options = {}): Console {
-  const console = new Console(cluster ? new Cluster() : new Node());
+}: Options = {}): ConsoleFixture {
+  const console = new ConsoleFixture(cluster ? new Cluster() : new Node());
   before(async () => {
     await console.start(settings);
     if (cluster && !empty) await addManyApplications(console.node);

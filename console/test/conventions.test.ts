@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 import { goTo } from "./quiet.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     for (const size of [10, 20]) await node.publish("prod/shop/default/a.yaml", `pool: ${size}\n`);
-    await node.ask("PUT", "environments/prod", {
+    await node.request("PUT", "environments/prod", {
       freezes: [{ from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z" }],
     });
   },
@@ -22,8 +22,8 @@ const redTexts = (page: Page) =>
   page.locator("main *:visible:not(.cm-editor *)").evaluateAll((elements) =>
     elements.flatMap((element) => {
       const { color, backgroundColor } = getComputedStyle(element);
-      const isRed = [color, backgroundColor].some((one) => {
-        const [red = 0, green = 0, blue = 0] = (one.match(/\d+/g) ?? []).map(Number);
+      const isRed = [color, backgroundColor].some((color) => {
+        const [red = 0, green = 0, blue = 0] = (color.match(/\d+/g) ?? []).map(Number);
         return red > 2 * green && Math.abs(green - blue) < 16;
       });
       return isRed ? [element.textContent] : [];

@@ -5,11 +5,11 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 import { questions } from "./questions.ts";
 
 delete process.env["CONSOLE"]; // it is in the program only
-const console = useConsole();
+const console = setUpConsole();
 
 async function openSearch(path: string) {
   const page = await console.open(path, {});
@@ -18,7 +18,7 @@ async function openSearch(path: string) {
 }
 
 // The first three results. An empty question removes the earlier results first.
-async function ask(page: Page, question: string) {
+async function request(page: Page, question: string) {
   const [field, results] = [page.getByRole("combobox"), page.getByRole("option")];
   await field.fill("");
   await results.first().waitFor({ state: "detached" });
@@ -55,10 +55,10 @@ for (const [language, path] of [
   test(`everyday questions in ${language} find their page among the first three results`, async () => {
     const page = await openSearch(path);
     const missed: string[] = [];
-    for (const [english, chinese, ...answers] of questions) {
+    for (const [english, chinese, ...expectedPages] of questions) {
       const question = language === "English" ? english : chinese;
-      const found = (await ask(page, question)).map((result) => result.page);
-      if (!found.some((name) => answers.includes(name))) missed.push(`${question}: ${found.join(", ")}`);
+      const result = (await request(page, question)).map((result) => result.page);
+      if (!result.some((name) => expectedPages.includes(name))) missed.push(`${question}: ${result.join(", ")}`);
     }
     assert.deepEqual(missed, []);
   });
@@ -66,28 +66,28 @@ for (const [language, path] of [
 test("a runbook is found by its alert and shows its name, but guides come first", async () => {
   const page = await openSearch("/../docs/");
   for (const question of ["ConfigCenterNoLeader", "configcenternoleader"])
-    assert.equal((await ask(page, question))[0]?.title, "ConfigCenterNoLeader");
-  assert.equal((await ask(page, "ping exporter"))[0]?.title, "HostDown", "by the text below its other headings");
-  assert.ok((await ask(page, "backup")).every((result) => result.page !== "runbooks"));
+    assert.equal((await request(page, question))[0]?.title, "ConfigCenterNoLeader");
+  assert.equal((await request(page, "ping exporter"))[0]?.title, "HostDown", "by the text below its other headings");
+  assert.ok((await request(page, "backup")).every((result) => result.page !== "runbooks"));
 });
 
 test("search completes a word, corrects a typing mistake, and marks what it found", async () => {
   const page = await openSearch("/../docs/");
   for (const question of ["kubern", "kuberentes"]) {
-    const [first] = await ask(page, question);
+    const [first] = await request(page, question);
     assert.ok(first?.marked.includes("kubernetes"), question);
   }
 });
 
 test("a page leads to itself in the other language, and asks nobody but the node", async () => {
   const page = await console.open("/../docs/backup.html", {});
-  const asked: string[] = [];
-  page.on("request", (request) => asked.push(new URL(request.url()).origin));
+  const requested: string[] = [];
+  page.on("request", (request) => requested.push(new URL(request.url()).origin));
   const other = page.locator("a.md-select__link[hreflang=zh]");
   await page.goto(new URL((await other.getAttribute("href")) ?? "", page.url()).href);
   assert.equal(new URL(page.url()).pathname, "/docs/zh/backup.html");
   assert.equal(await page.locator("html").getAttribute("lang"), "zh");
-  assert.deepEqual([...new Set(asked)], [console.url]);
+  assert.deepEqual([...new Set(requested)], [console.url]);
 });
 
 test("a picture is served as it was taken: only studio.ts reduces its colors", async () => {

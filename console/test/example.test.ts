@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
+import { findViolations } from "./axe.ts";
 import { newContext } from "./browser.ts";
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole({ empty: true });
+const console = setUpConsole({ empty: true });
 const { node } = console;
 
-const list = async (path: string) => (await node.ask<{ items: Record<string, unknown>[] }>("GET", path)).items;
+const list = async (path: string) => (await node.request<{ items: Record<string, unknown>[] }>("GET", path)).items;
 const contents = () =>
   Promise.all(["applications", "configs", "drafts", "gray", "schemas", "change-requests"].map(list)).then((all) =>
     all.flat(),
@@ -38,7 +38,7 @@ test("the login page causes no refusal; the address of the demo logs in, and los
   const page = await console.openIn(context, `/#demo=${encodeURIComponent(node.password)}`);
   await page.getByRole("list", { name: "First steps" }).waitFor();
   assert.equal(page.url(), `${console.url}/console/`);
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await context.close();
 });
 
@@ -54,7 +54,7 @@ test("the example changes only its own applications, and can be removed", async 
   assert.deepEqual(await others(), before);
   for (const { application } of await list("configs")) assert.match(String(application), /^petclinic-/);
   assert.match(
-    await node.ask("GET", "configs/staging/petclinic-visits/default/application.yml"),
+    await node.request("GET", "configs/staging/petclinic-visits/default/application.yml"),
     /db\.staging.*size: 25/s,
   );
 
@@ -63,7 +63,7 @@ test("the example changes only its own applications, and can be removed", async 
   await page.getByRole("link", { name: "Applications" }).click();
   await remove(page);
   assert.deepEqual(
-    new Set((await contents()).map((one) => one["application"] ?? one["name"])),
+    new Set((await contents()).map((record) => record["application"] ?? record["name"])),
     new Set(["petclinic-vets"]),
   );
   await node.addApplication("petclinic-vets", { description: "Veterinarians and their specialties" });
@@ -72,20 +72,20 @@ test("the example changes only its own applications, and can be removed", async 
 });
 
 test("a load that fails half-way says so, and offers the removal", async () => {
-  await node.ask("PUT", "schemas/prod/*/*/*", '{"required": ["team"]}');
+  await node.request("PUT", "schemas/prod/*/*/*", '{"required": ["team"]}');
   const page = await console.open("/apps");
   await load(page);
   await page.getByText("The example was only partly loaded.").waitFor();
   await remove(page);
   assert.deepEqual(
-    (await contents()).map((one) => one["pattern"]),
+    (await contents()).map((record) => record["pattern"]),
     ["prod/*/*/*"],
   );
-  await node.ask("DELETE", "schemas/prod/*/*/*");
+  await node.request("DELETE", "schemas/prod/*/*/*");
 });
 
 test("the example is not loaded into a protected environment, nor offered to others than administrators", async () => {
-  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await node.request("PUT", "environments/prod", { approvals: 1 });
   const page = await console.open("/");
   await load(page);
   await page.getByText("prod has approvals or freeze times").waitFor();

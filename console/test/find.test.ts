@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 
 const yaml = `server:
   port: 8080
@@ -11,7 +11,7 @@ spring:
     host: r1
 `;
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     for (const application of ["shop", "payment"]) {
       await node.addApplication(application);
@@ -151,13 +151,13 @@ test("instances with an old version are marked when a new one is published", asy
 test("a config says how many instances read it only when the node has answered", async () => {
   await console.node.publish("dev/shop/default/unread.txt", "1");
   const page = await console.open("/apps");
-  const asked = new Promise<() => Promise<void>>((resolve) => {
+  const requested = new Promise<() => Promise<void>>((resolve) => {
     void page.route(/instances\/counts/, (route) => resolve(() => route.continue()), { times: 1 });
   });
   await page.goto(`${console.url}/console/apps/shop/dev/default/unread.txt`);
-  const answer = await asked;
+  const response = await requested;
   await page.getByText("Release 1").first().waitFor();
   assert.equal(await page.getByText("No instances are reading it.").count(), 0);
-  await answer();
+  await response();
   await page.getByText("No instances are reading it.").waitFor();
 });

@@ -1,13 +1,13 @@
 // Programs that wait for one config and report on it, as the agent does.
 import { eventually, type Server } from "./node.ts";
 
-export const reason = "<b>pool</b> must be positive";
+export const refusalReason = "<b>pool</b> must be positive";
 
 // They refuse a content with "pool: 0". Their names are shop-1, shop-2, …
 export class Fleet {
   private readonly stopped = new AbortController();
   private readonly running: Promise<void>[] = [];
-  private access = "";
+  private accessKey = "";
 
   constructor(
     private readonly node: Server,
@@ -17,14 +17,14 @@ export class Fleet {
   // Returns when all are listed. Without `waits`, each reads and reports only once.
   async start(count: number, { waits = true } = {}): Promise<this> {
     const application = this.key.split("/")[1]!;
-    this.access = (await this.node.ask<{ key: string }>("POST", "keys", { application })).key;
+    this.accessKey = (await this.node.request<{ key: string }>("POST", "keys", { application })).key;
     for (let number = 1; number <= count; number++) {
       const name = `${application}-${number}`;
-      const revision = await this.take(name);
-      if (waits) this.running.push(this.follow(name, revision));
+      const revision = await this.fetchAndReport(name);
+      if (waits) this.running.push(this.watch(name, revision));
     }
     await eventually("all instances are listed", async () => {
-      const { items } = await this.node.ask<{ items: { instances: number }[] }>(
+      const { items } = await this.node.request<{ items: { instances: number }[] }>(
         "GET",
         `instances/counts?address=${this.key}`,
       );
@@ -39,19 +39,19 @@ export class Fleet {
   }
 
   // Reads the config, and reports. Returns its revision.
-  async take(name: string) {
+  async fetchAndReport(name: string) {
     const config = await this.send(name, `configs/${this.key}`);
     const revision = Number(config.headers.get("X-Config-Revision"));
-    const verdict = (await config.text()).includes("pool: 0") ? { state: "refused", reason } : { state: "applied" };
+    const verdict = (await config.text()).includes("pool: 0") ? { state: "refused", reason: refusalReason } : { state: "applied" };
     await this.send(name, "instances/reports", { ...verdict, configs: [{ address: this.key, revision }] });
     return revision;
   }
 
-  private async follow(name: string, revision: number) {
+  private async watch(name: string, revision: number) {
     try {
       for (;;) {
         await (await this.send(name, "watch", { wait: "30s", items: [{ address: this.key, revision }] })).text();
-        revision = await this.take(name);
+        revision = await this.fetchAndReport(name);
       }
     } catch (error) {
       if (!this.stopped.signal.aborted) throw error;
@@ -59,17 +59,17 @@ export class Fleet {
   }
 
   private async send(name: string, path: string, body?: object) {
-    const answer = await fetch(`${this.node.url}/v1/${path}`, {
+    const response = await fetch(`${this.node.url}/v1/${path}`, {
       method: body ? "POST" : "GET",
       headers: {
-        Authorization: `Bearer ${this.access}`,
+        Authorization: `Bearer ${this.accessKey}`,
         "X-Config-Instance": name,
         "Content-Type": "application/json",
       },
       body: body && JSON.stringify(body),
       signal: path.startsWith("watch") ? this.stopped.signal : undefined,
     });
-    if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`);
-    return answer;
+    if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
+    return response;
   }
 }

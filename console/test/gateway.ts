@@ -15,9 +15,9 @@ export async function startGateway(node: () => string) {
       return void response.writeHead(404).end();
     }
     const options = { method: incoming.method, headers: incoming.headers };
-    const outgoing = request(node() + target.slice(path.length), options, (answer) => {
-      response.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(response);
+    const outgoing = request(node() + target.slice(path.length), options, (upstream) => {
+      response.writeHead(upstream.statusCode ?? 502, upstream.headers);
+      upstream.pipe(response);
     });
     outgoing.on("error", () => response.destroy());
     response.on("close", () => outgoing.destroy());

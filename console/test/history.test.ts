@@ -3,20 +3,20 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
-const revisionOf = async (key: string, content: string) =>
-  (await node.ask<{ revision: number }>("PUT", `configs/${key}`, content)).revision;
+const getRevision = async (key: string, content: string) =>
+  (await node.request<{ revision: number }>("PUT", `configs/${key}`, content)).revision;
 
 test("the content of an abandoned gray release is one click from the start page", async () => {
   const key = "dev/cart/default/a.yaml";
   await node.publish(key, "timeout: 3000\n");
-  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
-  await node.ask("DELETE", `gray/${key}?gray=canary`);
+  await node.request("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
+  await node.request("DELETE", `gray/${key}?gray=canary`);
   const page = await console.open("/?application=cart");
   await page
     .getByRole("listitem")
@@ -35,7 +35,7 @@ test("each release of an imported history can be chosen, although they share one
     content: `a: ${day}`,
   }));
   const manifest = { configs: { "default/a.yaml": { format: "yaml", release, earlier: [first, second] } } };
-  const pack = `import io, sys, zipfile
+  const buildArchive = `import io, sys, zipfile
 with zipfile.ZipFile(packed := io.BytesIO(), "w") as files:
     files.writestr("default/a.yaml", "a: 3")
     files.writestr(".config-center.json", sys.argv[1])
@@ -44,7 +44,7 @@ sys.stdout.buffer.write(packed.getvalue())`;
   const imported = await fetch(`${node.url}/v1/import/dev/moved?migration=true&source=apollo`, {
     method: "POST",
     headers: { Authorization: `Bearer ${await node.logIn("admin", node.password)}` },
-    body: execFileSync("python3", ["-c", pack, JSON.stringify(manifest)]),
+    body: execFileSync("python3", ["-c", buildArchive, JSON.stringify(manifest)]),
   });
   assert.equal(imported.status, 200);
   const page = await console.open("/apps/moved/dev/default/a.yaml?tab=history");
@@ -52,7 +52,7 @@ sys.stdout.buffer.write(packed.getvalue())`;
   await page.getByRole("button", { name: "Roll back to release 1" }).click();
   await page.getByRole("button", { name: "Roll back dev to release 1" }).click();
   await page.getByRole("button", { name: "Release 4" }).first().waitFor();
-  assert.equal(await node.ask("GET", "configs/dev/moved/default/a.yaml"), "a: 1");
+  assert.equal(await node.request("GET", "configs/dev/moved/default/a.yaml"), "a: 1");
 });
 
 test("a rollback warns of an old password, and shows the result with the current one", async () => {
@@ -67,14 +67,14 @@ test("a rollback warns of an old password, and shows the result with the current
   assert.deepEqual(await changes.getByText("timeout 30 → 3000").locator("..").allInnerTexts(), ["timeout 30 → 3000"]);
   await page.getByRole("button", { name: "Roll back dev to release 1" }).click();
   await page.getByText("with the current passwords").waitFor();
-  assert.equal(await node.ask("GET", `configs/${key}`), "timeout: 3000\npassword: new-hunter3\n");
+  assert.equal(await node.request("GET", `configs/${key}`), "timeout: 3000\npassword: new-hunter3\n");
 });
 
 test("going back abandons a newer gray release, and names the shared config that stays", async () => {
   const key = "dev/mail/default/a.yaml";
-  const revision = await revisionOf(key, "timeout: 3000\n");
+  const revision = await getRevision(key, "timeout: 3000\n");
   await node.publish("dev/application/default/application.yaml", "level: debug\n");
-  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
+  await node.request("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
   const page = await console.open("/?environment=dev&application=mail");
   await page.getByRole("button", { name: "Restore to a point in time" }).click();
   const dialog = page.getByRole("dialog");
@@ -82,10 +82,10 @@ test("going back abandons a newer gray release, and names the shared config that
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(revision));
   for (const text of ["timeout 11 → 3000", "This abandons the gray release canary.", "also read dev/application"])
     await dialog.getByText(text).waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await page.getByText("1 config was rolled back").waitFor();
-  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", `gray?address=${key}`)).items, []);
+  assert.deepEqual((await node.request<{ items: unknown[] }>("GET", `gray?address=${key}`)).items, []);
 });
 
 test("a password in clear text leads to its config, which says that it comes from Git", async () => {
@@ -114,7 +114,7 @@ test("a password in clear text leads to its config, which says that it comes fro
 test("a release that was rolled back is not suggested again, but can be chosen", async () => {
   const key = "dev/feed/default/a.yaml";
   for (const timeout of [3000, 30]) await node.publish(key, `timeout: ${timeout}\n`);
-  await node.ask("POST", `releases/${key}?rollback=1`);
+  await node.request("POST", `releases/${key}?rollback=1`);
   const page = await console.open("/apps/feed/dev/default/a.yaml?tab=history");
   const toBad = page.getByRole("button", { name: /^Roll back (dev )?to release 2/ });
   await page.locator(".cm-merge-b").waitFor();

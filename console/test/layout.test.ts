@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Locator } from "playwright-core";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
 // Whether the element, or a box around it, hides a part of its content.
-const isCut = (text: Locator) =>
+const isTruncated = (text: Locator) =>
   text.evaluate((element) => {
     for (let box: Element | null = element; box; box = box.parentElement) {
       const overflows = box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight + 1;
@@ -24,7 +24,7 @@ test("the page Instances shows the whole name of a config", async () => {
   await node.read(key);
   for (const width of [1280, 390]) {
     const page = await console.open("/instances", { width });
-    assert.equal(await isCut(page.getByRole("link", { name: "application-datasource.yaml" })), false, `${width} px`);
+    assert.equal(await isTruncated(page.getByRole("link", { name: "application-datasource.yaml" })), false, `${width} px`);
   }
 });
 
@@ -33,5 +33,5 @@ test("a phone shows the whole name of a role", async () => {
   const grant = { role: "publisher", application: "payment-gateway", environment: "staging" };
   await node.addUser("anna", "a-long-password-1", grant);
   const page = await console.open("/access", { width: 390 });
-  assert.equal(await isCut(page.getByRole("table").getByText("payment-gateway")), false);
+  assert.equal(await isTruncated(page.getByRole("table").getByText("payment-gateway")), false);
 });

@@ -4,26 +4,26 @@ import { test, type TestContext } from "node:test";
 import { focusManager, QueryClient, QueryObserver, type QueryMeta } from "@tanstack/react-query";
 import type { Page } from "playwright-core";
 
-import { dependsOn, dependsOnListed, type Change } from "../src/api/dependencies.ts";
-import { changesSince, refresher } from "../src/api/live.ts";
-import { useConsole } from "./console.ts";
+import { dependsOn, dependsOnListed, type ChangeEvent } from "../src/api/dependencies.ts";
+import { changesSince, createQueryRefresher } from "../src/api/live.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { quiet } from "./quiet.ts";
+import { waitForIdle } from "./quiet.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     for (const app of ["shop", "other"]) await node.publish(`prod/${app}/default/a.yaml`, "a: 0\n");
   },
 });
 const { node } = console;
 
-const publishIn = (application: string): Change[] => [{ kind: "config", environment: "prod", application }];
+const publishIn = (application: string): ChangeEvent[] => [{ kind: "config", environment: "prod", application }];
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 // A query whose first request is running.
 function observe(t: TestContext, meta: QueryMeta | undefined) {
   const client = new QueryClient();
-  const { refresh, stop } = refresher(client);
+  const { refresh, stop } = createQueryRefresher(client);
   const queryFn = t.mock.fn(async () => ["prod/shop/default/a.yaml"]);
   new QueryObserver(client, { queryKey: ["query"], queryFn, meta }).subscribe(() => undefined);
   t.after(() => (stop(), client.clear()));
@@ -39,7 +39,7 @@ test("data is requested again after a commit during its first request", async (t
 test("a commit repeats the queries that depend on it", async (t) => {
   const ofShop = dependsOn(["config"], { app: "shop" });
   const listed = dependsOnListed<string[]>("gray", (keys) => keys);
-  const cases: [QueryMeta | undefined, Change[] | undefined, boolean][] = [
+  const cases: [QueryMeta | undefined, ChangeEvent[] | undefined, boolean][] = [
     [ofShop, publishIn("shop"), true],
     [ofShop, publishIn("other"), false],
     [ofShop, [], false],
@@ -81,11 +81,11 @@ test("a hidden tab asks when it is visible again", async (t) => {
 
 async function openIdle(path: string) {
   const page = await console.open(path);
-  await quiet(page);
+  await waitForIdle(page);
   const paths: string[] = [];
   page.on("request", (request) => paths.push(new URL(request.url()).pathname));
   // Instances are polled, because they change without a commit.
-  return { page, requested: () => paths.filter((one) => /^\/v1\/(?!instances)/.test(one)) };
+  return { page, requested: () => paths.filter((path) => /^\/v1\/(?!instances)/.test(path)) };
 }
 
 // Slowly enough that each one could cause requests.
@@ -120,12 +120,12 @@ for (const [path, feed] of [
 ] as const)
   test(`${feed} is requested once in 10 s, and shows the last publish`, async () => {
     const { page, requested } = await openIdle(path);
-    const begun = Date.now();
+    const startedAt = Date.now();
     await publishOthers(page, feed.slice(4));
     await page.getByText(`${feed.slice(4)}-5`).waitFor();
-    const feeds = requested().filter((one) => one !== "/v1/environments"); // for the badge in a new row
+    const feeds = requested().filter((item) => item !== "/v1/environments"); // for the badge in a new row
     assert.deepEqual([...new Set(feeds)], [feed]);
-    assert.ok(feeds.length <= 2 + (Date.now() - begun) / 10_000, feeds.join());
+    assert.ok(feeds.length <= 2 + (Date.now() - startedAt) / 10_000, feeds.join());
   });
 
 test("the audit log has no gap after more than a page of new records", async () => {

@@ -3,9 +3,9 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { newContext } from "./browser.ts";
-import { Console, useConsole } from "./console.ts";
+import { ConsoleFixture, setUpConsole } from "./console.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   prepare: async (node) => {
     await node.publish("dev/shop/default/name.txt", "shop");
     for (const name of ["anna", "王芳"]) await node.addUser(name, `a password of ${name}`, { role: "developer" });
@@ -53,7 +53,7 @@ test("a page never acts as another user who has logged in on another tab", async
   await page.keyboard.press("Control+S");
   const dialog = page.getByRole("dialog", { name: "anna has logged in" });
   await dialog.getByRole("textbox", { name: "Password" }).fill("a password of 王芳");
-  assert.deepEqual((await console.node.ask<{ items: object[] }>("GET", "drafts")).items, []);
+  assert.deepEqual((await console.node.request<{ items: object[] }>("GET", "drafts")).items, []);
   await dialog.getByRole("button", { name: "Log in" }).click();
   await page.getByText("Draft by 王芳, based on release 1").waitFor();
 
@@ -76,14 +76,14 @@ test("the node's refusal is in the language of the page", async () => {
 });
 
 test("a new node says where the administrator's password is, but not in production", async (t) => {
-  const loginPageOf = async (of: Console) => {
+  const loginPageOf = async (of: ConsoleFixture) => {
     const page = await of.openIn(await newContext(of.browser), "/");
     await page.getByRole("button", { name: "Log in" }).waitFor();
     return page.getByRole("main").innerText();
   };
   assert.match(await loginPageOf(console), /admin-password/);
 
-  const production = new Console();
+  const production = new ConsoleFixture();
   t.after(() => production.stop());
   await production.start({
     APP_ENV: "production",

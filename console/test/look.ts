@@ -5,31 +5,31 @@
 // writes out/apps-en-1280.png, …-zh-1280.png, …-zh-390-dark.png, and prints what the browser complained about.
 import { mkdirSync, readFileSync } from "node:fs";
 
-import { launch, newContext, type View } from "./browser.ts";
+import { launchBrowser, newContext, type ViewOptions } from "./browser.ts";
 
-const [url, username, passwordFile, folder, ...pages] = process.argv.slice(2) as [
+const [url, username, passwordFile, directory, ...pages] = process.argv.slice(2) as [
   string,
   string,
   string,
   string,
   ...string[],
 ];
-const views: View[] = [
+const views: ViewOptions[] = [
   { language: "en" },
   { language: "zh" },
   { language: "en", dark: true },
   { language: "zh", width: 390 },
 ];
 
-mkdirSync(folder, { recursive: true });
-const browser = await launch();
+mkdirSync(directory, { recursive: true });
+const browser = await launchBrowser();
 for (const view of views) {
   const context = await newContext(browser, view);
-  const answer = await context.request.post(`${url}/v1/session`, {
+  const response = await context.request.post(`${url}/v1/session`, {
     data: { username, password: readFileSync(passwordFile, "utf8").trim() },
     headers: { "X-Requested-With": "config-center-console" },
   });
-  if (!answer.ok()) throw new Error(await answer.text());
+  if (!response.ok()) throw new Error(await response.text());
   const page = await context.newPage();
   page.on(
     "console",
@@ -45,7 +45,7 @@ for (const view of views) {
       .catch(() => console.log(`${path}: no title`));
     await page.waitForTimeout(600); // pictures only; tests wait for what they look for
     const name = path.replace(/[^\w]+/g, "-").replace(/^-|-$/g, "") || "start";
-    const file = `${folder}/${name}-${view.language}-${view.width ?? 1280}${view.dark ? "-dark" : ""}.png`;
+    const file = `${directory}/${name}-${view.language}-${view.width ?? 1280}${view.dark ? "-dark" : ""}.png`;
     await page.screenshot({ path: file });
     console.log(file);
   }

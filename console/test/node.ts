@@ -2,49 +2,49 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer, type ListenOptions, type Server } from "node:net";
+import { createServer, type ListenOptions, type Server as NetServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-export const program =
+export const binaryPath =
   process.env["CONFIG_CENTER_BINARY"] ?? join(import.meta.dirname, "../../build/release/config-center");
 
 // Only ends a hang: tests wait for events.
 export const TIMEOUT = Number(process.env["TIMEOUT"] ?? 120_000);
 
-const listen = (where: ListenOptions) =>
-  new Promise<Server | undefined>((resolve) => {
-    const server: Server = createServer().unref();
-    server.once("error", () => resolve(undefined)).listen(where, () => resolve(server));
+const listen = (options: ListenOptions) =>
+  new Promise<NetServer | undefined>((resolve) => {
+    const server: NetServer = createServer().unref();
+    server.once("error", () => resolve(undefined)).listen(options, () => resolve(server));
   });
 
 // Node.js 20 fills such names with zeros, so tests in other languages do so, too.
 const reservation = (port: number) => ({ path: `\0config-center test, port ${port}`.padEnd(108, "\0") });
 
-async function takePort(port: number): Promise<boolean> {
+async function reservePort(port: number): Promise<boolean> {
   if (!(await listen(reservation(port)))) return false;
   const probe = await listen({ port, host: "127.0.0.1" });
   if (probe) await new Promise((resolve) => probe.close(resolve));
   return !!probe;
 }
 
-// Reserved until this process ends, as by tests/harness/ports.py, with the port `beside` above it. The system gives
+// Reserved until this process ends, as by tests/harness/ports.py, with the port `offset` above it. The system gives
 // these ports to no connection.
-export async function freePort(beside = 0): Promise<number> {
+export async function freePort(offset = 0): Promise<number> {
   for (;;) {
     const port = randomInt(15_000, 31_000);
-    if ((await takePort(port)) && (!beside || (await takePort(port + beside)))) return port;
+    if ((await reservePort(port)) && (!offset || (await reservePort(port + offset)))) return port;
   }
 }
 
-export async function eventually<T>(what: string, look: () => Promise<T | undefined | false>): Promise<T> {
-  let refusal: unknown;
+export async function eventually<T>(description: string, check: () => Promise<T | undefined | false>): Promise<T> {
+  let lastError: unknown;
   for (const end = Date.now() + TIMEOUT; Date.now() < end;) {
-    const found = await look().catch((error: unknown) => void (refusal = error));
-    if (found) return found;
+    const result = await check().catch((error: unknown) => void (lastError = error));
+    if (result) return result;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error(`this did not happen: ${what}`, { cause: refusal });
+  throw new Error(`this did not happen: ${description}`, { cause: lastError });
 }
 
 // What answers requests: one node, or a cluster behind its load balancer.
@@ -61,29 +61,29 @@ export abstract class Server {
   abstract remove(): Promise<void>;
 
   async logIn(username: string, password: string): Promise<string> {
-    const answer = await fetch(`${this.url}/v1/login`, {
+    const response = await fetch(`${this.url}/v1/login`, {
       method: "POST",
       headers: { "Content-Type": "application/json" },
       body: JSON.stringify({ username, password }),
     });
-    if (!answer.ok) throw new Error(await answer.text());
-    return ((await answer.json()) as { token: string }).token;
+    if (!response.ok) throw new Error(await response.text());
+    return ((await response.json()) as { token: string }).token;
   }
 
   // As a program that is listed as an instance.
-  async read(key: string, instance = "instance-1"): Promise<void> {
+  async read(address: string, instance = "instance-1"): Promise<void> {
     this.token ||= await this.logIn("admin", this.password);
     const headers = { Authorization: `Bearer ${this.token}`, "X-Config-Instance": instance };
-    const answer = await fetch(`${this.url}/v1/configs/${key}`, { headers });
-    if (!answer.ok) throw new Error(`${key}: ${answer.status} ${await answer.text()}`);
+    const response = await fetch(`${this.url}/v1/configs/${address}`, { headers });
+    if (!response.ok) throw new Error(`${address}: ${response.status} ${await response.text()}`);
   }
 
   // As the administrator; throws what is refused. `path` begins behind /v1/.
-  async ask<T = unknown>(method: string, path: string, body?: string | object, token?: string): Promise<T> {
+  async request<T = unknown>(method: string, path: string, body?: string | object, token?: string): Promise<T> {
     // node:test runs all "before" hooks of a file at the same time.
     if (!this.hasStarted) await eventually("the node has started", async () => this.hasStarted);
     this.token ||= await this.logIn("admin", this.password);
-    const answer = await fetch(`${this.url}/v1/${path}`, {
+    const response = await fetch(`${this.url}/v1/${path}`, {
       method,
       headers: {
         Authorization: `Bearer ${token ?? this.token}`,
@@ -91,28 +91,28 @@ export abstract class Server {
       },
       body: typeof body === "object" ? JSON.stringify(body) : body,
     });
-    const text = await answer.text();
-    if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`);
-    return (answer.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : text) as T;
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
+    return (response.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : text) as T;
   }
 
-  async addApplication(name: string, about: { team?: string; [member: string]: unknown } = {}) {
-    if (about.team) await this.ask("PUT", `teams/${encodeURIComponent(about.team)}`, {});
-    await this.ask("PUT", `applications/${name}`, about);
+  async addApplication(name: string, options: { team?: string; [member: string]: unknown } = {}) {
+    if (options.team) await this.request("PUT", `teams/${encodeURIComponent(options.team)}`, {});
+    await this.request("PUT", `applications/${name}`, options);
   }
 
-  async publish(key: string, content: string, query = "") {
-    await this.ask("PUT", `configs/${key}${query && `?${query}`}`, content);
+  async publish(address: string, content: string, query = "") {
+    await this.request("PUT", `configs/${address}${query && `?${query}`}`, content);
   }
 
   async addUser(name: string, password: string, ...grants: object[]) {
-    await this.ask("PUT", `users/${name}`, { password });
-    for (const grant of grants) await this.ask("POST", `users/${name}/grants`, grant);
+    await this.request("PUT", `users/${name}`, { password });
+    for (const grant of grants) await this.request("POST", `users/${name}/grants`, grant);
   }
 }
 
 export class Node extends Server {
-  readonly folder = mkdtempSync(join(tmpdir(), "console-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "console-"));
   port = 0;
   private metricsPort = 0;
   private process?: ChildProcess;
@@ -120,15 +120,15 @@ export class Node extends Server {
   private settings: Record<string, string> = {};
 
   async start(settings: Record<string, string> = {}): Promise<this> {
-    if (this.process && !this.hasEnded) return this;
+    if (this.process && !this.hasExited) return this;
     this.settings = { ...this.settings, ...settings };
     this.port ||= await freePort(1000); // clients of Nacos use the second
     this.metricsPort ||= await freePort();
     // It dies with the test.
-    this.process = spawn("setpriv", ["--pdeathsig", "KILL", "--", program, "serve"], {
+    this.process = spawn("setpriv", ["--pdeathsig", "KILL", "--", binaryPath, "serve"], {
       env: {
         ...process.env,
-        DATA_DIR: join(this.folder, "data"),
+        DATA_DIR: join(this.directory, "data"),
         CONFIG_CENTER_SERVER_PORT: String(this.port),
         CONFIG_CENTER_MONITORING_PROMETHEUS_PORT: String(this.metricsPort),
         ...this.settings,
@@ -137,22 +137,22 @@ export class Node extends Server {
     });
     this.process.stdout?.on("data", (text) => (this.log += text));
     this.process.stderr?.on("data", (text) => (this.log += text));
-    const isReady = async () => this.hasEnded || (await fetch(`${this.url}/readyz?for=writes`)).ok;
+    const isReady = async () => this.hasExited || (await fetch(`${this.url}/readyz?for=writes`)).ok;
     await eventually("the node serves", isReady).catch((error: Error) => {
       throw new Error(`${error.message}\n${this.log}`);
     });
-    if (this.hasEnded) throw new Error(`the node has ended:\n${this.log}`);
+    if (this.hasExited) throw new Error(`the node has ended:\n${this.log}`);
     this.hasStarted = true;
     return this;
   }
 
-  private get hasEnded() {
+  private get hasExited() {
     return this.process?.exitCode !== null || this.process.signalCode !== null;
   }
 
   async stop(signal: NodeJS.Signals = "SIGTERM") {
     const { process } = this;
-    if (!process || this.hasEnded) return;
+    if (!process || this.hasExited) return;
     const ended = new Promise((resolve) => process.once("exit", resolve));
     process.kill(signal);
     await ended;
@@ -160,7 +160,7 @@ export class Node extends Server {
 
   async remove() {
     await this.stop("SIGKILL");
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   get url() {
@@ -170,13 +170,13 @@ export class Node extends Server {
   get password() {
     return (
       this.settings["CONFIG_CENTER_ADMIN_PASSWORD"] ??
-      readFileSync(join(this.folder, "data", "admin-password"), "utf8").trim()
+      readFileSync(join(this.directory, "data", "admin-password"), "utf8").trim()
     );
   }
 }
 
 // Nodes 1, 2, … of one group.
-export async function startGroup(count: number, settings: Record<string, string> = {}): Promise<Node[]> {
+export async function startCluster(count: number, settings: Record<string, string> = {}): Promise<Node[]> {
   const nodes = Array.from({ length: count }, () => new Node());
   const ports = await Promise.all(nodes.map(() => freePort()));
   const common = {

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { Console } from "./console.ts";
-import { startGroup, type Node } from "./node.ts";
+import { ConsoleFixture } from "./console.ts";
+import { startCluster, type Node } from "./node.ts";
 
 let nodes: Node[] = [];
-let console: Console;
+let console: ConsoleFixture;
 
 before(async () => {
-  nodes = await startGroup(3);
-  console = new Console(nodes[0]);
+  nodes = await startCluster(3);
+  console = new ConsoleFixture(nodes[0]);
   await console.start();
 });
 
@@ -23,8 +23,8 @@ test("a node whose disk hangs is named, with its oldest work, and so is one that
   await page.route("**/v1/cluster", async (route) => {
     const status = (await (await route.fetch()).json()) as { members: { node: number }[] };
     const stalled = { stalled: true, oldest_work: { kind: "write", age_ms: 7000 } };
-    const troubles: Record<number, object> = { 2: { left_behind: true }, 3: stalled };
-    const members = status.members.map((member) => ({ ...member, ...troubles[member.node] }));
+    const faults: Record<number, object> = { 2: { left_behind: true }, 3: stalled };
+    const members = status.members.map((member) => ({ ...member, ...faults[member.node] }));
     await route.fulfill({ json: { ...status, members } });
   });
   await page.getByText("are slow, stalled or left behind").waitFor();

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { newContext } from "./browser.ts";
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 import { startGateway } from "./gateway.ts";
 import { TIMEOUT } from "./node.ts";
 
 delete process.env["CONSOLE"]; // the node makes the links of each page
-const console = useConsole({ prepare: (node) => node.publish("dev/shop/default/conf/application.yaml", "pool: 5\n") });
+const console = setUpConsole({ prepare: (node) => node.publish("dev/shop/default/conf/application.yaml", "pool: 5\n") });
 
 test("nothing leaves the path, from the login to the logout", async (context) => {
   const gateway = await startGateway(() => console.node.url);

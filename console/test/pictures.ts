@@ -4,11 +4,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 
-import { Console } from "./console.ts";
+import { ConsoleFixture } from "./console.ts";
 import { Fleet } from "./fleet.ts";
 import { eventually, type Server } from "./node.ts";
-import { quiet } from "./quiet.ts";
-import { pastClock, requireFonts, root, savePicture } from "./studio.ts";
+import { waitForIdle } from "./quiet.ts";
+import { createFakeClock, requireFonts, root, saveImage } from "./studio.ts";
 
 const samples = join(root, "tests/data/petclinic-config");
 
@@ -35,17 +35,17 @@ const words = {
 };
 type Words = (typeof words)["en"];
 
-const shop = (place: string, { pool = 10, timeout = 200 } = {}) =>
-  `pool:\n  size: ${pool}\nredis:\n  host: redis.${place}.example.com\n  timeout: ${timeout}\n`;
+const shop = (environment: string, { pool = 10, timeout = 200 } = {}) =>
+  `pool:\n  size: ${pool}\nredis:\n  host: redis.${environment}.example.com\n  timeout: ${timeout}\n`;
 
 const HOUR = 60;
 const DAY = 24 * HOUR;
 
-async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) => void) {
+async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) => void) {
   const user = async (name: string, ...grants: object[]) => {
     await node.addUser(name, "a password of pictures", ...grants);
     const token = await node.logIn(name, "a password of pictures");
-    return (method: string, path: string, body: string | object) => node.ask(method, path, body, token);
+    return (method: string, path: string, body: string | object) => node.request(method, path, body, token);
   };
   await node.addApplication("petclinic", { team: "samples", parsers: ["spring-boot"] });
   await node.addApplication("shop", { team: "retail" });
@@ -58,10 +58,10 @@ async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) 
   await user("maria", { role: "viewer" }, { role: "operator" });
   const comment = (text: string) => `comment=${encodeURIComponent(text)}`;
 
-  for (const [place, days] of Object.entries({ dev: 6, staging: 5, prod: 4 })) {
+  for (const [environment, days] of Object.entries({ dev: 6, staging: 5, prod: 4 })) {
     setMinutesAgo(days * DAY);
-    for (const file of readdirSync(samples).filter((one) => one.endsWith(".yml")))
-      await node.publish(`${place}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
+    for (const file of readdirSync(samples).filter((item) => item.endsWith(".yml")))
+      await node.publish(`${environment}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
   }
   setMinutesAgo(3 * DAY);
   await node.publish("prod/shop/default/tokens.properties", "api.token=t0ps3cret\n", "secret=true");
@@ -73,24 +73,24 @@ async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) 
 
   setMinutesAgo(5 * HOUR);
   const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
-  await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(said.taken)}`, gateway);
-  await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
+  await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(text.taken)}`, gateway);
+  await node.request("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
   setMinutesAgo(47);
-  const gray = { content: "orders:\n  per-minute: 900\n", comment: said.sale };
+  const gray = { content: "orders:\n  per-minute: 900\n", comment: text.sale };
   const limits = "prod/shop/default/limits.yaml";
   const steps = { percents: [50, 100], every: "1h", then_promote: true };
   await lilei("PUT", `gray/${limits}?gray=canary`, { ...gray, percent: 25, steps });
   setMinutesAgo(26);
   await lilei(
     "PUT",
-    `configs/prod/shop/default/application.yaml?${comment(said.slow)}`,
+    `configs/prod/shop/default/application.yaml?${comment(text.slow)}`,
     shop("prod", { timeout: 500 }),
   );
   setMinutesAgo(12);
-  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await node.request("PUT", "environments/prod", { approvals: 1 });
   await anna("POST", "change-requests", {
-    title: said.smaller,
-    description: said.why,
+    title: text.smaller,
+    description: text.why,
     configs: [{ address: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
   setMinutesAgo(0);
@@ -99,44 +99,44 @@ async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) 
 
 requireFonts();
 for (const language of ["en", "zh"] as const) {
-  const said = words[language];
-  const sample = new Console();
-  const clock = pastClock(7 * DAY);
+  const text = words[language];
+  const sample = new ConsoleFixture();
+  const clock = createFakeClock(7 * DAY);
   await sample.start({ ...clock.environment, CONFIG_CENTER_SECURITY_JWT_EXPIRATION: "8d" });
-  const fleets = await fill(sample.node, said, clock.setMinutesAgo);
+  const fleets = await seed(sample.node, text, clock.setMinutesAgo);
   await eventually(
     "the node knows all instances",
-    async () => !(await sample.node.ask<{ filling?: boolean }>("GET", "instances?limit=1")).filling,
+    async () => !(await sample.node.request<{ filling?: boolean }>("GET", "instances?limit=1")).filling,
   );
 
   const take = async (
     name: string,
     height: number,
     path: string,
-    shown: string,
-    act?: (page: Page) => Promise<void>,
+    visible: string,
+    run?: (page: Page) => Promise<void>,
   ) => {
     if (process.argv.length > 2 && !process.argv.includes(name)) return;
     const page = await sample.open(path, { language });
     await page.setViewportSize({ width: 1280, height });
-    await page.getByText(shown).first().waitFor();
-    await act?.(page);
+    await page.getByText(visible).first().waitFor();
+    await run?.(page);
     await page.mouse.move(0, 0);
-    await quiet(page);
-    savePicture(`console-${name}-${language}.png`, [{ png: await page.screenshot({ animations: "disabled" }) }]);
+    await waitForIdle(page);
+    saveImage(`console-${name}-${language}.png`, [{ png: await page.screenshot({ animations: "disabled" }) }]);
     await page.context().close();
   };
   const press = (name: string | RegExp) => (page: Page) => page.getByRole("button", { name }).first().click();
 
   await take("start", 566, "/", "8090");
-  await take("rollback", 560, "/", "8090", press(said.rollBack));
+  await take("rollback", 560, "/", "8090", press(text.rollBack));
   await take("application", 720, "/apps/shop", "per-minute");
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
   await take("review", 816, "/changes/1", "pool.size");
   await take("gray", 538, "/apps/shop/prod/default/limits.yaml?tab=gray", "shop-10");
-  await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
+  await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(text.promote));
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
   await take("secret", 500, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
   await take("users", 630, "/access", "maria");

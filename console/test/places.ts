@@ -21,7 +21,7 @@ export const emptyPages = [
 
 const config = "/apps/shop/prod/default/application.yaml";
 
-export const fullPages = [
+export const seededPages = [
   ...emptyPages,
   "/passwords",
   "/search?q=port",
@@ -70,22 +70,22 @@ export const names = [
   "t1",
 ];
 
-export async function fill(node: Server) {
+export async function seed(node: Server) {
   for (const application of ["shop", "bare"]) await node.addApplication(application, { team: "d1" });
   for (const environment of ["dev", "staging", "prod"]) {
-    const place = `${environment}/shop/default`;
-    await node.publish(`${place}/application.yaml`, `server:\n  port: ${environment === "prod" ? 80 : 8080}\n`);
-    await node.publish(`${place}/features.properties`, "a=1\nb=2\n");
-    await node.publish(`${place}/passwords.yaml`, "p: 1\n", "secret=true");
+    const scope = `${environment}/shop/default`;
+    await node.publish(`${scope}/application.yaml`, `server:\n  port: ${environment === "prod" ? 80 : 8080}\n`);
+    await node.publish(`${scope}/features.properties`, "a=1\nb=2\n");
+    await node.publish(`${scope}/passwords.yaml`, "p: 1\n", "secret=true");
   }
-  const one = "prod/shop/default/application.yaml";
-  await node.read(one); // an instance that will be outdated
-  await node.publish(one, "server:\n  port: 81\n", "comment=c1");
-  await node.ask("PUT", `drafts/${one}`, "server:\n  port: 82\n");
-  await node.ask("PUT", `gray/${one}?gray=canary`, { content: "server:\n  port: 83\n", percent: 50 });
-  await node.ask("PUT", "schemas/*/shop/*/application.yaml", { type: "object" });
+  const item = "prod/shop/default/application.yaml";
+  await node.read(item); // an instance that will be outdated
+  await node.publish(item, "server:\n  port: 81\n", "comment=c1");
+  await node.request("PUT", `drafts/${item}`, "server:\n  port: 82\n");
+  await node.request("PUT", `gray/${item}?gray=canary`, { content: "server:\n  port: 83\n", percent: 50 });
+  await node.request("PUT", "schemas/*/shop/*/application.yaml", { type: "object" });
   const change = { address: "staging/shop/default/features.properties", content: "a=2\n" };
-  await node.ask("POST", "change-requests", { title: "t1", configs: [change] });
-  await node.ask("PUT", "notifications/subscriptions/team", { address: "http://192.0.2.1/" });
+  await node.request("POST", "change-requests", { title: "t1", configs: [change] });
+  await node.request("PUT", "notifications/subscriptions/team", { address: "http://192.0.2.1/" });
   await node.addUser("lin", "a-long-password-1", { role: "developer", application: "shop" });
 }

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
-const settings = (place: string, pool: number, ttl: number) =>
-  `nodes: r1.${place}:6379\ndocs: https://${place}.example.com\npool: ${pool}\nttl: ${ttl}\n`;
+const settings = (environment: string, pool: number, ttl: number) =>
+  `nodes: r1.${environment}:6379\ndocs: https://${environment}.example.com\npool: ${pool}\nttl: ${ttl}\n`;
 
 test("after a publish the config is promoted; addresses stay, and a later change in the target is marked", async () => {
   await node.publish("dev/shop/default/a.yaml", settings("dev", 1, 1));
@@ -26,7 +26,7 @@ test("after a publish the config is promoted; addresses stay, and a later change
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
   await row("nodes").getByText("Keeps its value in staging").waitFor();
   await row("pool").getByText("admin changed this in staging more recently than the source").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await row("pool").getByRole("button", { name: "Always keep this key" }).click();
   await row("pool").getByText("Keeps its value in staging").waitFor();
   await row("docs").getByRole("checkbox").click();
@@ -39,20 +39,20 @@ test("after a publish the config is promoted; addresses stay, and a later change
   await page.getByRole("button", { name: "Save as drafts" }).click();
   await page.getByText("1 draft saved in staging").waitFor();
   assert.equal(
-    await node.ask("GET", "drafts/staging/shop/default/a.yaml"),
+    await node.request("GET", "drafts/staging/shop/default/a.yaml"),
     settings("staging", 50, 10).replace("//staging", "//dev"),
   );
-  const { applications } = await node.ask<{ applications: unknown }>("GET", "environment-keys");
+  const { applications } = await node.request<{ applications: unknown }>("GET", "environment-keys");
   assert.deepEqual(applications, [{ application: "shop", patterns: ["pool", "*.size"] }]);
 });
 
 test("a config that differs only in its addresses is not marked as different", async () => {
-  for (const [place, pool] of [
+  for (const [environment, pool] of [
     ["staging", 2],
     ["prod", 1],
   ] as const) {
-    await node.publish(`${place}/cart/default/redis.yaml`, settings(place, 1, 1));
-    await node.publish(`${place}/cart/default/app.yaml`, settings(place, pool, 1));
+    await node.publish(`${environment}/cart/default/redis.yaml`, settings(environment, 1, 1));
+    await node.publish(`${environment}/cart/default/app.yaml`, settings(environment, pool, 1));
   }
   const page = await console.open("/apps/cart");
   await page.getByRole("link", { name: "app.yaml: staging differs from prod" }).waitFor();

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Page } from "playwright-core";
 
-import { launch, newContext } from "./browser.ts";
-import { eventually, program, TIMEOUT } from "./node.ts";
-import { goTo, quiet, watchRequests } from "./quiet.ts";
-import { pastClock, requireFonts, savePicture } from "./studio.ts";
+import { launchBrowser, newContext } from "./browser.ts";
+import { eventually, binaryPath, TIMEOUT } from "./node.ts";
+import { goTo, waitForIdle, watchRequests } from "./quiet.ts";
+import { createFakeClock, requireFonts, saveImage } from "./studio.ts";
 
 const words = {
   en: {
@@ -35,11 +35,11 @@ const showCaption = (page: Page, caption: string) =>
   }, caption);
 
 requireFonts();
-const browser = await launch();
+const browser = await launchBrowser();
 for (const language of ["en", "zh"] as const) {
-  const said = words[language];
-  const clock = pastClock(190);
-  const demo = spawn("setpriv", ["--pdeathsig", "KILL", "--", program, "demo", "--port", "0", "-o", "json"], {
+  const text = words[language];
+  const clock = createFakeClock(190);
+  const demo = spawn("setpriv", ["--pdeathsig", "KILL", "--", binaryPath, "demo", "--port", "0", "-o", "json"], {
     env: { ...process.env, ...clock.environment },
     stdio: ["ignore", "pipe", "inherit"],
   });
@@ -61,36 +61,36 @@ for (const language of ["en", "zh"] as const) {
     }),
   );
 
-  const frames: Parameters<typeof savePicture>[1] = [];
+  const frames: Parameters<typeof saveImage>[1] = [];
   const shoot = async (caption: string, milliseconds: number) => {
     await showCaption(page, caption);
     await page.mouse.move(0, 0);
     frames.push({ png: await page.screenshot({ animations: "disabled" }), milliseconds });
   };
-  const frame = (caption: string, milliseconds: number) => quiet(page).then(() => shoot(caption, milliseconds));
-  await frame(said.published, 1500);
-  await page.getByRole("button", { name: said.cell }).click();
-  await frame(said.published, 600);
+  const frame = (caption: string, milliseconds: number) => waitForIdle(page).then(() => shoot(caption, milliseconds));
+  await frame(text.published, 1500);
+  await page.getByRole("button", { name: text.cell }).click();
+  await frame(text.published, 600);
   await page.keyboard.type("-");
-  await frame(said.published, 250);
+  await frame(text.published, 250);
   await page.keyboard.type("1");
-  await frame(said.published, 1000);
+  await frame(text.published, 1000);
   await page.keyboard.press("Enter");
   await page.locator(".cm-line", { hasText: "-1" }).first().waitFor();
-  await frame(said.published, 2200);
+  await frame(text.published, 2200);
 
   // The rollout is over within a second, too soon for a picture. So the instances are paused until its page is open (the
   // node is another process), and the page is kept at the first response in which one of them has the change.
   const rollout = page.getByRole("region", { name: /^rollout-/ });
   demo.kill("SIGSTOP");
-  await page.getByRole("button", { name: said.publish }).click();
+  await page.getByRole("button", { name: text.publish }).click();
   await rollout.locator("[data-new]").waitFor();
-  await quiet(page);
+  await waitForIdle(page);
   const taken = rollout
     .locator("[data-new]")
     .getByText("stg-gateway-")
     .waitFor()
-    .then(() => shoot(said.reached, 3000));
+    .then(() => shoot(text.reached, 3000));
   await page.route(/\/v1\//, (route) => taken.then(() => route.continue()));
   await page.route(
     /\/v1\/instances\?/,
@@ -107,11 +107,11 @@ for (const language of ["en", "zh"] as const) {
   await taken;
   await rollout.waitFor({ state: "detached" });
   await page.getByText("must not be negative").first().waitFor();
-  await frame(said.stopped, 5000);
+  await frame(text.stopped, 5000);
 
   await page.context().close();
   demo.kill();
   await once(demo, "exit");
-  savePicture(`demo-${language}.gif`, frames);
+  saveImage(`demo-${language}.gif`, frames);
 }
 await browser.close();

@@ -5,15 +5,15 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
 const key = "prod/shop/default/application.yaml";
 const page = "/apps/shop/prod/default/application.yaml";
 const yaml = "pool:\n  size: 10\n  wait: 5\n";
 
-const console = useConsole({
+const console = setUpConsole({
   settings: { CONFIG_CENTER_NOTIFICATIONS_RECEIVERS: "any" },
   prepare: async (node) => {
     await node.addApplication("shop");
@@ -23,7 +23,7 @@ const console = useConsole({
 const { node } = console;
 
 const live = (header: Record<string, string> = {}) =>
-  fetch(`${node.url}/v1/configs/${key}`, { headers: header }).then((answer) => answer.text());
+  fetch(`${node.url}/v1/configs/${key}`, { headers: header }).then((response) => response.text());
 
 test("a changed text goes to some instances first, and then to all", async () => {
   const opened = await console.open(page);
@@ -40,8 +40,8 @@ test("a changed text goes to some instances first, and then to all", async () =>
 
   const canary = opened.getByRole("region", { name: "canary" });
   await canary.getByText("blue").waitFor();
-  assert.deepEqual(await violations(opened), []);
-  const { key: access } = await node.ask<{ key: string }>("POST", "keys", { application: "shop" });
+  assert.deepEqual(await findViolations(opened), []);
+  const { key: access } = await node.request<{ key: string }>("POST", "keys", { application: "shop" });
   const authorization = { Authorization: `Bearer ${access}` };
   assert.equal(await live(authorization), yaml);
   assert.match(
@@ -61,22 +61,22 @@ test("a changed text goes to some instances first, and then to all", async () =>
 });
 
 test("what is typed in a form stays when another user changes the gray release or the schema", async () => {
-  await node.ask("PUT", `gray/${key}?gray=blue`, { percent: 10, content: "pool:\n  size: 20\n" });
+  await node.request("PUT", `gray/${key}?gray=blue`, { percent: 10, content: "pool:\n  size: 20\n" });
   const grays = await console.open(`${page}?tab=gray`);
   const blue = grays.getByRole("region", { name: "blue" });
   await blue.getByRole("button", { name: "Change", exact: true }).click();
   const comment = blue.getByRole("textbox", { name: "Comment" });
   await comment.fill("after the sale");
-  await node.ask("PUT", `gray/${key}?gray=blue`, { percent: 30 });
+  await node.request("PUT", `gray/${key}?gray=blue`, { percent: 30 });
   await blue.getByText("30% of instances").waitFor();
   await blue.getByRole("button", { name: "Save" }).click();
   await blue.getByRole("alert").getByText("has changed since revision").waitFor();
   assert.equal(await comment.inputValue(), "after the sale");
-  await node.ask("DELETE", `gray/${key}?gray=blue`);
+  await node.request("DELETE", `gray/${key}?gray=blue`);
 
   const pattern = "*/typed/*/a.yaml";
   await node.publish("prod/typed/default/a.yaml", "port: 80\n");
-  await node.ask("PUT", `schemas/${pattern}`, { properties: { port: { maximum: 100 } } });
+  await node.request("PUT", `schemas/${pattern}`, { properties: { port: { maximum: 100 } } });
   const schemas = await console.open("/apps/typed/prod/default/a.yaml?tab=schema");
   const schema = schemas.getByRole("region", { name: pattern });
   await schema.getByRole("button", { name: "Edit" }).click();
@@ -84,7 +84,7 @@ test("what is typed in a form stays when another user changes the gray release o
   await schemas.keyboard.type("typed");
   await node.addUser("ben", "a password of ben", { role: "admin" });
   const ben = await node.logIn("ben", "a password of ben");
-  await node.ask("PUT", `schemas/${pattern}`, { properties: { port: { maximum: 200 } } }, ben);
+  await node.request("PUT", `schemas/${pattern}`, { properties: { port: { maximum: 200 } } }, ben);
   await schema.getByText("Saved by ben").waitFor();
   assert.match((await schema.locator(".cm-content").textContent()) ?? "", /typed/);
 });
@@ -155,7 +155,7 @@ test("a schema that is being written stays while one looks at the text of the co
 test("a schema with keywords that have no effect is saved with a warning", async () => {
   const pattern = "*/legacy/*/a.yaml";
   await node.publish("prod/legacy/default/a.yaml", "port: 80\n");
-  await node.ask("PUT", `schemas/${pattern}`, {
+  await node.request("PUT", `schemas/${pattern}`, {
     $schema: "http://json-schema.org/draft-07/schema#",
     definitions: { port: { type: "integer" } },
     properties: { port: { $ref: "#/definitions/port", maximum: 1023 } },
@@ -181,14 +181,14 @@ test("what is promoted keeps addresses, and asks for those that the target lacks
   await opened.getByRole("button", { name: "Promote to prod" }).click();
   const dialog = opened.getByRole("dialog");
   await dialog.getByRole("textbox", { name: "spring.datasource.url" }).fill("jdbc:mysql://db/cart");
-  assert.deepEqual(await violations(opened), []);
+  assert.deepEqual(await findViolations(opened), []);
   await dialog.getByRole("button", { name: "Save as drafts" }).click();
   await opened.getByText("1 draft saved in prod").waitFor();
   assert.match(
-    await node.ask<string>("GET", "drafts/prod/cart/default/a.yaml"),
+    await node.request<string>("GET", "drafts/prod/cart/default/a.yaml"),
     /port: 2\n[^]*jdbc:mysql:\/\/db\/cart/,
   );
-  assert.equal(await node.ask("GET", "configs/prod/cart/default/a.yaml"), spring(1));
+  assert.equal(await node.request("GET", "configs/prod/cart/default/a.yaml"), spring(1));
 });
 
 test("what is promoted can be reviewed first", async () => {
@@ -205,7 +205,7 @@ test("what is promoted can be reviewed first", async () => {
 });
 
 test("a subscription is tested, and shows what was sent", async () => {
-  const receiver = createServer((_, answer) => answer.end("thanks")).listen(0, "127.0.0.1");
+  const receiver = createServer((_, response) => response.end("thanks")).listen(0, "127.0.0.1");
   await once(receiver, "listening");
   try {
     const { port } = receiver.address() as AddressInfo;
@@ -228,7 +228,7 @@ test("a subscription is tested, and shows what was sent", async () => {
 });
 
 test("a new subscription does not replace one with the same name", async () => {
-  await node.ask("PUT", "notifications/subscriptions/team", { address: "http://127.0.0.1:1/hook" });
+  await node.request("PUT", "notifications/subscriptions/team", { address: "http://127.0.0.1:1/hook" });
   const opened = await console.open("/settings?tab=notifications");
   await opened.getByRole("button", { name: "team", exact: true }).waitFor();
   await opened.getByRole("button", { name: "New subscription" }).click();
@@ -237,7 +237,7 @@ test("a new subscription does not replace one with the same name", async () => {
   await dialog.getByRole("textbox", { name: "Address" }).fill("http://127.0.0.1:2/hook");
   await dialog.getByRole("button", { name: "Add", exact: true }).click();
   await dialog.getByText("A subscription with this name already exists").waitFor();
-  const { address } = await node.ask<{ address: string }>("GET", "notifications/subscriptions/team");
+  const { address } = await node.request<{ address: string }>("GET", "notifications/subscriptions/team");
   assert.match(address, /127\.0\.0\.1:1\//);
 });
 
@@ -251,13 +251,13 @@ test("an environment gets approvals and a freeze time", async () => {
   await dialog.getByLabel("End time").fill("07:30");
   await dialog.getByRole("button", { name: "Add freeze time" }).click();
   await dialog.getByText("Thu 16:00-Mon 07:30 · Asia/Shanghai").waitFor();
-  const { approvals } = await node.ask<{ approvals: number }>("GET", "environments/staging");
+  const { approvals } = await node.request<{ approvals: number }>("GET", "environments/staging");
   assert.equal(approvals, 2);
 });
 
 test("on a phone, the palette leads to the approvals, which are removed only after a question", async () => {
-  await node.ask("PUT", "environments/careful", { approvals: 2 });
-  const approvals = async () => (await node.ask<{ approvals?: number }>("GET", "environments/careful")).approvals;
+  await node.request("PUT", "environments/careful", { approvals: 2 });
+  const approvals = async () => (await node.request<{ approvals?: number }>("GET", "environments/careful")).approvals;
   const opened = await console.open("/apps", { width: 390 });
   await opened.getByRole("heading", { name: "Applications" }).waitFor();
   await opened.keyboard.press("Control+k");
@@ -274,11 +274,11 @@ test("on a phone, the palette leads to the approvals, which are removed only aft
 });
 
 test("the reason of a weekly freeze time is shown when publishing", async () => {
-  await node.ask("PUT", "environments/closed", {});
+  await node.request("PUT", "environments/closed", {});
   await node.publish("closed/shop/default/a.txt", "open\n");
   const always = ["Mon 00:00-Fri 00:00", "Thu 00:00-Mon 01:00"];
   const freezes = always.map((weekly) => ({ weekly, zone: "UTC", reason: "stocktaking" }));
-  await node.ask("PUT", "environments/closed", { freezes });
+  await node.request("PUT", "environments/closed", { freezes });
   const mark = { name: /^closed is frozen until .*: stocktaking$/ };
   await (await console.open("/apps/shop")).getByRole("img", mark).waitFor();
   const opened = await console.open("/apps/shop/closed/default/a.txt");
@@ -291,7 +291,7 @@ test("the reason of a weekly freeze time is shown when publishing", async () => 
 
 test("two freeze times are removed one right after the other", async () => {
   const freezes = ["Mon 01:00-Mon 02:00", "Tue 01:00-Tue 02:00", "Wed 01:00-Wed 02:00"];
-  await node.ask("PUT", "environments/quiet", { freezes: freezes.map((weekly) => ({ weekly, zone: "UTC" })) });
+  await node.request("PUT", "environments/quiet", { freezes: freezes.map((weekly) => ({ weekly, zone: "UTC" })) });
   const opened = await console.open("/settings?tab=environments");
   await opened.getByRole("button", { name: "Freeze times for quiet" }).click();
   await opened.getByRole("button", { name: "Remove Mon" }).waitFor();
@@ -303,7 +303,7 @@ test("two freeze times are removed one right after the other", async () => {
     await confirm.waitFor({ state: "detached" });
   }
   await eventually("only one is left", async () => {
-    const { freezes: left } = await node.ask<{ freezes: { weekly: string }[] }>("GET", "environments/quiet");
+    const { freezes: left } = await node.request<{ freezes: { weekly: string }[] }>("GET", "environments/quiet");
     return left.length === 1 && left[0]?.weekly.startsWith("Wed");
   });
 });

@@ -2,28 +2,28 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole({
+const console = setUpConsole({
   cluster: true,
   prepare: async (node) => {
     for (const name of ["anna", "ben"]) await node.addUser(name, `a password of ${name}`, { role: "publisher" });
-    await node.ask("PUT", "environments/prod", { approvals: 1 });
+    await node.request("PUT", "environments/prod", { approvals: 1 });
   },
 });
 const { node } = console;
 
 const as = (username: string) => ({ username, password: `a password of ${username}` });
-const keyOf = (number: number) => `prod/unit-${String(number).padStart(3, "0")}/default/service.yaml`;
+const makeAddress = (number: number) => `prod/unit-${String(number).padStart(3, "0")}/default/service.yaml`;
 
 async function raised(number: number, timeout = 500) {
-  const key = keyOf(number);
-  return { address: key, content: (await node.ask<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
+  const key = makeAddress(number);
+  return { address: key, content: (await node.request<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
 }
 
 const open = async (configs: object[]) =>
-  (await node.ask<{ number: number }>("POST", "change-requests", { title: "Wait longer", configs })).number;
+  (await node.request<{ number: number }>("POST", "change-requests", { title: "Wait longer", configs })).number;
 
 test("a request of 15 configs has a summary and reviewers, and Approve is one click away", async () => {
   const number = await open(await Promise.all(Array.from({ length: 15 }, (_, index) => raised(index + 1))));
@@ -71,11 +71,11 @@ test("Approve waits for the difference", async () => {
 });
 
 test("a thread stands at its line, moves with it, and is outdated when the line changes", async () => {
-  const { address: key, content } = await raised(30);
-  const number = await open([{ address: key, content }]);
-  const correct = (text: string) => node.ask("PUT", `change-requests/${number}`, { configs: [{ address: key, content: text }] });
+  const { address, content } = await raised(30);
+  const number = await open([{ address, content }]);
+  const correct = (text: string) => node.request("PUT", `change-requests/${number}`, { configs: [{ address, content: text }] });
   const page = await console.open(`/changes/${number}`, as("ben"));
-  const line = content.split("\n").findIndex((each) => each.includes("500")) + 1;
+  const line = content.split("\n").findIndex((item) => item.includes("500")) + 1;
   await page.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: String(line) }).click();
   await page.getByRole("textbox", { name: "Comment on service.yaml" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.type("why 500?");
@@ -85,7 +85,7 @@ test("a thread stands at its line, moves with it, and is outdated when the line 
   await page.keyboard.type("Redis is far away");
   await page.keyboard.press("Control+Enter");
   await atLine.getByRole("paragraph").getByText("Redis is far away").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
 
   await correct(`# A new line\n${content}`);
   await page.getByText("# A new line").waitFor();

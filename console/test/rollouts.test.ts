@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import type { Locator, Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
-import { Fleet, reason } from "./fleet.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
+import { Fleet, refusalReason } from "./fleet.ts";
 import { eventually } from "./node.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
 // A config with "pool: 5", and its instances.
@@ -27,7 +27,7 @@ async function running(
   return { key, fleet, path: `/apps/${app}/${environment}/default/${name}` };
 }
 
-const requireSteps = (every: string) => node.ask("PUT", "environments/staging", { steps: { every } });
+const requireSteps = (every: string) => node.request("PUT", "environments/staging", { steps: { every } });
 
 async function publish(page: Page, pool: number) {
   await page.locator(".cm-line", { hasText: "pool" }).click();
@@ -57,7 +57,7 @@ test("Publish leads to the picture of the steps, with the instance that has the 
     ["10%", "50%", "100%", "Published"],
   );
   assert.equal(await picture.getByRole("button", { name: /^(Promote to all|Change)$/ }).count(), 0);
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
 
   await picture.getByRole("button", { name: "Pause" }).click();
   await steps.getByText("Paused").waitFor();
@@ -72,12 +72,12 @@ test("Pause and Abandon stop a rollout that has changed since the page showed it
   const stops = new RegExp(`/v1/gray/${key}\\?gray=`);
   await page.route(stops, async (route) => {
     const { search } = new URL(route.request().url());
-    for (const held of [true, false]) await node.ask("PUT", `gray/${key}${search}`, { held });
+    for (const held of [true, false]) await node.request("PUT", `gray/${key}${search}`, { held });
     await route.continue();
   });
   async function succeeds(button: Locator) {
-    const [answer] = await Promise.all([page.waitForResponse(stops), button.click()]);
-    assert.ok(answer.ok(), `${answer.request().method()}: ${answer.status()}`);
+    const [response] = await Promise.all([page.waitForResponse(stops), button.click()]);
+    assert.ok(response.ok(), `${response.request().method()}: ${response.status()}`);
   }
 
   await succeeds(picture.getByRole("button", { name: "Pause" }));
@@ -110,11 +110,11 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
 
   const later = await console.open(`${path}?tab=instances`, { width: 390 });
   const refusals = later.getByRole("list", { name: "Refused and lost instances" });
-  await refusals.getByText(reason).waitFor(); // as text, with its tags
+  await refusals.getByText(refusalReason).waitFor(); // as text, with its tags
   const name = /cart-\d/.exec(await refusals.innerText())![0];
   await later.getByRole("row", { name: new RegExp(`${name}.*applied`) }).waitFor();
-  await later.getByRole("table").getByText(reason).waitFor();
-  assert.deepEqual(await violations(later), []);
+  await later.getByRole("table").getByText(refusalReason).waitFor();
+  assert.deepEqual(await findViolations(later), []);
   await later.goto(`${console.url}/console/`);
   await later.getByText(new RegExp(`Stopped automatically:.*${name}`)).waitFor();
   await later.close();
@@ -130,7 +130,7 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
 test("drafts and change requests are rolled out too, and lead to the picture", async (t) => {
   await requireSteps("1h");
   const { key } = await running(t, "staging", "news", 2);
-  await node.ask("PUT", `drafts/${key}`, "pool: 6\n");
+  await node.request("PUT", `drafts/${key}`, "pool: 6\n");
   const page = await console.open("/apps/news");
   const dialog = page.getByRole("dialog");
   const confirm = async () => {
@@ -145,7 +145,7 @@ test("drafts and change requests are rolled out too, and lead to the picture", a
   await confirm();
 
   const configs = [{ address: (await running(t, "staging", "news", 2, { name: "b.yaml" })).key, content: "pool: 7\n" }];
-  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "More", configs });
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "More", configs });
   await page.goto(`${console.url}/console/changes/${number}`);
   await page.getByRole("button", { name: "Publish" }).click();
   await confirm();
@@ -158,8 +158,8 @@ test("a rollout that the leader has paused shows its problem, and offers the thr
   const page = await console.open("/apps");
   // The leader needs a lost instance for this, which takes many seconds.
   await page.route(/v1\/gray\?key/, async (route) => {
-    const { items } = await node.ask<{ items: object[] }>("GET", `gray?address=${key}`);
-    await route.fulfill({ json: { items: items.map((one) => ({ ...one, held: true, problem: "wiki-1 is lost" })) } });
+    const { items } = await node.request<{ items: object[] }>("GET", `gray?address=${key}`);
+    await route.fulfill({ json: { items: items.map((item) => ({ ...item, held: true, problem: "wiki-1 is lost" })) } });
   });
   await page.goto(`${console.url}/console${path}?tab=gray`);
   await page.getByRole("alert").getByText("wiki-1 is lost").waitFor();
@@ -186,28 +186,28 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   await share.fill("");
   await form.getByRole("checkbox", { name: "mail-3" }).check();
   await form.getByText("Selects 1 of 4 instances.").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await form.getByRole("textbox", { name: "Time per step" }).fill("1h");
   await form.locator(".cm-content").click();
   await page.keyboard.type("wait: 1");
   await form.getByRole("button", { name: "Start a gray release" }).click();
   await page.getByRole("group", { name: "New content" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
-  const { items } = await node.ask<{ items: { percent: number; members: string[] }[] }>("GET", `gray?address=${key}`);
+  const { items } = await node.request<{ items: { percent: number; members: string[] }[] }>("GET", `gray?address=${key}`);
   assert.deepEqual([items[0]?.percent, items[0]?.members], [0, ["mail-3"]]);
 });
 
 test("the preview names the instances that then get the content, also beside other gray releases", async (t) => {
   const { key, fleet } = await running(t, "dev", "bank", 20, { waits: false });
-  await node.ask("PUT", `gray/${key}?gray=first`, { content: "pool: 1\n", percent: 30 });
-  await node.ask("PUT", `gray/${key}?gray=named`, { content: "pool: 2\n", members: ["bank-1", "bank-2", "bank-3"] });
-  const preview = await node.ask<{ items: { name: string; selected: boolean }[] }>("POST", "gray/preview", {
+  await node.request("PUT", `gray/${key}?gray=first`, { content: "pool: 1\n", percent: 30 });
+  await node.request("PUT", `gray/${key}?gray=named`, { content: "pool: 2\n", members: ["bank-1", "bank-2", "bank-3"] });
+  const preview = await node.request<{ items: { name: string; selected: boolean }[] }>("POST", "gray/preview", {
     configs: [key],
     name: "second",
     percent: 70,
   });
-  await node.ask("PUT", `gray/${key}?gray=second`, { content: "pool: 3\n", percent: 70 });
-  for (const { name } of preview.items) await fleet.take(name);
-  const { items } = await node.ask<{ items: { instance: string; gray: string }[] }>("GET", `instances?address=${key}`);
+  await node.request("PUT", `gray/${key}?gray=second`, { content: "pool: 3\n", percent: 70 });
+  for (const { name } of preview.items) await fleet.fetchAndReport(name);
+  const { items } = await node.request<{ items: { instance: string; gray: string }[] }>("GET", `instances?address=${key}`);
   const got = items.filter(({ gray }) => gray === "second").map(({ instance }) => instance);
   assert.ok(got.length >= 10, `${got.length} instances`);
   assert.deepEqual(
@@ -223,7 +223,7 @@ test("steps whose instances only read are marked as not watched", async () => {
   const key = "dev/cron/default/a.yaml";
   await node.publish(key, "pool: 5\n");
   await node.read(key);
-  await node.ask("PUT", `gray/${key}?gray=canary`, {
+  await node.request("PUT", `gray/${key}?gray=canary`, {
     content: "pool: 6\n",
     steps: { percents: [50, 100], every: "1h" },
   });
@@ -238,9 +238,9 @@ test("a change for all that instances refuse is red on the start page, and one c
   const row = page.getByRole("listitem").filter({ hasText: "Failing on instances" });
   await row.getByText("3 refused", { exact: true }).waitFor();
   assert.equal(await row.getAttribute("data-harmful"), "true");
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await row.getByRole("button", { name: /^Roll back/ }).click();
-  await eventually("it is rolled back", async () => (await node.ask("GET", `configs/${key}`)) === "pool: 5\n");
+  await eventually("it is rolled back", async () => (await node.request("GET", `configs/${key}`)) === "pool: 5\n");
   await page.locator("[data-harmful]").waitFor({ state: "detached" });
 });
 
@@ -250,7 +250,7 @@ test("the form of an environment sets the steps and the exempt applications, and
   const dialog = page.getByRole("dialog");
   const prod = async () => {
     await dialog.waitFor({ state: "hidden" });
-    const { items } = await node.ask<{ items: { name: string; steps?: object; exempt?: string[] }[] }>(
+    const { items } = await node.request<{ items: { name: string; steps?: object; exempt?: string[] }[] }>(
       "GET",
       "environments",
     );

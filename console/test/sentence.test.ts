@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { sentenceOf } from "../src/i18n/sentence.ts";
+import { renderErrorMessage } from "../src/i18n/sentence.ts";
 
-const sentences = { missing: "没有{name:q}；现有：{names}", failed: "第 {step} 步失败：{cause}", again: "；请重试" };
+const templates = { missing: "没有{name:q}；现有：{names}", failed: "第 {step} 步失败：{cause}", again: "；请重试" };
 const missing = { reason: "missing", values: { name: "$& {names}", names: ["a", "b"] } };
 
 test("texts, numbers, lists and causes fill the fields", () => {
   const failed = { reason: "failed", values: { step: 0, cause: missing } };
-  assert.equal(sentenceOf(sentences, failed), "第 0 步失败：没有“$& {names}”；现有：a、b");
+  assert.equal(renderErrorMessage(templates, failed), "第 0 步失败：没有“$& {names}”；现有：a、b");
 });
 
 test("the latest context comes first, and advice last", () => {
   const values = { step: 1, cause: "x", context: ["inner", "outer"], advice: [{ reason: "again", values: {} }] };
-  assert.equal(sentenceOf(sentences, { reason: "failed", values }), "outer：inner：第 1 步失败：x；请重试");
+  assert.equal(renderErrorMessage(templates, { reason: "failed", values }), "outer：inner：第 1 步失败：x；请重试");
 });
 
 test("an error of another release has no sentence", () => {
@@ -27,5 +27,5 @@ test("an error of another release has no sentence", () => {
     { reason: "failed", values: { step: 1, cause: unknown } },
     { reason: "again", values: { advice: [unknown] } },
   ])
-    assert.equal(sentenceOf(sentences, error), undefined);
+    assert.equal(renderErrorMessage(templates, error), undefined);
 });

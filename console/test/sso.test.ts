@@ -7,18 +7,18 @@ import { after, before, test } from "node:test";
 import type { Page } from "playwright-core";
 
 import { newContext } from "./browser.ts";
-import { Console } from "./console.ts";
+import { ConsoleFixture } from "./console.ts";
 import { startGateway } from "./gateway.ts";
 import { freePort, Node } from "./node.ts";
 
-const console = new Console();
-const folder = mkdtempSync(join(tmpdir(), "provider-"));
+const console = new ConsoleFixture();
+const directory = mkdtempSync(join(tmpdir(), "provider-"));
 let provider: ChildProcess;
 const behindGateway = new Node();
 const gateway = await startGateway(() => behindGateway.url);
 
 before(async () => {
-  execFileSync("npm", ["install", "--prefix", folder, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"]);
+  execFileSync("npm", ["install", "--prefix", directory, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"]);
   const port = await freePort();
   const settings = {
     CONFIG_CENTER_SSO_ISSUER: `http://127.0.0.1:${port}`,
@@ -29,13 +29,13 @@ before(async () => {
   await behindGateway.start({ ...settings, CONFIG_CENTER_SERVER_URL: gateway.url });
   await console.start();
   for (const node of [console.node, behindGateway]) {
-    await node.ask("PUT", "teams/shop", {});
-    await node.ask("POST", "teams/shop/members", { group: "shop" });
-    await node.ask("POST", "teams/shop/grants", { role: "viewer" });
+    await node.request("PUT", "teams/shop", {});
+    await node.request("POST", "teams/shop/members", { group: "shop" });
+    await node.request("POST", "teams/shop/grants", { role: "viewer" });
   }
   const script = join(import.meta.dirname, "../../tests/harness/openid_provider.mjs");
   const back = JSON.stringify([`${console.node.url}/v1/sso/callback`, `${gateway.url}/v1/sso/callback`]);
-  provider = spawn("node", [script, String(port), JSON.stringify({ li: ["shop"] }), back], { cwd: folder });
+  provider = spawn("node", [script, String(port), JSON.stringify({ li: ["shop"] }), back], { cwd: directory });
   await new Promise((ready) => provider.stdout?.once("data", ready));
 });
 
@@ -43,7 +43,7 @@ after(async () => {
   provider?.kill();
   gateway.stop();
   await behindGateway.remove();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   await console.stop();
 });
 

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
+import { findViolations } from "./axe.ts";
 import { manyApplications } from "./cluster.ts";
-import { useConsole } from "./console.ts";
-import { quiet } from "./quiet.ts";
+import { setUpConsole } from "./console.ts";
+import { waitForIdle } from "./quiet.ts";
 
 const as = (username: string) => ({ username, password: `a password of ${username}` });
 
-const console = useConsole({
+const console = setUpConsole({
   cluster: true,
   prepare: async (node) => {
     for (const name of ["anna", "ben"]) await node.addUser(name, as(name).password, { role: "publisher" });
@@ -19,8 +19,8 @@ const console = useConsole({
 });
 const { node } = console;
 
-const keyOf = (environment: string, application: string) => `${environment}/${application}/default/service.yaml`;
-const live = (key: string) => node.ask<string>("GET", `configs/${key}`);
+const makeAddress = (environment: string, application: string) => `${environment}/${application}/default/service.yaml`;
+const live = (key: string) => node.request<string>("GET", `configs/${key}`);
 const sizeIn = async (key: string) => Number(/size: (\d+)/.exec(await live(key))?.[1]);
 
 // In one revision, which it returns.
@@ -28,7 +28,7 @@ async function setSize(keys: string[], size: number, comment = "") {
   const configs = await Promise.all(
     keys.map(async (key) => ({ address: key, content: (await live(key)).replace(/size: \d+/, `size: ${size}`) })),
   );
-  return (await node.ask<{ revision: number }>("POST", `configs?comment=${comment}`, { configs })).revision;
+  return (await node.request<{ revision: number }>("POST", `configs?comment=${comment}`, { configs })).revision;
 }
 
 const rowOf = (page: Page, revision: number) =>
@@ -46,7 +46,7 @@ async function countClicks(page: Page) {
 
 for (const width of [1280, 390]) {
   test(`a revision of 15 configs is rolled back with at most 3 clicks, at ${width} pixels`, async () => {
-    const keys = manyApplications.slice(0, 15).map((application) => keyOf("prod", application));
+    const keys = manyApplications.slice(0, 15).map((application) => makeAddress("prod", application));
     const revision = await setSize(keys, 3, "smaller%20pools");
     const page = await console.open("/", { ...as("anna"), width });
     const clicks = await countClicks(page);
@@ -56,7 +56,7 @@ for (const width of [1280, 390]) {
 
     await row.getByRole("button", { name: "Roll back" }).click();
     await page.getByRole("dialog").getByText("pool.size 3 → 10").waitFor();
-    assert.deepEqual(await violations(page, "[role=dialog]"), []);
+    assert.deepEqual(await findViolations(page, "[role=dialog]"), []);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
     await page.getByRole("button", { name: "Roll back 15 configs" }).click();
     await rowOf(page, revision + 1)
@@ -69,7 +69,7 @@ for (const width of [1280, 390]) {
 }
 
 test("a rollback undoes no later change that the user has not seen and accepted", async () => {
-  const key = keyOf("dev", "unit-020");
+  const key = makeAddress("dev", "unit-020");
   const revision = await setSize([key], 4);
   const page = await console.open("/?application=unit-020", as("anna"));
   const dialog = page.getByRole("dialog");
@@ -89,7 +89,7 @@ test("a rollback undoes no later change that the user has not seen and accepted"
 });
 
 test("an application goes back to a revision, and the others stay", async () => {
-  const [mine, other] = [keyOf("dev", "unit-030"), keyOf("dev", "unit-031")];
+  const [mine, other] = [makeAddress("dev", "unit-030"), makeAddress("dev", "unit-031")];
   const good = await setSize([mine], 6);
   await setSize([mine, other], 7);
   await node.publish("dev/unit-030/default/new.properties", "a=1\n");
@@ -108,11 +108,11 @@ test("an application goes back to a revision, and the others stay", async () => 
 });
 
 test("rows and counts have nothing that the user may not read", async () => {
-  const keys = ["unit-101", "unit-102", "unit-103"].map((application) => keyOf("dev", application));
-  const shared = await setSize([...keys, keyOf("prod", "unit-102")], 8);
-  const hidden = await setSize([keyOf("prod", "unit-102")], 9, "confidential");
-  await node.read(keyOf("dev", "unit-101"));
-  await node.ask("PUT", `gray/${keyOf("dev", "unit-103")}?gray=confidential`, { content: "a: 1\n", percent: 10 });
+  const keys = ["unit-101", "unit-102", "unit-103"].map((application) => makeAddress("dev", application));
+  const shared = await setSize([...keys, makeAddress("prod", "unit-102")], 8);
+  const hidden = await setSize([makeAddress("prod", "unit-102")], 9, "confidential");
+  await node.read(makeAddress("dev", "unit-101"));
+  await node.request("PUT", `gray/${makeAddress("dev", "unit-103")}?gray=confidential`, { content: "a: 1\n", percent: 10 });
   const admins = await console.open("/");
   await rowOf(admins, shared).getByText("4 configs").waitFor();
   await rowOf(admins, shared).getByText("Live on 1 of 1 instance").waitFor();
@@ -120,14 +120,14 @@ test("rows and counts have nothing that the user may not read", async () => {
 
   const page = await console.open("/", as("vera"));
   await rowOf(page, shared).getByText("pool.size 10 → 8").waitFor();
-  await quiet(page);
+  await waitForIdle(page);
   assert.equal(await page.getByRole("listitem", { name: /^Revision/ }).count(), 2, "this one, and the first version");
-  const shown = await page.getByRole("main").innerText();
-  assert.doesNotMatch(shown, /unit-(?!102)|prod|confidential|\d+ configs|\+\d|instance|Roll back/);
+  const visible = await page.getByRole("main").innerText();
+  assert.doesNotMatch(visible, /unit-(?!102)|prod|confidential|\d+ configs|\+\d|instance|Roll back/);
 });
 
 test("the audit log shows the comment and the keys of a change, and rolls it back", async () => {
-  const key = keyOf("dev", "unit-040");
+  const key = makeAddress("dev", "unit-040");
   await setSize([key], 2, "too%20small");
   const page = await console.open("/", { ...as("anna"), width: 390 });
   await page.getByRole("button", { name: "Open menu" }).click();
@@ -148,7 +148,7 @@ test("the audit log shows the comment and the keys of a change, and rolls it bac
 });
 
 test("on a phone, the panel of a rollback comes into view; the header then names the rollback", async () => {
-  await setSize([keyOf("dev", "unit-050")], 2);
+  await setSize([makeAddress("dev", "unit-050")], 2);
   const page = await console.open("/apps/unit-050/dev/default/service.yaml", { width: 390 });
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
   const button = page.getByRole("button", { name: "Roll back dev to release 1" });
@@ -161,9 +161,9 @@ test("on a phone, the panel of a rollback comes into view; the header then names
 });
 
 test("with approvals, a rollback is a change request that waits for others, or an emergency", async () => {
-  const key = keyOf("prod", "unit-060");
+  const key = makeAddress("prod", "unit-060");
   const revision = await setSize([key], 1);
-  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await node.request("PUT", "environments/prod", { approvals: 1 });
   const annas = await console.open("/", as("anna"));
   await rowOf(annas, revision).getByRole("button", { name: "Roll back" }).click();
   await annas.getByRole("button", { name: "Open a change request" }).click();
@@ -172,7 +172,7 @@ test("with approvals, a rollback is a change request that waits for others, or a
   assert.equal(await sizeIn(key), 1);
 
   const freeze = { from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z", reason: "stocktaking" };
-  await node.ask("PUT", "environments/prod", { freezes: [freeze] });
+  await node.request("PUT", "environments/prod", { freezes: [freeze] });
   const page = await console.open("/");
   await page.getByRole("region", { name: "Waiting for you" }).getByRole("link", { name: title }).waitFor();
   await page.getByRole("link", { name: "Change requests 1" }).waitFor();
@@ -196,7 +196,7 @@ test("with approvals, a rollback is a change request that waits for others, or a
 
 test("a page that is opened during an outage appears when a node is back", async () => {
   const page = await console.open("/");
-  await quiet(page);
+  await waitForIdle(page);
   // The pages may come from Vite, which would go on.
   await page.route("**/*", (route) => route.abort("connectionrefused"));
   await page.getByRole("link", { name: "Nodes" }).click();

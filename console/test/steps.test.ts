@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import api from "../../src/contract/openapi.json" with { type: "json" };
-import type { Gray } from "../src/api/gray.ts";
-import { clockText, stepsOf, timeLeft } from "../src/components/gray/progress.ts";
-import { ruleOf, toChange, type Rule } from "../src/pages/config/gray/rule.ts";
+import type { GrayRelease } from "../src/api/gray.ts";
+import { formatCountdown, listSteps, timeLeft } from "../src/components/gray/progress.ts";
+import { toRuleForm, toChange, type RuleForm } from "../src/pages/config/gray/rule.ts";
 
 const steps = { instances: 1, percents: [100], every: "1m", then_promote: true, on_failure: "hold" as const };
 const gray = {
@@ -14,24 +14,24 @@ const gray = {
   labels: [],
   addresses: [],
   steps: { ...steps, passed: [10] },
-} as unknown as Gray;
+} as unknown as GrayRelease;
 
 const defaultSteps = api.components.schemas.Environment.properties.steps["x-default"];
 
 // As the node gets it.
-const sent = (changed: Partial<Rule>, of?: Gray) =>
-  JSON.parse(JSON.stringify(toChange({ ...ruleOf(of, defaultSteps), ...changed }, of))) as ReturnType<typeof toChange>;
+const sent = (changed: Partial<RuleForm>, of?: GrayRelease) =>
+  JSON.parse(JSON.stringify(toChange({ ...toRuleForm(of, defaultSteps), ...changed }, of))) as ReturnType<typeof toChange>;
 
 test("the steps are the passed ones, the present one, and those to come", () => {
-  assert.deepEqual(stepsOf(gray), [
+  assert.deepEqual(listSteps(gray), [
     { instances: 1, phase: "passed" },
     { percent: 10, phase: "passed" },
     { percent: 50, phase: "present" },
     { percent: 100, phase: "coming" },
     { promotion: true, phase: "coming" },
   ]);
-  assert.deepEqual(stepsOf({ percent: 0, steps })[0], { instances: 1, phase: "present" });
-  assert.deepEqual(stepsOf({ percent: 20 }), []);
+  assert.deepEqual(listSteps({ percent: 0, steps })[0], { instances: 1, phase: "present" });
+  assert.deepEqual(listSteps({ percent: 20 }), []);
 });
 
 test("the time left is within the step, also if the browser's clock is wrong", () => {
@@ -40,7 +40,7 @@ test("the time left is within the step, also if the browser's clock is wrong", (
   assert.deepEqual(before(45), { seconds: 45, part: 0.5 });
   assert.deepEqual(before(600), { seconds: 90, part: 1 });
   assert.deepEqual(before(-5), { seconds: 0, part: 0 });
-  assert.deepEqual([42, 3900].map(clockText), ["0:42", "1:05:00"]);
+  assert.deepEqual([42, 3900].map(formatCountdown), ["0:42", "1:05:00"]);
 });
 
 test("the form proposes the default steps, and no share", () => {

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-import { program } from "./node.ts";
+import { binaryPath } from "./node.ts";
 
 export const root = join(import.meta.dirname, "../..");
 const scratch = mkdtempSync(join(tmpdir(), "pictures-"));
@@ -18,8 +18,8 @@ export function requireFonts() {
 }
 
 // A node that is started with `environment` runs in the past, so that its history has believable times.
-export function pastClock(minutesAgo: number) {
-  const library = join(dirname(program), "tests/libshifted_clock.so");
+export function createFakeClock(minutesAgo: number) {
+  const library = join(dirname(binaryPath), "tests/libshifted_clock.so");
   if (!existsSync(library)) throw new Error(`${library} is missing: build the target shifted_clock`);
   const file = join(scratch, "clock");
   // struct Shift of tests/cluster/shifted_clock.cc. The node has mapped the file, so it is changed in place.
@@ -34,7 +34,7 @@ export function pastClock(minutesAgo: number) {
 
 // Writes a PNG, or a GIF of several frames. With 256 colors a picture has a third of the size. The most frequent ones stay
 // exact: the octree alone makes light gray white. The build of the documentation has installed Pillow.
-export function savePicture(name: string, frames: { png: Buffer; milliseconds?: number }[]) {
+export function saveImage(name: string, frames: { png: Buffer; milliseconds?: number }[]) {
   const script = `import base64, io, json, sys; from PIL import Image
 def reduced(png):
     full = Image.open(io.BytesIO(base64.b64decode(png))).convert("RGB")

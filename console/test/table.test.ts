@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { valueInLine } from "../src/editor/valueInLine.ts";
-import { idOf, isSame, valuesOf, withValue } from "../src/pages/app/values/document.ts";
-import { rowsOf } from "../src/pages/config/table/rows.ts";
+import { findValueRange } from "../src/editor/valueInLine.ts";
+import { valueId, isSameValue, parseValues, setValueInText } from "../src/pages/app/values/document.ts";
+import { buildRows } from "../src/pages/config/table/rows.ts";
 import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";
 
 function without(text: string, key: string) {
@@ -44,7 +44,7 @@ test("a new key of YAML goes into its map, with the indentation of the text", ()
 });
 
 test("rows have their comments and their published values", async () => {
-  const { rows, removed } = await rowsOf(
+  const { rows, removed } = await buildRows(
     "p:\n  # at most\n  size: 3 # small\n  n: '#1'\n",
     "p: {size: 5}\nx: 1\n",
     "yaml",
@@ -71,8 +71,8 @@ test("the value of a line is found without its quotation marks and its comment",
     ["toml", 'a.b = "x" # y', "x"],
     ["text", "a=1", undefined],
   ] as const) {
-    const found = valueInLine(line, format);
-    assert.equal(found && line.slice(found.from, found.to), value, line);
+    const result = findValueRange(line, format);
+    assert.equal(result && line.slice(result.from, result.to), value, line);
   }
 });
 
@@ -89,50 +89,50 @@ test("an edit in place changes only its value, in each format", async () => {
     ["toml", "at = @", "at", "2027-01-01 08:00:00Z", "2027-01-01 08:00:00Z"],
     ["toml", "l = [\n [1], # ]\n]\n[[s]]\n[s.t]\np = 1\n[[s]]\n[s.t]\np = @", "s[1].t.p", "-2.5", "-2.5"],
   ] as const) {
-    const changed = await withValue(text.replace("@", "1"), format, { key, section: "" }, value);
+    const changed = await setValueInText(text.replace("@", "1"), format, { key, section: "" }, value);
     assert.equal(changed, text.split("@").join(written));
   }
 });
 
 test("an edit in place finds the document of its profile, and refuses what it cannot write", async () => {
   const text = (value: number) => `a: 1\nb: |\n  x\n---\nspring.profiles: eu\na: ${value}\n`;
-  assert.equal(await withValue(text(2), "yaml", { key: "a", section: "eu" }, "3"), text(3));
+  assert.equal(await setValueInText(text(2), "yaml", { key: "a", section: "eu" }, "3"), text(3));
   for (const [key, section] of [
     ["b", ""],
     ["c", "eu"],
     ["list[0]", ""],
   ] as const)
-    assert.equal(await withValue(text(2), "yaml", { key, section }, "3"), undefined);
+    assert.equal(await setValueInText(text(2), "yaml", { key, section }, "3"), undefined);
 });
 
 test("values are shown as a program gets them, through aliases and merge keys and with empty lists", async () => {
-  for (const [format, text, shown] of [
+  for (const [format, text, visible] of [
     ["yaml", "a: &x 1\nb: *x\nc: &x [2]\nd: *x\n", "a=1 b=1 c[0]=2 d[0]=2"],
     ["yaml", "a: &x\n  p: 1\n  q: {r: 2}\nb:\n  q: 3\n  <<: *x\n", "a.p=1 a.q.r=2 b.q=3 b.p=1"],
     ["yaml", "a: &x {p: 1}\nb: &y {p: 2, q: 2}\nc:\n  <<: [*x, *y]\n", "a.p=1 b.p=2 b.q=2 c.p=1 c.q=2"],
     ["yaml", "a: &x [*x]\nb: []\n", "a[0]=*x b=[]"],
     ["json", '{"a": [ ]}', "a=[]"],
   ] as const) {
-    const values = [...(await valuesOf(text, format)).values()];
-    assert.equal(values.map(({ key, value }) => `${key}=${value}`).join(" "), shown);
+    const values = [...(await parseValues(text, format)).values()];
+    assert.equal(values.map(({ key, value }) => `${key}=${value}`).join(" "), visible);
   }
-  const levels = Array.from({ length: 40 }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]\n`);
-  assert.ok((await valuesOf(`a0: &a0 x\n${levels.join("")}`, "yaml")).size < 50_000);
+  const levels = Array.from({ length: 40 }, (_, index) => `a${index + 1}: &a${index + 1} [*a${index}, *a${index}]\n`);
+  assert.ok((await parseValues(`a0: &a0 x\n${levels.join("")}`, "yaml")).size < 50_000);
 });
 
 test("an edit in place neither writes through an alias nor drops merged keys", async () => {
   const text = "a: &x\n  pool:\n    min: 1\nb:\n  <<: *x\n";
   for (const key of ["b.pool.min", "b.pool.max"])
-    assert.equal(await withValue(text, "yaml", { key, section: "" }, "2"), undefined);
-  assert.equal(await withValue(text, "yaml", { key: "b.wait", section: "" }, "2"), `${text}  wait: 2\n`);
+    assert.equal(await setValueInText(text, "yaml", { key, section: "" }, "2"), undefined);
+  assert.equal(await setValueInText(text, "yaml", { key: "b.wait", section: "" }, "2"), `${text}  wait: 2\n`);
 });
 
 test("a key that is quoted elsewhere is added as a string", async () => {
-  const [quoted, plain] = (await valuesOf("api: '1.9'\nratio: 1.9\n", "yaml")).values();
+  const [quoted, plain] = (await parseValues("api: '1.9'\nratio: 1.9\n", "yaml")).values();
   assert.ok(quoted && plain);
-  assert.equal(await withValue("", "yaml", quoted, "1.10", quoted.isQuoted), 'api: "1.10"\n');
-  assert.equal(await withValue("", "yaml", plain, "1.10", plain.isQuoted), "ratio: 1.10\n");
-  assert.equal(await withValue("", "properties", quoted, "1.10", quoted.isQuoted), "api=1.10\n");
+  assert.equal(await setValueInText("", "yaml", quoted, "1.10", quoted.isQuoted), 'api: "1.10"\n');
+  assert.equal(await setValueInText("", "yaml", plain, "1.10", plain.isQuoted), "ratio: 1.10\n");
+  assert.equal(await setValueInText("", "properties", quoted, "1.10", quoted.isQuoted), "api=1.10\n");
 });
 
 test("a block scalar is shown as its value, without its header and its indentation", async () => {
@@ -146,7 +146,7 @@ test("a block scalar is shown as its value, without its header and its indentati
     ["a:\n  - |2\n     x\n    y\n", " x\ny\n"],
     ["a:\n  - b: >1-\n      x\n", " x"],
   ] as const) {
-    const [first] = (await valuesOf(text, "yaml")).values();
+    const [first] = (await parseValues(text, "yaml")).values();
     assert.equal(first?.value, value, text);
   }
 });
@@ -158,7 +158,7 @@ test("a scalar is shown with its escapes decoded and its lines folded", async ()
     ["a: 'it''s\n\n  so'\n", "it's\nso"],
     ["a: x\n  y\n", "x y"],
   ] as const) {
-    const [first] = (await valuesOf(text, "yaml")).values();
+    const [first] = (await parseValues(text, "yaml")).values();
     assert.equal(first?.value, value, text);
   }
 });
@@ -176,8 +176,8 @@ test("a string differs from a number or a boolean with the same text", async () 
     ["env", "a=5", "env", 'a="5"', false],
     ["properties", "a=5", "yaml", "a: '5'", false],
   ] as const) {
-    const [before, after] = [await valuesOf(left, leftFormat), await valuesOf(right, rightFormat)];
-    const id = idOf({ key: "a", section: "" });
-    assert.equal(!isSame(before.get(id), after.get(id)), differs, `${left} and ${right}`);
+    const [before, after] = [await parseValues(left, leftFormat), await parseValues(right, rightFormat)];
+    const id = valueId({ key: "a", section: "" });
+    assert.equal(!isSameValue(before.get(id), after.get(id)), differs, `${left} and ${right}`);
   }
 });

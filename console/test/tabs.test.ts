@@ -3,70 +3,70 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { join } from "../src/editor/merge.ts";
-import { findKept, keep } from "../src/pages/config/kept.ts";
-import type { Opened, Origin } from "../src/pages/config/open.ts";
-import { createSheet, storedText, type Content } from "../src/pages/config/sheet.ts";
+import { mergeKeepingBoth } from "../src/editor/merge.ts";
+import { findAutosave, writeAutosave } from "../src/pages/config/kept.ts";
+import type { InitialBuffer, BaseRelease } from "../src/pages/config/open.ts";
+import { createBuffer, getSavedText, type BufferState } from "../src/pages/config/sheet.ts";
 
 const key = { env: "dev", app: "shop", cluster: "default", name: "tabs.yaml" };
 const old = "port: 1\nname: shop\nsize: 1\n";
 const typed = "port: 2\nname: shop\nsize: 1\n";
-const first: Origin = { version: 1, revision: 1, exists: true, text: old };
-const second: Origin = { version: 2, revision: 3, exists: true, text: typed };
+const first: BaseRelease = { releaseNumber: 1, revision: 1, exists: true, text: old };
+const second: BaseRelease = { releaseNumber: 2, revision: 3, exists: true, text: typed };
 const draft = { revision: 2, text: typed, format: "yaml" as const };
 
-type Sheet = ReturnType<typeof createSheet>;
+type EditorBuffer = ReturnType<typeof createBuffer>;
 
-// What a page learns from the node. It acts on it again after each change of its text, as useFollowing() does.
+// What a page learns from the node. It acts on it again after each change of its text, as useRemoteChanges() does.
 interface News {
-  isNew: (now: Content) => boolean;
-  follow: (sheet: Sheet) => void;
+  isNew: (now: BufferState) => boolean;
+  follow: (buffer: EditorBuffer) => void;
 }
 const released: News = {
   isNew: ({ origin }) => origin.revision < second.revision,
-  follow: (sheet) => sheet.followRelease(second),
+  follow: (buffer) => buffer.syncRelease(second),
 };
-const draftSaved: News = { isNew: (now) => now.draft === null, follow: (sheet) => sheet.followDraft(draft) };
-const draftGone: News = { isNew: (now) => now.draft !== null, follow: (sheet) => sheet.followDraft(null) };
+const draftSaved: News = { isNew: (now) => now.draft === null, follow: (buffer) => buffer.syncDraft(draft) };
+const draftGone: News = { isNew: (now) => now.draft !== null, follow: (buffer) => buffer.syncDraft(null) };
 
 class Tab {
   editor: string;
   hasNewStorage = false;
-  once: Record<string, (sheet: Sheet) => void> = {}; // each happens at any time
-  readonly sheet: Sheet;
-  private drawn: Content;
-  private readonly seen = new Map<string, Content>();
+  once: Record<string, (buffer: EditorBuffer) => void> = {}; // each happens at any time
+  readonly buffer: EditorBuffer;
+  private drawn: BufferState;
+  private readonly seen = new Map<string, BufferState>();
 
-  constructor(opened: Omit<Opened, "typed" | "kept" | "join">) {
+  constructor(opened: Omit<InitialBuffer, "autosavedAt" | "autosave" | "merge">) {
     this.editor = opened.text;
-    const kept = findKept(key) ?? null;
-    this.sheet = createSheet(key, { ...opened, typed: null, kept, join }, (text) => (this.editor = text));
-    this.drawn = this.sheet.content.get();
+    const retained = findAutosave(key) ?? null;
+    this.buffer = createBuffer(key, { ...opened, autosavedAt: null, autosave: retained, merge: mergeKeepingBoth }, (text) => (this.editor = text));
+    this.drawn = this.buffer.content.get();
   }
 
   // What can happen next.
   events(news: Record<string, News>) {
-    const { sheet, once, seen } = this;
-    const now = sheet.content.get();
+    const { buffer, once, seen } = this;
+    const now = buffer.content.get();
     const events: { name: string; happen: () => void }[] = [];
     const share = () => {
       this.hasNewStorage = false;
       this.drawn = now;
-      sheet.share(false);
+      buffer.syncAutosave(false);
     };
     if (this.hasNewStorage) events.push({ name: "storage", happen: share });
     else if (this.drawn !== now) events.push({ name: "drawn", happen: share });
-    for (const [name, act] of Object.entries(once)) {
+    for (const [name, run] of Object.entries(once)) {
       const happen = () => {
         delete once[name];
-        act(sheet);
+        run(buffer);
       };
       events.push({ name, happen });
     }
     for (const [name, { isNew, follow }] of Object.entries(news)) {
       const happen = () => {
         seen.set(name, now);
-        follow(sheet);
+        follow(buffer);
       };
       if (seen.get(name) !== now && isNew(now)) events.push({ name, happen });
     }
@@ -78,20 +78,20 @@ class Tab {
 const stored = new Map<string, string>();
 let tabs: Tab[] = [];
 let active: Tab | undefined;
-function store(place: string, text?: string) {
-  if (stored.get(place) === text) return;
-  if (text === undefined) stored.delete(place);
-  else stored.set(place, text);
+function store(storageKey: string, text?: string) {
+  if (stored.get(storageKey) === text) return;
+  if (text === undefined) stored.delete(storageKey);
+  else stored.set(storageKey, text);
   for (const tab of tabs) tab.hasNewStorage ||= tab !== active;
 }
 globalThis.localStorage = {
-  getItem: (place: string) => stored.get(place) ?? null,
+  getItem: (storageKey: string) => stored.get(storageKey) ?? null,
   setItem: store,
-  removeItem: (place: string) => store(place),
+  removeItem: (storageKey: string) => store(storageKey),
 } as unknown as Storage;
 
 // Opens two tabs and lets everything happen, once in each order.
-function inEachOrder(news: Record<string, News>, begin: () => [Tab, Tab], check: (one: Tab, two: Tab) => void) {
+function inEachOrder(news: Record<string, News>, begin: () => [Tab, Tab], check: (tab: Tab, padTwoDigits: Tab) => void) {
   for (let choices: number[] = []; ;) {
     stored.clear();
     tabs = [];
@@ -123,16 +123,16 @@ function inEachOrder(news: Record<string, News>, begin: () => [Tab, Tab], check:
 }
 
 function typedInBoth(): [Tab, Tab] {
-  keep(key, { text: typed, from: first, draft: null, time: "" }, false);
+  writeAutosave(key, { text: typed, from: { version: first.releaseNumber, revision: first.revision }, draft: null, time: "" }, false);
   const opened = { text: typed, origin: first, draft: null };
   return [new Tab(opened), new Tab(opened)];
 }
 
 function showSaved(version: number) {
-  for (const { editor, sheet } of tabs) {
-    const now = sheet.content.get();
-    assert.deepEqual([editor, sheet.current(), now.text, storedText(now)], [typed, typed, typed, typed]);
-    assert.equal(now.origin.version, version);
+  for (const { editor, buffer } of tabs) {
+    const now = buffer.content.get();
+    assert.deepEqual([editor, buffer.getText(), now.text, getSavedText(now)], [typed, typed, typed, typed]);
+    assert.equal(now.origin.releaseNumber, version);
   }
   assert.equal(stored.size, 0);
 }
@@ -141,9 +141,9 @@ test("a text that is published in one tab is saved in both", () => {
   inEachOrder(
     { released },
     () => {
-      const [one, two] = typedInBoth();
-      one.once["answer"] = ({ settle }) => settle({ origin: second, draft: null });
-      return [one, two];
+      const [tab, padTwoDigits] = typedInBoth();
+      tab.once["answer"] = ({ rebase }) => rebase({ origin: second, draft: null });
+      return [tab, padTwoDigits];
     },
     () => showSaved(2),
   );
@@ -153,9 +153,9 @@ test("a text that is saved as a draft in one tab is saved in both", () => {
   inEachOrder(
     { draftSaved },
     () => {
-      const [one, two] = typedInBoth();
-      one.once["answer"] = ({ settle, current }) => settle({ draft }, current());
-      return [one, two];
+      const [tab, padTwoDigits] = typedInBoth();
+      tab.once["answer"] = ({ rebase, getText }) => rebase({ draft }, getText());
+      return [tab, padTwoDigits];
     },
     () => showSaved(1),
   );
@@ -166,9 +166,9 @@ test("a draft that is published in one tab is live in both", () => {
     { released, draftGone },
     () => {
       const opened = { text: typed, origin: first, draft };
-      const [one, two] = [new Tab(opened), new Tab(opened)];
-      one.once["answer"] = ({ settle }) => settle({ origin: second, draft: null });
-      return [one, two];
+      const [tab, padTwoDigits] = [new Tab(opened), new Tab(opened)];
+      tab.once["answer"] = ({ rebase }) => rebase({ origin: second, draft: null });
+      return [tab, padTwoDigits];
     },
     () => showSaved(2),
   );
@@ -178,15 +178,15 @@ test("what is typed in one tab while the other one publishes is not lost, and re
   inEachOrder(
     { released },
     () => {
-      const [one, two] = typedInBoth();
-      one.once["answer"] = ({ settle }) => settle({ origin: second, draft: null });
-      two.once["key"] = ({ replace, current }) => replace(current().replace("size: 1", "size: 3"));
-      return [one, two];
+      const [tab, padTwoDigits] = typedInBoth();
+      tab.once["answer"] = ({ rebase }) => rebase({ origin: second, draft: null });
+      padTwoDigits.once["key"] = ({ replace, getText }) => replace(getText().replace("size: 1", "size: 3"));
+      return [tab, padTwoDigits];
     },
-    (one, two) => {
-      assert.match(two.editor, /size: 3/);
-      for (const { editor, sheet } of [one, two])
-        if (sheet.content.get().origin.version === 2) assert.match(editor, /port: 2/);
+    (tab, padTwoDigits) => {
+      assert.match(padTwoDigits.editor, /size: 3/);
+      for (const { editor, buffer } of [tab, padTwoDigits])
+        if (buffer.content.get().origin.releaseNumber === 2) assert.match(editor, /port: 2/);
     },
   );
 });

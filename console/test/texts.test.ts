@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { useConsole } from "./console.ts";
-import { emptyPages, fill, fullPages, names } from "./places.ts";
+import { setUpConsole } from "./console.ts";
+import { emptyPages, seed, seededPages, names } from "./places.ts";
 import { goTo } from "./quiet.ts";
 
-const console = useConsole({ empty: true, keepPages: true });
+const console = setUpConsole({ empty: true, keepPages: true });
 
 // Names that people use as they are in Chinese too.
 const terms =
@@ -16,19 +16,19 @@ const terms =
   leader Windows Unix PostgreSQL Redis Prometheus Raft Ctrl Enter Esc zip Shell curl`.split(/\s+/);
 
 // All that the page says, to eyes and ears. Code and what is marked as another language (lang) is left out.
-const said = (page: Page) =>
+const text = (page: Page) =>
   page.evaluate(() => {
     // The hidden text area is one that Mantine measures the height of a text with.
-    const leftOut = "textarea[aria-hidden], code, pre, kbd, script, style, .mono, .cm-editor, body [lang]";
+    const omitted = "textarea[aria-hidden], code, pre, kbd, script, style, .mono, .cm-editor, body [lang]";
     const out = [document.title];
     const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     while (walk.nextNode()) {
       const { parentElement, textContent } = walk.currentNode;
-      if (parentElement && textContent?.trim() && !parentElement.closest(leftOut)) out.push(textContent.trim());
+      if (parentElement && textContent?.trim() && !parentElement.closest(omitted)) out.push(textContent.trim());
     }
     for (const element of document.querySelectorAll("[aria-label], [title], [placeholder], [alt]"))
       for (const name of ["aria-label", "title", "placeholder", "alt"])
-        if (element.hasAttribute(name) && !element.closest(leftOut)) out.push(element.getAttribute(name) as string);
+        if (element.hasAttribute(name) && !element.closest(omitted)) out.push(element.getAttribute(name) as string);
     return [...new Set(out)];
   });
 
@@ -45,7 +45,7 @@ async function read(path: string, language: "en" | "zh") {
   const page = pages.get(language) ?? (await console.open("/apps", { language }));
   pages.set(language, page);
   await goTo(page, path);
-  return said(page);
+  return text(page);
 }
 
 async function check(path: string) {
@@ -59,6 +59,6 @@ for (const path of emptyPages) test(`${path} of a new node`, () => check(path));
 test("with data", async (t) => {
   await console.closePages(); // they may show the empty node for some more seconds
   pages.clear();
-  await fill(console.node);
-  for (const path of fullPages) await t.test(path, () => check(path));
+  await seed(console.node);
+  for (const path of seededPages) await t.test(path, () => check(path));
 });

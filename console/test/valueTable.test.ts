@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 import { Fleet } from "./fleet.ts";
 import { eventually } from "./node.ts";
-import { goTo, quiet } from "./quiet.ts";
+import { goTo, waitForIdle } from "./quiet.ts";
 
 const password = "a-long-password-1";
-const console = useConsole({ prepare: (node) => node.addUser("ben", password, { role: "admin" }) });
+const console = setUpConsole({ prepare: (node) => node.addUser("ben", password, { role: "admin" }) });
 const { node } = console;
 
-const published = (key: string) => node.ask<string>("GET", `configs/${key}`);
+const published = (key: string) => node.request<string>("GET", `configs/${key}`);
 const button = (page: Page, name: string) => page.getByRole("button", { name });
 const row = (page: Page, key: string) =>
   page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: key, exact: true }) });
@@ -33,7 +33,7 @@ async function change(page: Page, cell: string, value: string) {
   return page.getByRole("dialog");
 }
 
-async function submit(page: Page, name = "Publish to dev") {
+async function handleSubmit(page: Page, name = "Publish to dev") {
   await button(page, name).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
 }
@@ -43,8 +43,8 @@ async function openWatched(path: string) {
   const page = await console.open("/search");
   const requested: string[] = [];
   page.on("request", (request) => {
-    const found = /\/v1\/(?:releases|configs|drafts|decrypt|merged|explain)\/([^?]+)/.exec(request.url());
-    if (found) requested.push(found[1]!);
+    const result = /\/v1\/(?:releases|configs|drafts|decrypt|merged|explain)\/([^?]+)/.exec(request.url());
+    if (result) requested.push(result[1]!);
   });
   await goTo(page, path);
   return { page, requested };
@@ -53,15 +53,15 @@ async function openWatched(path: string) {
 test("differences, missing keys, drafts and gray releases are marked, and the filters are in the address", async () => {
   await node.publish("dev/shop/default/a.yaml", "port: 80\npool: 5\ndebug: true\n");
   await node.publish("prod/shop/default/a.yaml", "pool: 20 # busy\nport: 80\n");
-  await node.ask("PUT", "drafts/dev/shop/default/a.yaml", "port: 81\npool: 5\ndebug: true\n");
-  await node.ask("PUT", "gray/prod/shop/default/a.yaml?gray=canary", { content: "pool: 30\nport: 80\n", percent: 10 });
+  await node.request("PUT", "drafts/dev/shop/default/a.yaml", "port: 81\npool: 5\ndebug: true\n");
+  await node.request("PUT", "gray/prod/shop/default/a.yaml?gray=canary", { content: "pool: 30\nport: 80\n", percent: 10 });
   const page = await console.open("/apps/shop");
   await button(page, "Edit pool in prod: 20 Differs from dev").waitFor();
   await button(page, "Add debug in prod: missing").waitFor();
   await row(page, "port").getByText("→ 81 draft").waitFor();
   await row(page, "pool").getByText("→ 30 canary").waitFor();
-  assert.deepEqual(await violations(page), []);
-  assert.deepEqual((await node.ask<{ items: [] }>("GET", "instances")).items, [], "the console is not an instance");
+  assert.deepEqual(await findViolations(page), []);
+  assert.deepEqual((await node.request<{ items: [] }>("GET", "instances")).items, [], "the console is not an instance");
 
   for (const [filter, ...keys] of [
     ["Drafts", "port"],
@@ -78,15 +78,15 @@ test("differences, missing keys, drafts and gray releases are marked, and the fi
 
   const phone = await console.open("/apps/shop", { language: "zh", width: 390, dark: true });
   await button(phone, "修改 dev 环境的 pool").click();
-  await quiet(phone);
-  assert.deepEqual(await violations(phone), []);
+  await waitForIdle(phone);
+  assert.deepEqual(await findViolations(phone), []);
   assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
 });
 
 test("a string that looks like a number is shown in quotation marks, and is edited without them", async () => {
   await node.publish("dev/typed/default/a.yaml", "pool: 5\n");
   await node.publish("staging/typed/default/a.yaml", "pool: '5'\n");
-  await node.ask("PUT", "drafts/dev/typed/default/a.yaml", "pool: '5'\n");
+  await node.request("PUT", "drafts/dev/typed/default/a.yaml", "pool: '5'\n");
   const page = await console.open("/apps/typed");
   await row(page, "pool").getByText('→ "5" draft').waitFor();
   await button(page, 'Edit pool in staging: "5" Differs from dev').click();
@@ -109,7 +109,7 @@ test("the table says that it does not merge profiles, imports and documents, if 
     await page.getByRole("heading", { level: 1, name: app }).waitFor();
     await note.waitFor();
   }
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await note.getByRole("link").click();
   await page.getByRole("tab", { name: "Explain", selected: true }).waitFor();
 });
@@ -122,7 +122,7 @@ test("a value is changed by keyboard after a preview, and all other bytes stay t
   await button(page, "Edit pool.idle in dev").focus();
   for (const pressed of ["ArrowDown", "Enter", "7", "Enter"]) await page.keyboard.press(pressed);
   await page.locator(".cm-line", { hasText: "'7'" }).waitFor();
-  assert.deepEqual(await violations(page, "[role=dialog]"), []);
+  assert.deepEqual(await findViolations(page, "[role=dialog]"), []);
   assert.equal(await published(key), text(5));
   await page.keyboard.press("Enter");
   await button(page, 'Edit pool.size in dev: "7"').and(page.locator(":focus")).waitFor();
@@ -134,7 +134,7 @@ test("a value is changed by keyboard after a preview, and all other bytes stay t
 test("a value that violates the schema is not published, and stays in its cell until it is canceled", async () => {
   const key = "dev/strict/default/a.yaml";
   await node.publish(key, "pool: 5\nwait: 1\n");
-  await node.ask("PUT", `schemas/${key}`, { properties: { pool: { type: "integer" } } });
+  await node.request("PUT", `schemas/${key}`, { properties: { pool: { type: "integer" } } });
   const page = await console.open("/apps/strict");
   await (await change(page, "Edit pool in dev", "many")).getByText(/integer/).waitFor();
   assert.ok(await button(page, "Publish to dev").isDisabled());
@@ -146,7 +146,7 @@ test("a value that violates the schema is not published, and stays in its cell u
   assert.equal(await input.inputValue(), "many");
   await input.press("Escape");
   await change(page, "Edit wait in dev", "2");
-  await submit(page);
+  await handleSubmit(page);
   assert.equal(await published(key), "pool: 5\nwait: 2\n");
 });
 
@@ -173,36 +173,36 @@ test("a release that arrives just before the publish is merged, not overwritten"
     },
     { times: 1 },
   );
-  const answer = page.waitForResponse(/v1\/configs\/dev/);
+  const response = page.waitForResponse(/v1\/configs\/dev/);
   await button(page, "Publish to dev").click();
-  assert.equal((await answer).status(), 412);
+  assert.equal((await response).status(), 412);
   await dialog.getByRole("button", { name: /^Merge/ }).click();
-  await submit(page);
+  await handleSubmit(page);
   assert.equal(await published(key), "pool: 6\n\nwait: 2\n");
 });
 
 test("another user's draft is neither replaced nor published", async () => {
   const key = "dev/busy/default/a.yaml";
   await node.publish(key, "pool: 5\nwait: 1\n");
-  await node.ask("PUT", `drafts/${key}`, "pool: 5\nwait: 9\n", await node.logIn("ben", password));
+  await node.request("PUT", `drafts/${key}`, "pool: 5\nwait: 9\n", await node.logIn("ben", password));
   const page = await console.open("/apps/busy");
   const dialog = await change(page, "Edit pool in dev", "6");
   await button(page, "Save draft").click();
   await dialog.getByText("wait: 9").waitFor();
   await dialog.getByRole("button", { name: "Close" }).click();
-  await submit(page);
+  await handleSubmit(page);
   assert.equal(await published(key), "pool: 6\nwait: 1\n");
-  assert.equal(await node.ask("GET", `drafts/${key}`), "pool: 5\nwait: 9\n");
+  assert.equal(await node.request("GET", `drafts/${key}`), "pool: 5\nwait: 9\n");
 });
 
 test("edits add up in the user's own draft, and can be continued in the editor", async () => {
   await node.publish("dev/batch/default/a.toml", "pool = 5\nwait = 1\n");
   const page = await console.open("/apps/batch");
   await change(page, "Edit pool in dev", "6");
-  await submit(page, "Save draft");
+  await handleSubmit(page, "Save draft");
   await row(page, "pool").getByText("→ 6 draft").waitFor();
   await (await change(page, "Edit wait in dev", "2")).getByText("includes your saved draft").waitFor();
-  await submit(page, "Open in editor");
+  await handleSubmit(page, "Open in editor");
   for (const hasText of ["pool = 6", "wait = 2"]) await page.locator(".cm-line", { hasText }).waitFor();
 });
 
@@ -222,7 +222,7 @@ test("a config that became secret while a value was being typed is not copied in
 test("with approvals, an edit becomes a change request, which the table and the list link to", async () => {
   const key = "prod/bank/default/a.yaml";
   await node.publish(key, "pool: 5\n");
-  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await node.request("PUT", "environments/prod", { approvals: 1 });
   const page = await console.open("/apps/bank");
   const dialog = await change(page, "Edit pool in prod", "6");
   await dialog.getByRole("textbox", { name: "Title" }).fill("Larger pool");
@@ -240,8 +240,8 @@ test("during a freeze time, an edit is published only as an emergency, with a re
   const key = "dev/cold/default/a.yaml";
   await node.publish(key, "pool: 5\n");
   const freeze = { from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z", reason: "stocktaking" };
-  await node.ask("PUT", "environments/dev", { freezes: [freeze] });
-  t.after(() => node.ask("PUT", "environments/dev", { freezes: [] }));
+  await node.request("PUT", "environments/dev", { freezes: [freeze] });
+  t.after(() => node.request("PUT", "environments/dev", { freezes: [] }));
   const page = await console.open("/apps/cold");
   const dialog = await change(page, "Edit pool in dev", "6");
   await dialog.getByText(/dev is frozen until .* stocktaking/).waitFor();
@@ -250,19 +250,19 @@ test("during a freeze time, an edit is published only as an emergency, with a re
   await button(page, "Emergency publish").click();
   await dialog.getByRole("textbox", { name: "Why is this an emergency?" }).fill("The pool is exhausted");
   assert.equal(await published(key), "pool: 5\n");
-  await submit(page, "Emergency publish");
+  await handleSubmit(page, "Emergency publish");
   assert.equal(await published(key), "pool: 6\n");
 });
 
 test("with required steps, an edit becomes a rollout, whose progress the table and the list show", async (t) => {
   const key = "staging/fleet/default/a.yaml";
   await node.publish(key, "pool: 5\n");
-  await node.ask("PUT", "environments/staging", { steps: { every: "1h" } });
+  await node.request("PUT", "environments/staging", { steps: { every: "1h" } });
   const fleet = await new Fleet(node, key).start(3);
   t.after(() => fleet.stop());
   const page = await console.open("/apps/fleet");
   await change(page, "Edit pool in staging", "6");
-  await submit(page, "Publish to staging");
+  await handleSubmit(page, "Publish to staging");
   await page.getByRole("region", { name: /^rollout-/ }).waitFor();
   await page.goBack();
   await button(page, "Edit pool in staging: 5").waitFor();
@@ -277,7 +277,7 @@ test("with required steps, an edit becomes a rollout, whose progress the table a
 test("the list does not show an incomplete count of instances as exact, or as zero", async () => {
   for (const app of ["part-a", "part-b"]) await node.publish(`dev/${app}/default/a.yaml`, "pool: 0\n");
   await new Fleet(node, "dev/part-a/default/a.yaml").start(2, { waits: false });
-  const { items } = await node.ask<{ items: object[] }>("GET", "instances");
+  const { items } = await node.request<{ items: object[] }>("GET", "instances");
   const page = await console.open("/search");
   let missing = [2];
   await page.route(/v1\/instances\?/, (route) => route.fulfill({ json: { items, missing_nodes: missing } }));
@@ -292,19 +292,19 @@ test("the list does not show an incomplete count of instances as exact, or as ze
 
 test("secret configs and their drafts are not requested, and encrypted values stay encrypted", async () => {
   await node.publish("dev/vault/default/secret.yaml", "token: hunter1\n", "secret=true");
-  await node.ask("PUT", "drafts/dev/vault/default/secret.yaml", "token: hunter2\n");
-  const { encrypted: sealed } = await node.ask<{ encrypted: string }>("POST", "encrypt/dev/vault", "hunter3");
+  await node.request("PUT", "drafts/dev/vault/default/secret.yaml", "token: hunter2\n");
+  const { encrypted } = await node.request<{ encrypted: string }>("POST", "encrypt/dev/vault", "hunter3");
   const key = "dev/vault/default/db.yaml";
-  await node.publish(key, `password: ${sealed}\npool: 5\n`);
+  await node.publish(key, `password: ${encrypted}\npool: 5\n`);
   const { page, requested } = await openWatched("/apps/vault");
   await page.getByText("Secret config. Open it").waitFor();
   await row(page, "password").getByRole("link", { name: "encrypted" }).waitFor();
   assert.deepEqual(requested, [key]);
   assert.doesNotMatch(await page.content(), /hunter/);
   await change(page, "Edit pool in dev", "6");
-  await submit(page);
-  const { content } = await node.ask<{ content: string }>("GET", `releases/${key}?release=2`);
-  assert.equal(content, `password: ${sealed}\npool: 6\n`);
+  await handleSubmit(page);
+  const { content } = await node.request<{ content: string }>("GET", `releases/${key}?release=2`);
+  assert.equal(content, `password: ${encrypted}\npool: 6\n`);
 });
 
 test("a viewer gets links instead of inputs, and only the environments that the role covers", async () => {
@@ -335,7 +335,7 @@ test("overriding a key in a cluster keeps the other keys of the default cluster"
   await node.publish("dev/sites/eu/b.yaml", "zone: eu\n");
   const page = await console.open("/apps/sites?cluster=eu");
   await (await change(page, "Override pool in dev: 5 default cluster", "6")).getByText("its own copy").waitFor();
-  await submit(page);
+  await handleSubmit(page);
   assert.equal(await published("dev/sites/eu/a.yaml"), "pool: 6 # small\nwait: 1\n");
   assert.equal(await published("dev/sites/default/a.yaml"), "pool: 5 # small\nwait: 1\n");
 });
@@ -346,13 +346,13 @@ test("inherited keys are those that the application gets, and are overridden in 
   const page = await console.open("/apps/mail");
   await hasKeys(page, "hosts[0]", "redis.wait");
   await change(page, "Override redis.wait in dev: 200 shared", "500");
-  await submit(page);
+  await handleSubmit(page);
   await page.getByText("overrides shared 200").waitFor();
   assert.equal(await published("dev/mail/default/application.properties"), "hosts[0]=c\nredis.wait=500\n");
 
   await node.addApplication("blank");
   await goTo(page, "/apps/blank");
   await change(page, "Override redis.wait in dev", "300");
-  await submit(page);
+  await handleSubmit(page);
   assert.equal(await published("dev/blank/default/application.yml"), "redis:\n  wait: 300\n");
 });

@@ -3,22 +3,22 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
-import { useConsole } from "./console.ts";
+import { setUpConsole } from "./console.ts";
 
 const password = "a-long-password-1";
-const folder = "prod/shop/default";
+const directory = "prod/shop/default";
 
-const console = useConsole({
+const console = setUpConsole({
   cluster: true,
   prepare: async (node) => {
-    await node.ask("PUT", "environments/prod", { production: true });
+    await node.request("PUT", "environments/prod", { production: true });
     await node.addUser("lin", password, { role: "publisher", application: "shop" });
-    await node.publish(`${folder}/application.yaml`, "pool:\n  size: 20\n");
-    await node.publish(`${folder}/application-eu.yaml`, "name: shop\npool:\n  size: 10\n");
+    await node.publish(`${directory}/application.yaml`, "pool:\n  size: 20\n");
+    await node.publish(`${directory}/application-eu.yaml`, "name: shop\npool:\n  size: 10\n");
     const smaller = "name: shop\npool:\n  size: 3\n";
-    await node.ask(
+    await node.request(
       "PUT",
-      `configs/${folder}/application-eu.yaml?comment=fewer`,
+      `configs/${directory}/application-eu.yaml?comment=fewer`,
       smaller,
       await node.logIn("lin", password),
     );
@@ -55,7 +55,7 @@ test("the table shows problems, comments and changes, and adds and removes keys 
   const key = "dev/shop/default/table.yaml";
   await console.node.publish(key, "pool:\n  size: 5 # keep small\nold: 1\n");
   const size = { type: "integer" };
-  await console.node.ask("PUT", `schemas/${key}`, { properties: { pool: { properties: { size } } } });
+  await console.node.request("PUT", `schemas/${key}`, { properties: { pool: { properties: { size } } } });
   const page = await console.open("/apps/shop/dev/default/table.yaml?tab=table");
   const row = page.getByRole("row", { name: /pool\.size/ });
   await row.getByText("keep small").waitFor();
@@ -77,18 +77,18 @@ test("the table shows problems, comments and changes, and adds and removes keys 
 });
 
 test("a plain password in prod gets a hint, becomes a chip, and is revealed only with the permission", async () => {
-  await console.node.publish(`${folder}/db.yaml`, 'db:\n  password: "hunter\\"2"\n');
+  await console.node.publish(`${directory}/db.yaml`, 'db:\n  password: "hunter\\"2"\n');
   const path = "/apps/shop/prod/default/db.yaml";
   const page = await console.open(path);
   await page.getByRole("button", { name: "Encrypt db.password" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Encrypt", exact: true }).click();
-  await page.locator(".cm-sealed").waitFor();
+  await page.locator(".cm-encrypted").waitFor();
   assert.doesNotMatch(await page.locator(".cm-content").innerText(), /hunter|SEALED/);
   await page.keyboard.press("Control+Enter");
   await page.getByRole("button", { name: /^Publish to prod/ }).click();
   await page.getByText("Release 2 is live").waitFor();
 
-  await page.locator(".cm-sealed").click();
+  await page.locator(".cm-encrypted").click();
   await page.getByRole("button", { name: "Reveal" }).click();
   assert.equal(await page.getByRole("textbox", { name: "Value", exact: true }).inputValue(), 'hunter"2');
 

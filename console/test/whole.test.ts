@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { violations } from "./axe.ts";
-import { useConsole } from "./console.ts";
+import { findViolations } from "./axe.ts";
+import { setUpConsole } from "./console.ts";
 
-const console = useConsole();
+const console = setUpConsole();
 const { node } = console;
 
 test("an environment is copied after a preview", async () => {
@@ -15,10 +15,10 @@ test("an environment is copied after a preview", async () => {
   await page.getByLabel("As a copy of").selectOption("dev");
   await page.getByRole("button", { name: "Add", exact: true }).click();
   await page.getByText("qa/shop/default/a.yaml").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await page.getByRole("button", { name: "Copy and publish" }).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
-  assert.equal(await node.ask("GET", "configs/qa/shop/default/a.yaml"), "a: 1\n");
+  assert.equal(await node.request("GET", "configs/qa/shop/default/a.yaml"), "a: 1\n");
 });
 
 test("all applications of an environment are promoted", async () => {
@@ -32,16 +32,16 @@ test("all applications of an environment are promoted", async () => {
 
 test("an application is deleted with the configs that the preview names; past approvals only in an emergency", async () => {
   await node.publish("dev/old/default/a.yaml", "a: 1\n");
-  await node.ask("PUT", "environments/dev", { approvals: 1 });
+  await node.request("PUT", "environments/dev", { approvals: 1 });
   const page = await console.open("/apps/old");
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("menuitem", { name: "Delete application" }).click();
   await page.getByRole("button", { name: "Emergency delete" }).click();
   await page.getByLabel("Why is this an emergency?").fill("the service is closed");
   await page.getByText("Config dev/old/default/a.yaml").waitFor();
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findViolations(page), []);
   await page.getByLabel("Type the application's name").fill("old");
   await page.getByRole("button", { name: "Delete", exact: true }).click();
   await page.waitForURL(/\/apps$/);
-  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", "configs?application=old")).items, []);
+  assert.deepEqual((await node.request<{ items: unknown[] }>("GET", "configs?application=old")).items, []);
 });

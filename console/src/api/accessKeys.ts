@@ -1,8 +1,8 @@
-import { api, askAll } from "./client";
+import { api, fetchAllPages } from "./client";
 import { dependsOn } from "./dependencies";
 
 export const accessKeysQuery = {
   queryKey: ["keys"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/keys", { params: { query: { limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/keys", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOn(["key"]),
 };

@@ -1,30 +1,30 @@
 // Change requests: configs of one environment that others look at before they are published together.
 import { useQuery } from "@tanstack/react-query";
 
-import { api, ask, askAll, type Schemas } from "./client";
+import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOn, dependsOnListed } from "./dependencies";
-import { formatKey, inApplication, parseKey, placeOfConfig, type ConfigKey } from "./keys";
-import { useMay } from "./rights";
+import { formatAddress, qualifiedConfigName, parseAddress, configScope, type ConfigAddress } from "./keys";
+import { useCan } from "./rights";
 import { emergencyHeader } from "./rules";
 
 export type ChangeRequest = Schemas["ChangeRequest"];
-export type OpenedRequest = Schemas["ChangeRequestWithContent"];
-export type Proposed = Schemas["ProposedConfigWithContent"];
+export type ChangeRequestDetail = Schemas["ChangeRequestWithContent"];
+export type ProposedConfig = Schemas["ProposedConfigWithContent"];
 export type ReviewEvent = Schemas["ReviewEvent"];
-export type NewItem = Schemas["NewChangeRequest"]["configs"][number];
+export type ProposedConfigInput = Schemas["NewChangeRequest"]["configs"][number];
 
-const keysOf = ({ configs }: ChangeRequest) => configs.map(({ address }) => address);
+const getAddresses = ({ configs }: ChangeRequest) => configs.map(({ address }) => address);
 
 export const openRequestsQuery = {
   queryKey: ["change-requests"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/change-requests", { params: { query: { limit: 1000, cursor } } })),
-  meta: dependsOnListed<ChangeRequest[]>("change_request", (all) => all.filter(({ gray }) => gray).flatMap(keysOf)),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/change-requests", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnListed<ChangeRequest[]>("change_request", (requests) => requests.filter(({ gray }) => gray).flatMap(getAddresses)),
 };
 
 export const closedRequestsQuery = {
   queryKey: ["change-requests", "closed"],
   queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) =>
-    ask(api.GET("/v1/change-requests", { params: { query: { status: "closed", limit: 100, cursor } } })),
+    unwrap(api.GET("/v1/change-requests", { params: { query: { status: "closed", limit: 100, cursor } } })),
   initialPageParam: undefined as string | undefined,
   getNextPageParam: (last: { next?: string }) => last.next,
   meta: dependsOn(["change_request"]),
@@ -32,104 +32,104 @@ export const closedRequestsQuery = {
 
 // The requests that wait for the user: open ones to review, and own ones that were sent back.
 export function useWaitingRequests(): ChangeRequest[] {
-  const may = useMay();
+  const can = useCan();
   const { data } = useQuery({
     queryKey: ["change-requests", "waiting"],
     queryFn: () =>
-      askAll((cursor) => api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } })),
-    enabled: may("read_draft"),
+      fetchAllPages((cursor) => api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } })),
+    enabled: can("read_draft"),
     meta: dependsOn(["change_request", "token"]), // each page has this query, so it notices a revoked login
   });
   return data ?? [];
 }
 
-export const requestQuery = (number: number) => ({
+export const changeRequestQuery = (number: number) => ({
   queryKey: ["change-requests", number],
-  queryFn: () => ask(api.GET("/v1/change-requests/{number}", { params: { path: { number } } })),
-  meta: dependsOnListed("change_request", keysOf),
+  queryFn: () => unwrap(api.GET("/v1/change-requests/{number}", { params: { path: { number } } })),
+  meta: dependsOnListed("change_request", getAddresses),
 });
 
 export const isClosed = ({ status }: ChangeRequest) => status === "published" || status === "withdrawn";
 
 // For "1 of 2 approved": all that are needed only if each config has its approvals.
-export const approvalsGiven = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
+export const countApprovals = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
   missing ? needed - missing : approvals.length;
 
-export const applicationsOf = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ address }) => parseKey(address).app))];
+export const getRequestApplications = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ address }) => parseAddress(address).app))];
 
-export const configsOf = ({ configs }: ChangeRequest) => configs.map(({ address }) => inApplication(parseKey(address)));
+export const getRequestConfigNames = ({ configs }: ChangeRequest) => configs.map(({ address }) => qualifiedConfigName(parseAddress(address)));
 
-export const changes = ({ configs }: ChangeRequest, key: ConfigKey) =>
-  configs.some((config) => config.address === formatKey(key));
+export const includesConfig = ({ configs }: ChangeRequest, address: ConfigAddress) =>
+  configs.some((config) => config.address === formatAddress(address));
 
 // Whether this draft is the content of the request: to users, the two are one thing.
 export const hasDraft = ({ configs }: ChangeRequest, draft: Schemas["Draft"]) =>
   configs.some((config) => config.address === draft.address && config.draft_revision === draft.revision);
 
-export const openRequest = (title: string, description: string, configs: NewItem[]) =>
-  ask(api.POST("/v1/change-requests", { body: { title, description, configs } }));
+export const createChangeRequest = (title: string, description: string, configs: ProposedConfigInput[]) =>
+  unwrap(api.POST("/v1/change-requests", { body: { title, description, configs } }));
 
 // Each change says which contents were looked at.
-const of = ({ number, revision }: ChangeRequest) => ({
+const conditionalParams = ({ number, revision }: ChangeRequest) => ({
   path: { number },
   header: { "If-Match": `"${revision}"` },
 });
 
-export const updateRequest = (request: ChangeRequest, body: Schemas["ChangeRequestChange"]) =>
-  ask(api.PUT("/v1/change-requests/{number}", { params: of(request), body }));
+export const updateChangeRequest = (request: ChangeRequest, body: Schemas["ChangeRequestChange"]) =>
+  unwrap(api.PUT("/v1/change-requests/{number}", { params: conditionalParams(request), body }));
 
-export const reviewRequest = (request: ChangeRequest, body: Schemas["Review"]) =>
-  ask(api.POST("/v1/change-requests/{number}/reviews", { params: of(request), body }));
+export const reviewChangeRequest = (request: ChangeRequest, body: Schemas["Review"]) =>
+  unwrap(api.POST("/v1/change-requests/{number}/reviews", { params: conditionalParams(request), body }));
 
 // All of it now; or at a time; or for some instances first.
-export const publishRequest = (
+export const publishChangeRequest = (
   request: ChangeRequest,
-  how: Schemas["PublishChangeRequest"],
+  options: Schemas["PublishChangeRequest"],
   emergency: string | undefined,
 ) => {
-  const params = of(request);
-  return ask(
+  const params = conditionalParams(request);
+  return unwrap(
     api.POST("/v1/change-requests/{number}/publish", {
       params: { ...params, header: { ...params.header, ...emergencyHeader(emergency) } },
-      body: how,
+      body: options,
     }),
   );
 };
 
-export const unscheduleRequest = ({ number }: ChangeRequest) =>
-  ask(api.DELETE("/v1/change-requests/{number}/publish", { params: { path: { number } } }));
+export const unscheduleChangeRequest = ({ number }: ChangeRequest) =>
+  unwrap(api.DELETE("/v1/change-requests/{number}/publish", { params: { path: { number } } }));
 
 // An auditor sees a request, but takes no part in it.
-export function useMayComment(request: ChangeRequest) {
-  const may = useMay();
-  return !isClosed(request) && request.configs.some(({ address }) => may("read_draft", placeOfConfig(parseKey(address))));
+export function useCanComment(request: ChangeRequest) {
+  const can = useCan();
+  return !isClosed(request) && request.configs.some(({ address }) => can("read_draft", configScope(parseAddress(address))));
 }
 
-export type RequestRights = ReturnType<ReturnType<typeof useRequestRights>>;
+export type RequestPermissions = ReturnType<ReturnType<typeof useRequestPermissions>>;
 
 // What the user may do with a request, by the node's rules.
-export function useRequestRights(user: string) {
-  const may = useMay();
+export function useRequestPermissions(user: string) {
+  const can = useCan();
   return (request: ChangeRequest) => {
     type Config = ChangeRequest["configs"][number];
-    const mayFor = (permission: Schemas["Permission"], config: Config) =>
-      may(permission, placeOfConfig(parseKey(config.address)));
-    const everywhere = (permission: (config: Config) => Schemas["Permission"]) =>
-      !request.other_configs && request.configs.every((config) => mayFor(permission(config), config));
-    const mayPublish = everywhere((config) => (config.delete ? "remove" : "publish"));
+    const canOnConfig = (permission: Schemas["Permission"], config: Config) =>
+      can(permission, configScope(parseAddress(config.address)));
+    const canOnAllConfigs = (permission: (config: Config) => Schemas["Permission"]) =>
+      !request.other_configs && request.configs.every((config) => canOnConfig(permission(config), config));
+    const canPublish = canOnAllConfigs((config) => (config.delete ? "remove" : "publish"));
     const isOpen = request.status === "open";
-    const mayReview = isOpen && !request.authors.includes(user);
-    const ownPart = mayReview ? request.configs.filter((config) => mayFor("publish", config)) : [];
-    const seen = ownPart.filter((config) => !config.masked || config.delete);
+    const canReview = isOpen && !request.authors.includes(user);
+    const reviewable = canReview ? request.configs.filter((config) => canOnConfig("publish", config)) : [];
+    const seen = reviewable.filter((config) => !config.masked || config.delete);
     return {
-      mayPublish: mayPublish && isOpen,
-      mayApprove: seen.some(({ approvals = [] }) => !approvals.includes(user)),
-      maySendBack: ownPart.length > 0,
-      lacksReveal: seen.length < ownPart.length,
-      mayEdit: everywhere(() => "edit_draft") && !isClosed(request),
-      mayWithdraw: (mayPublish || request.author === user) && !isClosed(request),
-      mayRollBack: everywhere(() => "edit_draft"), // if need be, by another change request
-      mayEmergency: everywhere(() => "emergency"),
+      canPublish: canPublish && isOpen,
+      canApprove: seen.some(({ approvals = [] }) => !approvals.includes(user)),
+      canSendBack: reviewable.length > 0,
+      needsRevealPermission: seen.length < reviewable.length,
+      canEdit: canOnAllConfigs(() => "edit_draft") && !isClosed(request),
+      canWithdraw: (canPublish || request.author === user) && !isClosed(request),
+      canRollBack: canOnAllConfigs(() => "edit_draft"), // if need be, by another change request
+      canPublishEmergency: canOnAllConfigs(() => "emergency"),
     };
   };
 }

@@ -1,13 +1,13 @@
 // The node's API, with the types of its OpenAPI document:
 //
-//   const page = await ask(api.GET("/v1/configs", { params: { query: { environment: "prod" } } }));
+//   const page = await unwrap(api.GET("/v1/configs", { params: { query: { environment: "prod" } } }));
 import createClient from "openapi-fetch";
 
-import { errorOf } from "./errors";
+import { parseApiError } from "./errors";
 import type { components, paths } from "./schema";
 import { userHeader } from "./session";
-import { send } from "./transport";
-import { root } from "./root";
+import { fetchWithRetry } from "./transport";
+import { basePath } from "./root";
 
 export type Schemas = components["schemas"];
 
@@ -19,8 +19,8 @@ export const randomId = () =>
 export const encodePath = (value: string) => value.split("/").map(encodeURIComponent).join("/");
 
 export const api = createClient<paths>({
-  baseUrl: window.location.origin + root,
-  fetch: send,
+  baseUrl: window.location.origin + basePath,
+  fetch: fetchWithRetry,
   headers: { "X-Requested-With": "config-center-console" },
   pathSerializer: (path, parameters) =>
     path.replace(/\{(\w+)\}/g, (_, name: string) => encodePath(String(parameters[name]))),
@@ -34,25 +34,25 @@ api.use({
     return request;
   },
   async onResponse({ response }) {
-    if (!response.ok && response.status !== 304) throw await errorOf(response);
+    if (!response.ok && response.status !== 304) throw await parseApiError(response);
     return response;
   },
 });
 
 // The body of the response. Throws an ApiError if the node refuses the request.
-export async function ask<T>(answer: Promise<{ data?: T }>): Promise<T> {
-  return (await answer).data as T;
+export async function unwrap<T>(response: Promise<{ data?: T }>): Promise<T> {
+  return (await response).data as T;
 }
 
 // All items of a list that comes in pages.
-export async function askAll<T>(
-  page: (cursor?: string) => Promise<{ data?: { items: T[]; next?: string } }>,
+export async function fetchAllPages<T>(
+  fetchPage: (cursor?: string) => Promise<{ data?: { items: T[]; next?: string } }>,
 ): Promise<T[]> {
   const items: T[] = [];
   for (let cursor: string | undefined; ;) {
-    const answer = await ask(page(cursor));
-    items.push(...answer.items);
-    if (!answer.next) return items;
-    cursor = answer.next;
+    const response = await unwrap(fetchPage(cursor));
+    items.push(...response.items);
+    if (!response.next) return items;
+    cursor = response.next;
   }
 }

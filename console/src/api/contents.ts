@@ -1,27 +1,27 @@
 // The text of a config, or of its draft.
 import { api, type Schemas } from "./client";
 import { isNotFound } from "./errors";
-import type { ConfigKey } from "./keys";
+import type { ConfigAddress } from "./keys";
 
-export interface Text {
+export interface ConfigContent {
   content: string;
   format: Schemas["Format"];
   revision: number; // for If-Match
-  version: number; // of a draft: that it was made from
+  release: number; // of a draft: that it was made from
   secret: boolean;
 }
 
-const read = async (
-  answer: Promise<{ data?: unknown; response: Response }>,
-  versionHeader: string,
-): Promise<Text | null> => {
+const readContent = async (
+  request: Promise<{ data?: unknown; response: Response }>,
+  releaseHeader: string,
+): Promise<ConfigContent | null> => {
   try {
-    const { data, response } = await answer;
+    const { data, response } = await request;
     return {
       content: data as string,
-      format: response.headers.get("X-Config-Format") as Text["format"],
+      format: response.headers.get("X-Config-Format") as ConfigContent["format"],
       revision: Number(response.headers.get("X-Config-Revision")),
-      version: Number(response.headers.get(versionHeader)),
+      release: Number(response.headers.get(releaseHeader)),
       secret: response.headers.get("X-Config-Secret") === "true",
     };
   } catch (error) {
@@ -31,18 +31,18 @@ const read = async (
 };
 
 // null: there is none.
-export const readPublished = (path: ConfigKey) =>
-  read(
+export const readPublished = (address: ConfigAddress) =>
+  readContent(
     api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {
       // What is encrypted in it stays so when it is published again.
-      params: { path: { ...path }, header: { "X-Config-Values": "encrypted" } },
+      params: { path: { ...address }, header: { "X-Config-Values": "encrypted" } },
       parseAs: "text",
     }),
     "X-Config-Release",
   );
 
-export const readDraft = (path: ConfigKey) =>
-  read(
-    api.GET("/v1/drafts/{env}/{app}/{cluster}/{name}", { params: { path: { ...path } }, parseAs: "text" }),
+export const readDraft = (address: ConfigAddress) =>
+  readContent(
+    api.GET("/v1/drafts/{env}/{app}/{cluster}/{name}", { params: { path: { ...address } }, parseAs: "text" }),
     "X-Config-Base-Release",
   );

@@ -2,18 +2,18 @@
 //
 //   meta: dependsOn(["config"], { env, app })
 //   meta: { live: false }                        never repeated after a commit
-import { parseKey } from "./keys";
+import { parseAddress } from "./keys";
 
 // `kind` is the part of an audit action before the dot. Kinds without a place have no environment and application.
-export interface Change {
+export interface ChangeEvent {
   kind: string;
   environment?: string;
   application?: string;
 }
 
 type Meta = {
-  live: boolean | ((change: Change, data: unknown) => boolean);
-  pause?: number; // ms, at least, between two repetitions
+  live: boolean | ((change: ChangeEvent, data: unknown) => boolean);
+  throttleMs?: number; // ms, at least, between two repetitions
 };
 
 declare module "@tanstack/react-query" {
@@ -35,43 +35,43 @@ const narrowKinds = [
 
 type Kind = (typeof narrowKinds)[number];
 
-const isAmong = (kinds: readonly string[], { kind }: Change) => kinds.includes(kind);
+const hasKind = (kinds: readonly string[], { kind }: ChangeEvent) => kinds.includes(kind);
 
-export const affectsAll = (change: Change) => !isAmong(narrowKinds, change);
+export const affectsAll = (change: ChangeEvent) => !hasKind(narrowKinds, change);
 
 // What is absent means all.
-interface Place {
+interface Scope {
   env?: string | undefined;
   app?: string | undefined;
 }
 
-const isIn = ({ environment, application }: Change, { env, app }: Place) =>
+const isInScope = ({ environment, application }: ChangeEvent, { env, app }: Scope) =>
   (!environment || !env || environment === env) && (!application || !app || application === app);
 
 // For data that each publish in a large installation changes.
-const longPause = 10_000;
+const longThrottleMs = 10_000;
 
 // "config" includes drafts, gray releases and change requests. Without places: anywhere.
-export function dependsOn(kinds: Kind[], ...places: Place[]): Meta {
+export function dependsOn(kinds: Kind[], ...scopes: Scope[]): Meta {
   const hasConfigs = kinds.includes("config");
-  const all = hasConfigs ? [...kinds, ...configKinds] : kinds;
-  const where = places.length > 0 ? places : [{}];
+  const effectiveKinds = hasConfigs ? [...kinds, ...configKinds] : kinds;
+  const effectiveScopes = scopes.length > 0 ? scopes : [{}];
   return {
-    live: (change) => isAmong(all, change) && where.some((place) => isIn(change, place)),
-    pause: hasConfigs && where.some(({ app }) => !app) ? longPause : 0,
+    live: (change) => hasKind(effectiveKinds, change) && effectiveScopes.some((scope) => isInScope(change, scope)),
+    throttleMs: hasConfigs && effectiveScopes.some(({ app }) => !app) ? longThrottleMs : 0,
   };
 }
 
 export const dependsOnPermissions = dependsOn([]);
 
-export const dependsOnAnyCommit: Meta = { live: true, pause: longPause };
+export const dependsOnAnyCommit: Meta = { live: true, throttleMs: longThrottleMs };
 
 // For drafts, gray releases or change requests of all applications. A publish adds none, but can change those of its
-// application. `keysOf` returns the configs in the data.
-export const dependsOnListed = <T>(kind: Kind, keysOf: (data: T) => string[]): Meta => ({
+// application. `getAddresses` returns the configs in the data.
+export const dependsOnListed = <T>(kind: Kind, getAddresses: (data: T) => string[]): Meta => ({
   live: (change, data) =>
     change.kind === kind ||
     change.kind === "change_request" ||
-    (isAmong(configKinds, change) && (!data || keysOf(data as T).some((key) => isIn(change, parseKey(key))))),
-  pause: kind === "draft" ? longPause : 0,
+    (hasKind(configKinds, change) && (!data || getAddresses(data as T).some((address) => isInScope(change, parseAddress(address))))),
+  throttleMs: kind === "draft" ? longThrottleMs : 0,
 });

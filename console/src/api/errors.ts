@@ -1,9 +1,9 @@
-import { loadErrors, translateError } from "../i18n/errors";
+import { loadErrorMessages, translateError } from "../i18n/errors";
 import type { components } from "./schema";
 
 type Body = components["schemas"]["Error"];
 
-// What a node refused. `message` is English; people get messageOf().
+// What a node refused. `message` is English; people get formatError().
 export class ApiError extends Error {
   readonly status: number;
   readonly code: Body["error"]["code"];
@@ -24,10 +24,10 @@ export class ApiError extends Error {
   }
 }
 
-const proxyRefusesSize = "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
+const proxySizeLimitMessage = "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
 
-export async function errorOf(response: Response): Promise<ApiError> {
-  const [text] = await Promise.all([response.text(), loadErrors()]);
+export async function parseApiError(response: Response): Promise<ApiError> {
+  const [text] = await Promise.all([response.text(), loadErrorMessages()]);
   try {
     const body = JSON.parse(text) as Partial<Body>;
     if (body.error) return new ApiError(response.status, body as Body);
@@ -36,7 +36,7 @@ export async function errorOf(response: Response): Promise<ApiError> {
   }
   const error: Body["error"] =
     response.status === 413
-      ? { code: "exhausted", reason: "proxy_refuses_size", values: {}, message: proxyRefusesSize }
+      ? { code: "exhausted", reason: "proxy_refuses_size", values: {}, message: proxySizeLimitMessage }
       : { code: "internal", message: `${response.status} ${response.statusText}`.trim() };
   return new ApiError(response.status, {
     error,
@@ -45,15 +45,15 @@ export async function errorOf(response: Response): Promise<ApiError> {
 }
 
 // What to tell the user, in the current language: of anything thrown, of an error inside a response, or of a problem.
-export function messageOf(error: unknown): string {
+export function formatError(error: unknown): string {
   if (typeof error !== "object" || error === null || !("message" in error)) return String(error);
   return translateError("localized_message" in error ? error.localized_message : error) ?? String(error.message);
 }
 
 // The same for a problem of a text, without the config's name and the position: these are shown beside it.
-export function shortMessageOf({ message, reason, localized_message: sentence }: components["schemas"]["Problem"]): string {
+export function formatProblem({ message, reason, localized_message: localizedMessage }: components["schemas"]["Problem"]): string {
   const short =
-    sentence && ["syntax_error", "content_refused"].includes(sentence.reason) ? sentence.values["problem"] : sentence;
+    localizedMessage && ["syntax_error", "content_refused"].includes(localizedMessage.reason) ? localizedMessage.values["problem"] : localizedMessage;
   return translateError(short) ?? (reason || message);
 }
 

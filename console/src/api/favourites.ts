@@ -1,17 +1,17 @@
 // Applications with a star stand first. It is a matter of this browser.
 import { useMemo } from "react";
 
-import { createKeptList } from "./kept";
+import { createPersistedList } from "./kept";
 import { useStore } from "./store";
 
-const favourites = createKeptList("favourites");
+const favorites = createPersistedList("favourites");
 
-export function useFavourites(): ReadonlySet<string> {
-  const list = useStore(favourites);
+export function useFavorites(): ReadonlySet<string> {
+  const list = useStore(favorites);
   return useMemo(() => new Set(list), [list]);
 }
 
-export function toggleFavourite(application: string) {
-  const now = favourites.get();
-  favourites.set(now.includes(application) ? now.filter((one) => one !== application) : [...now, application]);
+export function toggleFavorite(application: string) {
+  const current = favorites.get();
+  favorites.set(current.includes(application) ? current.filter((item) => item !== application) : [...current, application]);
 }

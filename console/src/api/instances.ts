@@ -1,124 +1,124 @@
 // Which programs read which configs, and which version each of them has.
 import { useQuery, type QueryClient } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "./client";
+import { api, unwrap, type Schemas } from "./client";
 import { dependsOn } from "./dependencies";
-import { formatKey, type ConfigKey } from "./keys";
+import { formatAddress, type ConfigAddress } from "./keys";
 import { environmentsQuery } from "./rights";
 
 export type Instance = Schemas["Instance"];
 export type NodeId = Schemas["NodeId"];
-export type State = Instance["state"];
+export type InstanceState = Instance["state"];
 export type StateCounts = Schemas["StateCounts"];
 
-export const states = ["applied", "running", "refused", "lost", "unknown"] as const;
+export const instanceStates = ["applied", "running", "refused", "lost", "unknown"] as const;
 
-const countEach = (count: (state: State) => number) =>
-  Object.fromEntries(states.map((state) => [state, count(state)])) as StateCounts;
+const buildStateCounts = (count: (state: InstanceState) => number) =>
+  Object.fromEntries(instanceStates.map((state) => [state, count(state)])) as StateCounts;
 export const countStates = (instances: readonly Instance[]) =>
-  countEach((state) => instances.filter((one) => one.state === state).length);
+  buildStateCounts((state) => instances.filter((instance) => instance.state === state).length);
 export const sumStates = (counts: readonly StateCounts[]) =>
-  countEach((state) => counts.reduce((sum, one) => sum + one[state], 0));
-export const totalOf = (counts: StateCounts) => states.reduce((sum, state) => sum + counts[state], 0);
+  buildStateCounts((state) => counts.reduce((sum, count) => sum + count[state], 0));
+export const totalInstances = (counts: StateCounts) => instanceStates.reduce((sum, state) => sum + counts[state], 0);
 
-export interface Instances {
+export interface InstanceList {
   items: Instance[];
-  missing: NodeId[]; // nodes that did not answer
+  missingNodes: NodeId[]; // nodes that did not answer
   isFilling: boolean; // a node has just started, and has not heard from all instances yet
-  isCut: boolean; // there are more than a browser should load
+  isTruncated: boolean; // there are more than a browser should load
 }
 
-export const isComplete = ({ missing, isFilling, isCut }: Instances) => missing.length === 0 && !isFilling && !isCut;
+export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) => missingNodes.length === 0 && !isFilling && !isTruncated;
 
 // Of one config, of all configs of an application, or of all that the user may read.
-export interface Readers {
-  config?: ConfigKey | undefined;
+export interface InstanceFilter {
+  config?: ConfigAddress | undefined;
   application?: string | undefined;
   environment?: string | undefined;
 }
 
-const mostPages = 10;
+const maxPages = 10;
 
-async function list(where: { address: string } | { prefix: string }): Promise<Instances> {
+async function fetchInstances(filter: { address: string } | { prefix: string }): Promise<InstanceList> {
   const pages: Schemas["InstancePage"][] = [];
   let cursor: string | undefined;
   do {
-    const page = await ask(api.GET("/v1/instances", { params: { query: { ...where, limit: 1000, cursor } } }));
+    const page = await unwrap(api.GET("/v1/instances", { params: { query: { ...filter, limit: 1000, cursor } } }));
     pages.push(page);
     cursor = page.next;
-  } while (cursor && pages.length < mostPages);
-  return join(
+  } while (cursor && pages.length < maxPages);
+  return mergeLists(
     pages.map(({ items, missing_nodes = [], filling = false }) => ({
       items,
-      missing: missing_nodes,
+      missingNodes: missing_nodes,
       isFilling: filling,
-      isCut: Boolean(cursor),
+      isTruncated: Boolean(cursor),
     })),
   );
 }
 
-const join = (parts: Instances[]): Instances => ({
+const mergeLists = (parts: InstanceList[]): InstanceList => ({
   items: parts.flatMap(({ items }) => items),
-  missing: [...new Set(parts.flatMap(({ missing }) => missing))],
+  missingNodes: [...new Set(parts.flatMap(({ missingNodes }) => missingNodes))],
   isFilling: parts.some(({ isFilling }) => isFilling),
-  isCut: parts.some(({ isCut }) => isCut),
+  isTruncated: parts.some(({ isTruncated }) => isTruncated),
 });
 
-async function find({ config, application, environment }: Readers, client: QueryClient): Promise<Instances> {
-  if (config) return list({ address: formatKey(config) });
-  if (!application) return list({ prefix: environment ? `${environment}/` : "" });
+async function findInstances({ config, application, environment }: InstanceFilter, client: QueryClient): Promise<InstanceList> {
+  if (config) return fetchInstances({ address: formatAddress(config) });
+  if (!application) return fetchInstances({ prefix: environment ? `${environment}/` : "" });
   const environments = environment
     ? [environment]
     : (await client.ensureQueryData(environmentsQuery)).map(({ name }) => name);
-  return join(await Promise.all(environments.map((name) => list({ prefix: `${name}/${application}/` }))));
+  return mergeLists(await Promise.all(environments.map((name) => fetchInstances({ prefix: `${name}/${application}/` }))));
 }
 
-export const nameOf = ({ instance, ip }: Instance) => instance || ip;
-export const isHarmed = ({ state }: Instance) => state === "refused" || state === "lost";
+export const instanceName = ({ instance, ip }: Instance) => instance || ip;
+export const isUnhealthy = ({ state }: Instance) => state === "refused" || state === "lost";
 
 // The gray release that it has got last, also if it has refused that; "": the published content.
-export const grayOf = ({ state, refusal, gray }: Instance) => (state === "refused" ? (refusal?.gray ?? "") : gray);
+export const receivedGrayName = ({ state, refusal, gray }: Instance) => (state === "refused" ? (refusal?.gray ?? "") : gray);
 
 const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state === "lost" ? 1 : behind ? 2 : 3);
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 // One program reads several configs.
-const programOf = ({ ip, protocol, client, instance, application }: Instance) =>
+const processId = ({ ip, protocol, client, instance, application }: Instance) =>
   [ip, protocol, client, instance, application].join("\n");
-export const idOf = (instance: Instance) => `${instance.address}\n${programOf(instance)}`;
+export const instanceId = (instance: Instance) => `${instance.address}\n${processId(instance)}`;
 
 // One for each program, with the config that needs attention most. Requires the order of useInstances().
-export const programsOf = (instances: readonly Instance[]) => [
-  ...new Map([...instances].reverse().map((one) => [programOf(one), one])).values(),
+export const uniqueProcesses = (instances: readonly Instance[]) => [
+  ...new Map([...instances].reverse().map((instance) => [processId(instance), instance])).values(),
 ];
 
 // Instances come and go without a commit. Many of them are work for all nodes.
-const interval = (instances: number, isQuick = false) =>
-  isQuick ? Math.max(1000, 3 * instances) : instances > 2000 ? 60_000 : 5000;
+const pollIntervalMs = (instances: number, fastPolling = false) =>
+  fastPolling ? Math.max(1000, 3 * instances) : instances > 2000 ? 60_000 : 5000;
 
-// Refused ones come first, then lost and outdated ones. `isQuick`: somebody watches them change.
-export function useInstances(readers: Readers, { isQuick = false } = {}) {
+// Refused ones come first, then lost and outdated ones. `fastPolling`: somebody watches them change.
+export function useInstances(filter: InstanceFilter, { fastPolling = false } = {}) {
   return useQuery({
-    queryKey: ["instances", readers],
+    queryKey: ["instances", filter],
     queryFn: async ({ client }) => {
-      const found = await find(readers, client);
-      found.items.sort(
-        (a, b) => rank(a) - rank(b) || collator.compare(a.address, b.address) || collator.compare(nameOf(a), nameOf(b)),
+      const result = await findInstances(filter, client);
+      result.items.sort(
+        (a, b) => rank(a) - rank(b) || collator.compare(a.address, b.address) || collator.compare(instanceName(a), instanceName(b)),
       );
-      return found;
+      return result;
     },
-    refetchInterval: ({ state }) => interval(state.data?.items.length ?? 0, isQuick),
-    meta: dependsOn(["config"], readers.config ?? { env: readers.environment, app: readers.application }),
+    refetchInterval: ({ state }) => pollIntervalMs(state.data?.items.length ?? 0, fastPolling),
+    meta: dependsOn(["config"], filter.config ?? { env: filter.environment, app: filter.application }),
   });
 }
 
-export function useInstanceCounts(config: ConfigKey, { isQuick = false } = {}) {
-  const key = formatKey(config);
+export function useInstanceCounts(config: ConfigAddress, { fastPolling = false } = {}) {
+  const key = formatAddress(config);
   return useQuery({
     queryKey: ["instances", "counts", key],
-    queryFn: () => ask(api.GET("/v1/instances/counts", { params: { query: { address: key } } })),
+    queryFn: () => unwrap(api.GET("/v1/instances/counts", { params: { query: { address: key } } })),
     refetchInterval: ({ state }) =>
-      interval(state.data?.items.reduce((sum, { instances }) => sum + instances, 0) ?? 0, isQuick),
+      pollIntervalMs(state.data?.items.reduce((sum, { instances }) => sum + instances, 0) ?? 0, fastPolling),
     meta: dependsOn(["config"], config),
   });
 }

@@ -5,28 +5,28 @@ import type { Store } from "./store";
 const read = (text: string): string[] => {
   try {
     const list: unknown = JSON.parse(text);
-    return Array.isArray(list) ? list.filter((one) => typeof one === "string") : [];
+    return Array.isArray(list) ? list.filter((item) => typeof item === "string") : [];
   } catch {
     return [];
   }
 };
 
-export function createKeptList(name: string): Store<string[]> {
-  const place = () => `${name}:${session.get()?.user?.name ?? ""}`;
+export function createPersistedList(name: string): Store<string[]> {
+  const storageKey = () => `${name}:${session.get()?.user?.name ?? ""}`;
   const listeners = new Set<() => void>();
-  const changed = () => [...listeners].forEach((listener) => listener());
+  const notifyListeners = () => [...listeners].forEach((listener) => listener());
   let text = "[]";
   let list: string[] = []; // the same object for as long as the text is the same
-  window.addEventListener("storage", changed);
+  window.addEventListener("storage", notifyListeners);
   return {
     get() {
-      const now = localStorage.getItem(place()) ?? "[]";
-      if (now !== text) [text, list] = [now, read(now)];
+      const current = localStorage.getItem(storageKey()) ?? "[]";
+      if (current !== text) [text, list] = [current, read(current)];
       return list;
     },
     set(next) {
-      localStorage.setItem(place(), JSON.stringify(next));
-      changed();
+      localStorage.setItem(storageKey(), JSON.stringify(next));
+      notifyListeners();
     },
     subscribe(listener) {
       listeners.add(listener);

@@ -2,34 +2,34 @@
 import { useEffect } from "react";
 import { focusManager, useQueryClient, type Query, type QueryClient } from "@tanstack/react-query";
 
-import { affectsAll, type Change } from "./dependencies";
-import { followRevisions, type Commits } from "./revisions";
+import { affectsAll, type ChangeEvent } from "./dependencies";
+import { pollRevisions, type RevisionUpdate } from "./revisions";
 import { createStore } from "./store";
-import { root } from "./root";
+import { basePath } from "./root";
 
-let known: number | undefined; // the latest revision of the node that this page has received
+let latestRevision: number | undefined; // the latest revision of the node that this page has received
 
 // To be called before the page requests anything else. Otherwise a commit between the first data and the first call of
-// watchRevision()'s `tell` would never be shown.
+// watchRevision()'s `notify` would never be shown.
 export async function loadRevision() {
   try {
-    const answer = await fetch(`${root}/v1/revisions`);
-    if (answer.ok) known = ((await answer.json()) as { revision: number }).revision;
+    const response = await fetch(`${basePath}/v1/revisions`);
+    if (response.ok) latestRevision = ((await response.json()) as { revision: number }).revision;
   } catch {
     // The node is away. As before a login, the next revision counts as a commit.
   }
 }
 
-// Calls `tell` with the node's revision now and whenever it grows. Returns what ends that.
-function watchRevision(tell: (commits: Commits) => void): () => void {
+// Calls `notify` with the node's revision now and whenever it grows. Returns what ends that.
+function watchRevision(notify: (commits: RevisionUpdate) => void): () => void {
   // Browsers of phones have no shared workers, and few tabs.
   if (!("SharedWorker" in window)) {
     const stop = new AbortController();
-    void followRevisions(tell, stop.signal);
+    void pollRevisions(notify, stop.signal);
     return () => stop.abort();
   }
   const { port } = new SharedWorker(new URL("./revisions.worker.ts", import.meta.url), { type: "module" });
-  port.onmessage = ({ data }) => tell(data as Commits);
+  port.onmessage = ({ data }) => notify(data as RevisionUpdate);
   const leave = () => port.postMessage("bye");
   window.addEventListener("pagehide", leave);
   return () => {
@@ -41,43 +41,43 @@ function watchRevision(tell: (commits: Commits) => void): () => void {
 
 // What a page that has `revision` has missed; undefined: it can be anything. Tabs share the requests of one worker, so
 // the commits can begin later.
-export const changesSince = (revision: number | undefined, { after, changed }: Commits) =>
+export const changesSince = (revision: number | undefined, { after, changed }: RevisionUpdate) =>
   revision !== undefined && after !== undefined && after <= revision ? changed : undefined;
 
-function isAffected({ meta, state }: Query, changed: Change[] | undefined) {
+function isAffected({ meta, state }: Query, changed: ChangeEvent[] | undefined) {
   const live = meta?.live ?? true;
   if (typeof live === "boolean") return live;
   if (!changed) return true;
   return changed.some((change) => affectsAll(change) || live(change, state.data));
 }
 
-const shortPause = 250; // ms
+const minThrottleMs = 250; // ms
 
 // Repeats an outdated query at once, and then pauses it: the longer it took, the longer the pause. A hidden tab waits.
-export function refresher(client: QueryClient) {
+export function createQueryRefresher(client: QueryClient) {
   const outdated = new Set<Query>();
   let pausedUntil = new WeakMap<Query, number>();
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  async function repeat(query: Query) {
-    const begun = Date.now();
+  async function refetch(query: Query) {
+    const startedAt = Date.now();
     outdated.delete(query);
-    await client.invalidateQueries({ predicate: (one) => one === query });
-    const pause = Math.min(shortPause + 3 * (Date.now() - begun), 10_000);
-    pausedUntil.set(query, Date.now() + Math.max(pause, query.meta?.pause ?? 0));
+    await client.invalidateQueries({ predicate: (candidate) => candidate === query });
+    const delayMs = Math.min(minThrottleMs + 3 * (Date.now() - startedAt), 10_000);
+    pausedUntil.set(query, Date.now() + Math.max(delayMs, query.meta?.throttleMs ?? 0));
   }
 
-  function repeatDue() {
+  function refetchDue() {
     clearTimeout(timer);
     if (!focusManager.isFocused()) return;
     // A running request can return data from before the commit, so another one follows it.
     for (const query of outdated)
-      if (query.state.fetchStatus === "idle" && Date.now() >= (pausedUntil.get(query) ?? 0)) void repeat(query);
-    if (outdated.size > 0) timer = setTimeout(repeatDue, shortPause);
+      if (query.state.fetchStatus === "idle" && Date.now() >= (pausedUntil.get(query) ?? 0)) void refetch(query);
+    if (outdated.size > 0) timer = setTimeout(refetchDue, minThrottleMs);
   }
 
   const subscriptions = [
-    focusManager.subscribe(repeatDue),
+    focusManager.subscribe(refetchDue),
     // A request that begins for another reason also gets the commit, unless it only adds a page.
     client.getQueryCache().subscribe((event) => {
       const begins = event.type === "updated" && event.action.type === "fetch" && !event.action.meta?.fetchMore;
@@ -89,12 +89,12 @@ export function refresher(client: QueryClient) {
     }),
   ];
   return {
-    refresh(changed: Change[] | undefined) {
-      for (const query of client.getQueryCache().findAll({ predicate: (one) => isAffected(one, changed) })) {
+    refresh(changed: ChangeEvent[] | undefined) {
+      for (const query of client.getQueryCache().findAll({ predicate: (query) => isAffected(query, changed) })) {
         query.invalidate();
         outdated.add(query);
       }
-      repeatDue();
+      refetchDue();
     },
     stop() {
       clearTimeout(timer);
@@ -107,7 +107,7 @@ export function refresher(client: QueryClient) {
 // times too, but is too large to request after each publish.
 export const changeTimes = createStore<ReadonlyMap<string | undefined, string>>(new Map());
 
-function noteTimes(changed: Change[] = []) {
+function recordChangeTimes(changed: ChangeEvent[] = []) {
   const now = new Date().toISOString();
   // The last step of a rollout publishes a config, and has only the kind "gray".
   const times = changed
@@ -116,15 +116,15 @@ function noteTimes(changed: Change[] = []) {
   if (times.length > 0) changeTimes.set(new Map([...changeTimes.get(), ...times]));
 }
 
-export function useLive() {
+export function useLiveUpdates() {
   const client = useQueryClient();
   useEffect(() => {
-    const { refresh, stop } = refresher(client);
+    const { refresh, stop } = createQueryRefresher(client);
     const unwatch = watchRevision((commits) => {
-      if (commits.revision === known) return;
-      const changed = changesSince(known, commits);
-      known = commits.revision;
-      noteTimes(changed);
+      if (commits.revision === latestRevision) return;
+      const changed = changesSince(latestRevision, commits);
+      latestRevision = commits.revision;
+      recordChangeTimes(changed);
       refresh(changed);
     });
     return () => {

@@ -4,10 +4,10 @@ import { queryOptions, type QueryKey } from "@tanstack/react-query";
 
 import { ApiError } from "./errors";
 
-export const longQuery = <T>(queryKey: QueryKey, run: (signal: AbortSignal, show: (soFar: T) => void) => Promise<T>) =>
+export const progressiveQuery = <T>(queryKey: QueryKey, run: (signal: AbortSignal, onProgress: (partialResult: T) => void) => Promise<T>) =>
   queryOptions({
     queryKey,
-    queryFn: ({ client, signal }) => run(signal, (soFar) => signal.aborted || client.setQueryData(queryKey, soFar)),
+    queryFn: ({ client, signal }) => run(signal, (partialResult) => signal.aborted || client.setQueryData(queryKey, partialResult)),
     gcTime: 0, // a part must not be taken for the whole later
     refetchOnWindowFocus: false,
     retry: (_, error) => !(error instanceof ApiError),

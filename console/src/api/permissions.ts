@@ -3,22 +3,22 @@ import type { Schemas } from "./client";
 
 type Grant = Schemas["Grant"];
 
-interface Place {
+interface Scope {
   environment?: string;
   application?: string;
   config?: string | undefined; // its name: a team can own a config of the shared application
 }
 
-export type May = (permission: Schemas["Permission"], place?: Place) => boolean;
+export type PermissionCheck = (permission: Schemas["Permission"], scope?: Scope) => boolean;
 
-const ofOwnedConfigs: string[] = ["read_draft", "edit_draft", "publish", "remove"];
+const ownerPermissions: string[] = ["read_draft", "edit_draft", "publish", "remove"];
 
 // Forms ask about each of 10,000 applications, so an answer looks only at the grants that can be for that application.
-export function mayWith(
+export function createPermissionCheck(
   grants: Grant[],
   roles: Schemas["Roles"]["items"] = [],
   applications: Schemas["Application"][] = [],
-): May {
+): PermissionCheck {
   const permissions = new Map(roles.map((role) => [role.name, role.permissions]));
   const teams = new Map(applications.map(({ name, team }) => [name, team]));
   const owners = new Map(
@@ -27,8 +27,8 @@ export function mayWith(
     ),
   );
   // "publish": all; "publish shop": for this application; "publish ": for no single one
-  const found = new Map<string, Grant[]>();
-  const add = (key: string, grant: Grant) => void (found.get(key)?.push(grant) ?? found.set(key, [grant]));
+  const grantIndex = new Map<string, Grant[]>();
+  const add = (key: string, grant: Grant) => void (grantIndex.get(key)?.push(grant) ?? grantIndex.set(key, [grant]));
   for (const grant of grants) {
     for (const permission of permissions.get(grant.role) ?? []) {
       add(permission, grant);
@@ -37,12 +37,12 @@ export function mayWith(
   }
 
   return (permission, { environment, application, config } = {}) => {
-    const owner = config && ofOwnedConfigs.includes(permission) ? owners.get(`${application}/${config}`) : undefined;
-    const fits = (grant: Grant) =>
+    const owner = config && ownerPermissions.includes(permission) ? owners.get(`${application}/${config}`) : undefined;
+    const matchesScope = (grant: Grant) =>
       (!environment || !grant.environment || grant.environment === environment) &&
       (!application || !grant.team || grant.team === teams.get(application) || grant.team === owner);
-    const has = (wanted: string) =>
-      (application ? [`${wanted} ${application}`, `${wanted} `] : [wanted]).some((key) => found.get(key)?.some(fits));
+    const has = (requested: string) =>
+      (application ? [`${requested} ${application}`, `${requested} `] : [requested]).some((key) => grantIndex.get(key)?.some(matchesScope));
     return has(permission) && (permission !== "reveal" || has("read"));
   };
 }

@@ -1,15 +1,15 @@
 // The configs which the user opened last in this browser: for the start page and the palette.
-import { createKeptList } from "./kept";
-import { formatKey, parseKey, type ConfigKey } from "./keys";
+import { createPersistedList } from "./kept";
+import { formatAddress, parseAddress, type ConfigAddress } from "./keys";
 import { useStore } from "./store";
 
-const recent = createKeptList("recent");
+const recent = createPersistedList("recent");
 
 // The page of a config calls this when it has shown one.
-export function noteVisit(key: ConfigKey) {
-  const visited = formatKey(key);
-  recent.set([visited, ...recent.get().filter((one) => one !== visited)].slice(0, 12));
+export function recordVisit(address: ConfigAddress) {
+  const visited = formatAddress(address);
+  recent.set([visited, ...recent.get().filter((item) => item !== visited)].slice(0, 12));
 }
 
 // The last one first.
-export const useRecent = (): ConfigKey[] => useStore(recent).map(parseKey);
+export const useRecentConfigs = (): ConfigAddress[] => useStore(recent).map(parseAddress);

@@ -3,7 +3,7 @@ import { createStore, useStore } from "./store";
 
 const revealed = createStore<ReadonlySet<string>>(new Set());
 
-// `key` as of formatKey().
-export function useRevealed(key: string): [boolean, () => void] {
-  return [useStore(revealed).has(key), () => revealed.set(new Set([...revealed.get(), key]))];
+// `address` as of formatAddress().
+export function useRevealed(address: string): [boolean, () => void] {
+  return [useStore(revealed).has(address), () => revealed.set(new Set([...revealed.get(), address]))];
 }

@@ -1,29 +1,29 @@
 // Waits for the node's next commit, again and again.
-import type { Change } from "./dependencies";
-import { root } from "./root";
+import type { ChangeEvent } from "./dependencies";
+import { basePath } from "./root";
 
 // What the commits after `after` up to `revision` have touched. Without `changed`, everything may have changed.
-export interface Commits {
+export interface RevisionUpdate {
   after: number | undefined;
   revision: number;
-  changed?: Change[];
+  changed?: ChangeEvent[];
 }
 
-const pause = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
+const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
-export async function followRevisions(tell: (commits: Commits) => void, signal?: AbortSignal) {
+export async function pollRevisions(notify: (commits: RevisionUpdate) => void, signal?: AbortSignal) {
   let after: number | undefined;
   while (!signal?.aborted) {
     try {
-      const answer = await fetch(`${root}/v1/revisions${after === undefined ? "" : `?after=${after}&wait=45s`}`, {
+      const response = await fetch(`${basePath}/v1/revisions${after === undefined ? "" : `?after=${after}&wait=45s`}`, {
         signal,
       });
-      if (!answer.ok) throw new Error(answer.statusText);
-      const { revision, changed } = (await answer.json()) as Omit<Commits, "after">;
-      if (revision !== after) tell({ after, revision, changed });
+      if (!response.ok) throw new Error(response.statusText);
+      const { revision, changed } = (await response.json()) as Omit<RevisionUpdate, "after">;
+      if (revision !== after) notify({ after, revision, changed });
       after = revision;
     } catch {
-      await pause(2000); // the node is away, or the login has ended: the pages say so
+      await sleep(2000); // the node is away, or the login has ended: the pages say so
     }
   }
 }

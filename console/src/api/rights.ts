@@ -1,49 +1,49 @@
 // What the user may do. It decides what is offered; the node decides what is done.
 import { useQuery } from "@tanstack/react-query";
 
-import { api, ask, askAll, type Schemas } from "./client";
+import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOnPermissions } from "./dependencies";
-import { mayWith, type May } from "./permissions";
+import { createPermissionCheck, type PermissionCheck } from "./permissions";
 import { useUser } from "./session";
 
 export const rolesQuery = {
   queryKey: ["roles"],
-  queryFn: () => ask(api.GET("/v1/roles")),
+  queryFn: () => unwrap(api.GET("/v1/roles")),
   staleTime: Infinity,
   meta: { live: false },
 };
 
 export const applicationsQuery = {
   queryKey: ["applications"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/applications", { params: { query: { limit: 1000, cursor } } })),
-  staleTime: 5 * 60_000, // it is large, and each new row of a list uses it for useMay()
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/applications", { params: { query: { limit: 1000, cursor } } })),
+  staleTime: 5 * 60_000, // it is large, and each new row of a list uses it for useCan()
   meta: dependsOnPermissions,
 };
 
 export const environmentsQuery = {
   queryKey: ["environments"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/environments", { params: { query: { limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/environments", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOnPermissions,
 };
 
 // Made once for all components: a table has some in each row.
-let last: { of: unknown[]; may: May } | undefined;
-function sharedMay(...of: Parameters<typeof mayWith>): May {
-  if (!last || of.some((one, at) => one !== last?.of[at])) last = { of, may: mayWith(...of) };
-  return last.may;
+let last: { args: unknown[]; can: PermissionCheck } | undefined;
+function memoizedPermissionCheck(...args: Parameters<typeof createPermissionCheck>): PermissionCheck {
+  if (!last || args.some((item, index) => item !== last?.args[index])) last = { args, can: createPermissionCheck(...args) };
+  return last.can;
 }
 
-// may("publish", { environment: "prod", application: "shop" }); without a place: anywhere at all.
-export function useMay(): May {
+// can("publish", { environment: "prod", application: "shop" }); without a place: anywhere at all.
+export function useCan(): PermissionCheck {
   const { grants } = useUser();
   const roles = useQuery(rolesQuery).data?.items;
   const needsTeams = grants.some((grant) => grant.team !== "");
   const applications = useQuery({ ...applicationsQuery, enabled: needsTeams }).data;
-  return sharedMay(grants, roles, applications);
+  return memoizedPermissionCheck(grants, roles, applications);
 }
 
-// Before that, useMay() may say no where the answer is yes.
-export function useRightsAreKnown(): boolean {
+// Before that, useCan() may say no where the answer is yes.
+export function usePermissionsLoaded(): boolean {
   const needsTeams = useUser().grants.some((grant) => grant.team !== "");
   const hasRoles = useQuery(rolesQuery).data !== undefined;
   const hasApplications = useQuery({ ...applicationsQuery, enabled: needsTeams }).data !== undefined;
@@ -51,7 +51,7 @@ export function useRightsAreKnown(): boolean {
 }
 
 // Whether the permission holds everywhere, as for users and nodes.
-export function useMayEverywhere(): (permission: Schemas["Permission"]) => boolean {
+export function useCanEverywhere(): (permission: Schemas["Permission"]) => boolean {
   const { grants } = useUser();
   const roles = useQuery(rolesQuery).data;
   return (permission) =>
@@ -65,8 +65,8 @@ export function useMayEverywhere(): (permission: Schemas["Permission"]) => boole
 }
 
 // Whether the user is an auditor who reads no config, of this application or at all.
-export function useOnlyAudits(application?: string): boolean {
-  const may = useMay();
-  const place = application ? { application } : {};
-  return may("inspect", place) && !may("read", place);
+export function useIsAuditOnly(application?: string): boolean {
+  const can = useCan();
+  const scope = application ? { application } : {};
+  return can("inspect", scope) && !can("read", scope);
 }

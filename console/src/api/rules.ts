@@ -6,32 +6,32 @@ import { environmentsQuery } from "./rights";
 
 export type RequiredSteps = NonNullable<Schemas["Environment"]["steps"]>;
 
-export interface Rules {
+export interface PublishRules {
   approvals: number; // of others, in a change request
   frozenUntil: string | undefined; // no ordinary change before
-  reason: string; // of the freeze time
+  freezeReason: string; // of the freeze time
   isBlocked: boolean; // nothing is published there without a change request
   steps: RequiredSteps | undefined; // in which each change is rolled out
 }
 
-// For a change of these applications, or of these configs as inApplication() names them.
+// For a change of these applications, or of these configs as qualifiedConfigName() names them.
 // The node has added the rules of the environment to those of each team.
-export function useRules(): (environment: string, ...applications: string[]) => Rules {
+export function usePublishRules(): (environment: string, ...applications: string[]) => PublishRules {
   const environments = useQuery(environmentsQuery).data ?? [];
   return (name, ...applications) => {
-    const found = environments.find((one) => one.name === name);
-    const teams = (found?.teams ?? []).filter((team) =>
-      applications.some((one) => team.applications.includes(one.split("/")[0] ?? "") || team.configs?.includes(one)),
+    const environment = environments.find((environment) => environment.name === name);
+    const teams = (environment?.teams ?? []).filter((team) =>
+      applications.some((application) => team.applications.includes(application.split("/")[0] ?? "") || team.configs?.includes(application)),
     );
-    const all = [...teams, ...(found ? [found] : [])];
-    const approvals = Math.max(0, ...all.map((one) => one.approvals ?? 0));
-    const frozen = all.find((one) => one.frozen_until !== undefined);
+    const ruleSets = [...teams, ...(environment ? [environment] : [])];
+    const approvals = Math.max(0, ...ruleSets.map((item) => item.approvals ?? 0));
+    const frozen = ruleSets.find((item) => item.frozen_until !== undefined);
     return {
       approvals,
       frozenUntil: frozen?.frozen_until,
-      reason: frozen?.frozen_reason ?? "",
+      freezeReason: frozen?.frozen_reason ?? "",
       isBlocked: approvals > 0 || frozen !== undefined,
-      steps: all.find((one) => one.steps !== undefined)?.steps,
+      steps: ruleSets.find((item) => item.steps !== undefined)?.steps,
     };
   };
 }

@@ -1,7 +1,7 @@
 // JSON Schemas: what configs can contain. Each applies to a pattern: a key in which "*" matches any text without "/".
-import { api, ask, askAll, type Schemas } from "./client";
+import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOn } from "./dependencies";
-import { formatKey, parseKey, type ConfigKey } from "./keys";
+import { formatAddress, parseAddress, type ConfigAddress } from "./keys";
 
 export type SchemaInfo = Schemas["SchemaInfo"];
 export type SavedSchema = Schemas["SavedSchema"];
@@ -10,40 +10,40 @@ const path = "/v1/schemas/{env}/{app}/{cluster}/{name}";
 
 export const schemasQuery = {
   queryKey: ["schemas"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/schemas", { params: { query: { limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/schemas", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOn(["schema"]),
 };
 
 // All that hold for a config, as one; {} when there is none.
-export const effectiveSchemaQuery = (key: ConfigKey) => ({
-  queryKey: ["schemas", "effective", formatKey(key)],
+export const effectiveSchemaQuery = (address: ConfigAddress) => ({
+  queryKey: ["schemas", "effective", formatAddress(address)],
   queryFn: async () =>
-    (await ask(api.GET(path, { params: { path: key, query: { effective: true } } }))) as Record<string, unknown>,
+    (await unwrap(api.GET(path, { params: { path: address, query: { effective: true } } }))) as Record<string, unknown>,
   meta: dependsOn(["schema"]),
 });
 
 export const schemaTextQuery = ({ pattern, revision }: SchemaInfo) => ({
   queryKey: ["schemas", pattern, revision],
-  queryFn: () => ask(api.GET(path, { params: { path: parseKey(pattern) }, parseAs: "text" })) as Promise<string>,
+  queryFn: () => unwrap(api.GET(path, { params: { path: parseAddress(pattern) }, parseAs: "text" })) as Promise<string>,
   staleTime: Infinity,
   meta: { live: false },
 });
 
-export const holdsFor = (pattern: string, key: ConfigKey) =>
+export const matchesPattern = (pattern: string, address: ConfigAddress) =>
   new RegExp(
     `^${pattern
       .split("*")
       .map((part) => part.replace(/[.+?^${}()|[\]\\]/g, "\\$&"))
       .join("[^/]*")}$`,
-  ).test(formatKey(key));
+  ).test(formatAddress(address));
 
 // A dry run saves nothing, and returns the published configs that violate the schema.
-export const putSchema = (pattern: string, text: string, replaced: SchemaInfo | undefined, isDry: boolean) =>
-  ask(
+export const putSchema = (pattern: string, text: string, replaced: SchemaInfo | undefined, dryRun: boolean) =>
+  unwrap(
     api.PUT(path, {
       params: {
-        path: parseKey(pattern),
-        query: { dry_run: isDry || undefined },
+        path: parseAddress(pattern),
+        query: { dry_run: dryRun || undefined },
         header: replaced ? { "If-Match": `"${replaced.revision}"` } : { "If-None-Match": "*" as const },
       },
       body: text,
@@ -53,8 +53,8 @@ export const putSchema = (pattern: string, text: string, replaced: SchemaInfo | 
   );
 
 export const deleteSchema = ({ pattern, revision }: SchemaInfo) =>
-  ask(api.DELETE(path, { params: { path: parseKey(pattern), header: { "If-Match": `"${revision}"` } } }));
+  unwrap(api.DELETE(path, { params: { path: parseAddress(pattern), header: { "If-Match": `"${revision}"` } } }));
 
 // From what is published there.
-export const proposeSchema = async (pattern: string) =>
-  `${JSON.stringify(await ask(api.POST("/v1/schemas/propose", { body: { configs: [pattern] } })), null, 2)}\n`;
+export const inferSchema = async (pattern: string) =>
+  `${JSON.stringify(await unwrap(api.POST("/v1/schemas/propose", { body: { configs: [pattern] } })), null, 2)}\n`;

@@ -1,15 +1,15 @@
 // Looking for configs by name, by key and by content, with several words in any order: "shop prod server.port".
-import { api, ask, type Schemas } from "./client";
-import { parseKey, type ConfigKey } from "./keys";
+import { api, unwrap, type Schemas } from "./client";
+import { parseAddress, type ConfigAddress } from "./keys";
 
-export interface Places {
+export interface SearchScope {
   environment?: string | undefined;
   application?: string | undefined;
 }
 
 // One place that was found: a line of a config, or the config itself when its name has the text.
-export interface Hit {
-  to: ConfigKey;
+export interface SearchHit {
+  address: ConfigAddress;
   format: Schemas["Format"];
   secret: boolean;
   line?: number; // from 1
@@ -17,19 +17,19 @@ export interface Hit {
   path?: string; // server.port
 }
 
-function hitsOf(config: Schemas["Config"]): Hit[] {
-  const found = { to: parseKey(config.address), format: config.format, secret: config.secret };
+function toHits(config: Schemas["Config"]): SearchHit[] {
+  const result = { address: parseAddress(config.address), format: config.format, secret: config.secret };
   const lines = (config.matches ?? []).map(({ line, text, key }) => ({
-    ...found,
+    ...result,
     line,
     ...(text !== undefined && { text }),
     ...(key !== undefined && { path: key }),
   }));
-  return lines.length > 0 ? lines : [found];
+  return lines.length > 0 ? lines : [result];
 }
 
 // "pool.size: 3" and "pool.size = 3" are the one word "pool.size=3".
-export const wordsOf = (query: string) =>
+export const tokenizeQuery = (query: string) =>
   query
     .toLowerCase()
     .replace(/(\.[\w[\]-]+)(?::\s+|\s*=\s*)(?=\S)/g, "$1=")
@@ -37,111 +37,111 @@ export const wordsOf = (query: string) =>
     .filter(Boolean);
 
 // The word that names a place: by its whole name, or by a part that no other place has.
-function takePlace(words: string[], names: readonly string[]): string | undefined {
+function extractScopeName(words: string[], names: readonly string[]): string | undefined {
   for (const [index, word] of words.entries()) {
-    const name = names.find((one) => one.toLowerCase() === word);
+    const name = names.find((name) => name.toLowerCase() === word);
     if (name !== undefined) return (words.splice(index, 1), name);
   }
   for (const [index, word] of words.slice(0, -1).entries()) {
-    const [name, ...others] = names.filter((one) => one.toLowerCase().includes(word));
+    const [name, ...others] = names.filter((name) => name.toLowerCase().includes(word));
     if (name !== undefined && others.length === 0) return (words.splice(index, 1), name);
   }
   return undefined;
 }
 
 // What is meant by words: where to look, and what for.
-export function understand(
+export function parseSearchQuery(
   query: string,
   environments: readonly string[],
   applications: readonly string[],
-): Places & { words: string[] } {
-  const words = wordsOf(query);
-  const application = takePlace(words, applications);
-  const environment = takePlace(words, environments);
+): SearchScope & { words: string[] } {
+  const words = tokenizeQuery(query);
+  const application = extractScopeName(words, applications);
+  const environment = extractScopeName(words, environments);
   return { words, application, environment };
 }
 
-const has = (hit: Hit, word: string) =>
-  [hit.to.env, hit.to.app, hit.to.cluster, hit.to.name, hit.path ?? "", hit.text ?? ""].some((text) =>
+const containsTerm = (hit: SearchHit, word: string) =>
+  [hit.address.env, hit.address.app, hit.address.cluster, hit.address.name, hit.path ?? "", hit.text ?? ""].some((text) =>
     text.toLowerCase().includes(word),
   );
 
 // The whole key first, then a part of one, then names, then contents.
-function rank({ to, path, text }: Hit, words: readonly string[]) {
+function rank({ address, path, text }: SearchHit, words: readonly string[]) {
   if (path && words.includes(path.toLowerCase())) return 0;
   if (path && words.some((word) => path.toLowerCase().endsWith(word))) return 1;
-  if (words.some((word) => to.name.toLowerCase().includes(word))) return 2;
+  if (words.some((word) => address.name.toLowerCase().includes(word))) return 2;
   return text ? 3 : 4;
 }
 
 // Of one config, the node names so many lines at most.
-export const mostLines = 20;
+export const maxLinesPerConfig = 20;
 
 // What the search for one word has found so far.
-interface Found {
+interface TermResult {
   q: string | undefined;
   configs: Schemas["Config"][];
-  isCut: boolean;
+  isTruncated: boolean;
   remaining: number; // configs that are still to be searched
-  lacksSecrets: boolean; // there are too many to search their contents
+  secretsSkipped: boolean; // there are too many to search their contents
 }
 
-// Searches for all words at the same time, and calls `show` after each page but the last. `most`: configs for each word.
-async function findWords(
+// Searches for all words at the same time, and calls `onProgress` after each page but the last. `limit`: configs for each word.
+async function searchTerms(
   words: (string | undefined)[],
-  places: Places & { in?: "passwords" },
-  most: number,
+  scope: SearchScope & { in?: "passwords" },
+  limit: number,
   signal: AbortSignal,
-  show: (soFar: Found[]) => void,
+  onProgress: (partialResult: TermResult[]) => void,
 ) {
-  const all = words.map((q): Found => ({ q, configs: [], isCut: false, remaining: 0, lacksSecrets: false }));
-  const find = async (found: Found) => {
-    const query = { ...places, q: found.q, in: found.q ? ("all" as const) : places.in, limit: Math.min(most, 1000) };
+  const results = words.map((q): TermResult => ({ q, configs: [], isTruncated: false, remaining: 0, secretsSkipped: false }));
+  const find = async (result: TermResult) => {
+    const query = { ...scope, q: result.q, in: result.q ? ("all" as const) : scope.in, limit: Math.min(limit, 1000) };
     for (let cursor: string | undefined; ;) {
-      const page = await ask(api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
+      const page = await unwrap(api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
       cursor = page.next;
-      found.configs.push(...page.items);
-      found.isCut = Boolean(cursor) && found.configs.length >= most;
-      found.remaining = !cursor || found.isCut ? 0 : (page.remaining ?? 0);
-      found.lacksSecrets = page.skips_secrets ?? false;
-      if (!cursor || found.isCut) return;
-      show(all);
+      result.configs.push(...page.items);
+      result.isTruncated = Boolean(cursor) && result.configs.length >= limit;
+      result.remaining = !cursor || result.isTruncated ? 0 : (page.remaining ?? 0);
+      result.secretsSkipped = page.skips_secrets ?? false;
+      if (!cursor || result.isTruncated) return;
+      onProgress(results);
     }
   };
-  await Promise.all(all.map(find));
-  return all;
+  await Promise.all(results.map(find));
+  return results;
 }
 
 // The hits that have all words, the best first.
-function resultOf(found: Found[], words: string[]) {
-  const hits = new Map<string, Hit>();
-  let lacksLines = false;
-  for (const { q, configs } of found) {
+function mergeResults(result: TermResult[], words: string[]) {
+  const hits = new Map<string, SearchHit>();
+  let linesTruncated = false;
+  for (const { q, configs } of result) {
     for (const config of configs) {
-      const wanted = hitsOf(config).filter((hit) => words.every((word) => word === q || has(hit, word)));
-      for (const hit of wanted) hits.set(JSON.stringify([hit.to, hit.line]), hit);
-      lacksLines ||= config.matches?.length === mostLines;
+      const matching = toHits(config).filter((hit) => words.every((word) => word === q || containsTerm(hit, word)));
+      for (const hit of matching) hits.set(JSON.stringify([hit.address, hit.line]), hit);
+      linesTruncated ||= config.matches?.length === maxLinesPerConfig;
     }
   }
   return {
     hits: [...hits.values()].sort((a, b) => rank(a, words) - rank(b, words)),
-    isCut: found.some(({ isCut }) => isCut),
-    lacksLines,
-    lacksSecrets: found.some(({ lacksSecrets }) => lacksSecrets),
-    remaining: Math.max(...found.map(({ remaining }) => remaining)),
+    isTruncated: result.some(({ isTruncated }) => isTruncated),
+    linesTruncated,
+    secretsSkipped: result.some(({ secretsSkipped }) => secretsSkipped),
+    remaining: Math.max(...result.map(({ remaining }) => remaining)),
   };
 }
 
-export type SearchResult = ReturnType<typeof resultOf>;
+export type SearchResult = ReturnType<typeof mergeResults>;
 
 // Each word is asked for, because only the node can say where one stands. With `in` and without words: the lines with
 // passwords in clear text, without their texts.
-export async function findHits(
-  { words, ...places }: ReturnType<typeof understand> & { in?: "passwords" },
-  most: number,
+export async function searchConfigs(
+  { words, ...scope }: ReturnType<typeof parseSearchQuery> & { in?: "passwords" },
+  limit: number,
   signal: AbortSignal,
-  show?: (soFar: SearchResult) => void,
+  onProgress?: (partialResult: SearchResult) => void,
 ) {
-  const asked = words.length > 0 ? words.slice(0, 3) : [undefined];
-  return resultOf(await findWords(asked, places, most, signal, (soFar) => show?.(resultOf(soFar, words))), words);
+  const terms = words.length > 0 ? words.slice(0, 3) : [undefined];
+  return mergeResults(await searchTerms(terms, scope, limit, signal, (partialResult) => onProgress?.(mergeResults(partialResult, words))), words);
 }

@@ -1,9 +1,9 @@
 // The current login. The token is in a cookie that scripts cannot read.
 import { createStore, useStore } from "./store";
-import { errorOf } from "./errors";
+import { parseApiError } from "./errors";
 import type { components } from "./schema";
-import { loginWanted } from "./transport";
-import { consoleRoot, root } from "./root";
+import { loginRequiredAt } from "./transport";
+import { consoleBasePath, basePath } from "./root";
 
 export interface Session {
   user: null | { name: string; display_name?: string; expires_at: string; grants: components["schemas"]["Grant"][] };
@@ -26,19 +26,19 @@ export const userHeader = (): Record<string, string> => {
 };
 
 const send = (method: string, body?: object, headers?: Record<string, string>) =>
-  fetch(`${root}/v1/session`, {
+  fetch(`${basePath}/v1/session`, {
     method,
     headers: { "X-Requested-With": "config-center-console", "Content-Type": "application/json", ...headers },
     body: body && JSON.stringify(body),
   });
 
-async function request(...what: Parameters<typeof send>): Promise<Session> {
-  const response = await send(...what);
-  if (!response.ok) throw await errorOf(response);
-  const now = (await response.json()) as Session;
+async function request(...args: Parameters<typeof send>): Promise<Session> {
+  const response = await send(...args);
+  if (!response.ok) throw await parseApiError(response);
+  const current = (await response.json()) as Session;
   const { user } = session.get() ?? {};
-  if (!user || user.name === now.user?.name) session.set(now);
-  return now;
+  if (!user || user.name === current.user?.name) session.set(current);
+  return current;
 }
 
 // The current login, which can be that of another user.
@@ -54,15 +54,15 @@ function takeDemoPassword(): string | null {
 }
 
 // The login when the console is opened.
-export async function firstSession(): Promise<Session> {
+export async function loadInitialSession(): Promise<Session> {
   const password = takeDemoPassword();
-  const now = await loadSession();
-  return now.user || !password ? now : request("POST", { username: "admin", password }).catch(() => now);
+  const current = await loadSession();
+  return current.user || !password ? current : request("POST", { username: "admin", password }).catch(() => current);
 }
 
 export async function logIn(username: string, password: string) {
   await request("POST", { username, password });
-  loginWanted.set(null);
+  loginRequiredAt.set(null);
 }
 
 // Extends the login, up to its longest life.
@@ -70,8 +70,8 @@ export const renewSession = () => request("PUT", undefined, userHeader());
 
 export async function logOut() {
   const response = await send("DELETE"); // logs out any user
-  if (!response.ok) throw await errorOf(response);
-  window.location.assign(consoleRoot); // nothing that was shown stays in memory
+  if (!response.ok) throw await parseApiError(response);
+  window.location.assign(consoleBasePath); // nothing that was shown stays in memory
 }
 
 // The application whose configs all others can read, if there is one.

@@ -1,16 +1,16 @@
-import { api, askAll } from "./client";
+import { api, fetchAllPages } from "./client";
 import { dependsOn } from "./dependencies";
 import { useUser } from "./session";
 
 // The user's own teams, and those that the user administers or audits.
 export const teamsQuery = {
   queryKey: ["teams"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/teams", { params: { query: { limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/teams", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOn(["key", "subscription", "change_request"]), // its dependents
 };
 
 // Whether the user administers all applications of a team: in all environments, or in this one.
-export function useRunsTeam(): (team: string, environment?: string) => boolean {
+export function useIsTeamAdmin(): (team: string, environment?: string) => boolean {
   const { grants } = useUser();
   return (team, environment) =>
     grants.some(

@@ -1,9 +1,9 @@
-import { api, askAll } from "./client";
+import { api, fetchAllPages } from "./client";
 import { dependsOn } from "./dependencies";
 
 // Requires the permission inspect.
 export const usersQuery = {
   queryKey: ["users"],
-  queryFn: () => askAll((cursor) => api.GET("/v1/users", { params: { query: { limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/users", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOn(["key", "subscription", "change_request"]), // their dependents
 };

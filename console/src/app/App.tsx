@@ -7,15 +7,15 @@ import { RouterProvider } from "@tanstack/react-router";
 import { ApiError } from "../api/errors";
 import { session, type Session } from "../api/session";
 import { useStore } from "../api/store";
-import { useTexts } from "../i18n";
+import { useMessages } from "../i18n";
 import { Login } from "../pages/login/Login";
-import { readableColors } from "./contrast";
-import { NodeAway } from "./NodeAway";
+import { resolveAccessibleColors } from "./contrast";
+import { ServerUnavailable } from "./NodeAway";
 import { router } from "./router";
-import { texts } from "./texts";
-import { themeWith } from "./theme";
+import { messages } from "./texts";
+import { createAppTheme } from "./theme";
 
-const queries = new QueryClient({
+const queryClient = new QueryClient({
   defaultOptions: {
     queries: {
       staleTime: 5000,
@@ -29,22 +29,22 @@ const queries = new QueryClient({
 });
 
 // A shared address also works without a login: the page appears after the login.
-function Content({ first }: { first: Promise<Session | null> }) {
-  const asked = use(first);
-  const now = useStore(session) ?? asked;
-  if (!now) return <NodeAway />;
-  return now.user ? <RouterProvider router={router} /> : <Login />;
+function Content({ initialSession }: { initialSession: Promise<Session | null> }) {
+  const initial = use(initialSession);
+  const current = useStore(session) ?? initial;
+  if (!current) return <ServerUnavailable />;
+  return current.user ? <RouterProvider router={router} /> : <Login />;
 }
 
-export function App({ session: first }: { session: Promise<Session | null> }) {
-  const t = useTexts(texts);
+export function App({ session: initialSession }: { session: Promise<Session | null> }) {
+  const t = useMessages(messages);
   const [close, moreOptions] = [t("close"), t("more_options")];
-  const theme = useMemo(() => themeWith(close, moreOptions), [close, moreOptions]);
+  const theme = useMemo(() => createAppTheme(close, moreOptions), [close, moreOptions]);
   return (
-    <MantineProvider theme={theme} cssVariablesResolver={readableColors} defaultColorScheme="auto">
-      <QueryClientProvider client={queries}>
+    <MantineProvider theme={theme} cssVariablesResolver={resolveAccessibleColors} defaultColorScheme="auto">
+      <QueryClientProvider client={queryClient}>
         <Suspense fallback={null}>
-          <Content first={first} />
+          <Content initialSession={initialSession} />
         </Suspense>
         <Notifications position="bottom-right" autoClose={6000} />
       </QueryClientProvider>

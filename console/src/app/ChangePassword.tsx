@@ -2,36 +2,36 @@ import { useState, type FormEvent } from "react";
 import { Alert, Button, Group, Modal, PasswordInput, Stack, Text } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 
-import { api, ask } from "../api/client";
-import { messageOf } from "../api/errors";
+import { api, unwrap } from "../api/client";
+import { formatError } from "../api/errors";
 import { logIn, useUser } from "../api/session";
-import { notifyDone } from "../components/notify";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { notifySuccess } from "../components/notify";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
-export default function ChangePassword({ close }: { close: () => void }) {
-  const t = useTexts(texts);
+export default function ChangePasswordDialog({ onClose }: { onClose: () => void }) {
+  const t = useMessages(messages);
   const { name } = useUser();
   const [current, setCurrent] = useState("");
   const [password, setPassword] = useState("");
   const change = useMutation({
     mutationFn: async () => {
       const body = { password, current_password: current };
-      await ask(api.PUT("/v1/users/{name}/password", { params: { path: { name } }, body }));
+      await unwrap(api.PUT("/v1/users/{name}/password", { params: { path: { name } }, body }));
       await logIn(name, password); // the change has ended all logins, this one too
     },
     onSuccess: () => {
-      notifyDone(t("password_changed"));
-      close();
+      notifySuccess(t("password_changed"));
+      onClose();
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     change.mutate();
   };
   return (
-    <Modal opened onClose={close} title={t("change_password")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("change_password")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           <input type="text" name="username" autoComplete="username" value={name} readOnly hidden />
           <PasswordInput
@@ -53,14 +53,14 @@ export default function ChangePassword({ close }: { close: () => void }) {
           />
           {change.error && (
             <Alert color="failure" role="alert" py="xs">
-              {messageOf(change.error)}
+              {formatError(change.error)}
             </Alert>
           )}
           <Text size="xs" c="dimmed">
             {t("password_ends")}
           </Text>
           <Group justify="end">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={change.isPending}>

@@ -33,28 +33,28 @@ import {
 } from "@tabler/icons-react";
 
 import { useWaitingRequests } from "../api/changeRequests";
-import { useLive } from "../api/live";
+import { useLiveUpdates } from "../api/live";
 import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
-import { awaySince } from "../api/transport";
+import { offlineSince } from "../api/transport";
 import { useNavigation } from "../components/navigation";
-import { exactTime } from "../components/Time";
-import { language, languages, setLanguage, useTexts, type Language } from "../i18n";
-import { LoginAgain } from "../pages/login/LoginAgain";
-import { openPalette, Palette } from "../palette/Palette";
+import { formatDateTime } from "../components/Time";
+import { getLanguage, languages, setLanguage, useMessages, type Language } from "../i18n";
+import { ReloginDialog } from "../pages/login/LoginAgain";
+import { openPalette, CommandPalette } from "../palette/Palette";
 import classes from "./Shell.module.css";
-import { texts } from "./texts";
-import { consoleRoot, root } from "../api/root";
+import { messages } from "./texts";
+import { consoleBasePath, basePath } from "../api/root";
 
-const ChangePassword = lazy(() => import("./ChangePassword"));
+const ChangePasswordDialog = lazy(() => import("./ChangePassword"));
 
 function Preferences() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const user = useUser();
   const hasPassword = useStore(session)?.password;
-  const [changes, setChanges] = useState(false);
-  const mark = (chosen: boolean) => (chosen ? <IconCheck size={14} /> : null);
+  const [isChangingPassword, setChangingPassword] = useState(false);
+  const mark = (selected: boolean) => (selected ? <IconCheck size={14} /> : null);
   return (
     <Group gap={4} wrap="nowrap">
       <Menu position="bottom-end">
@@ -69,7 +69,7 @@ function Preferences() {
               key={code}
               lang={code}
               onClick={() => setLanguage(code as Language)}
-              rightSection={mark(language() === code)}
+              rightSection={mark(getLanguage() === code)}
             >
               {name}
             </Menu.Item>
@@ -105,7 +105,7 @@ function Preferences() {
           <Menu.Item
             leftSection={<IconBook size={15} />}
             component="a"
-            href={`${root}/docs/${language() === "zh" ? "zh/" : ""}`}
+            href={`${basePath}/docs/${getLanguage() === "zh" ? "zh/" : ""}`}
             target="_blank"
           >
             {t("guide")}
@@ -113,13 +113,13 @@ function Preferences() {
           <Menu.Item
             leftSection={<IconFileCode size={15} />}
             component="a"
-            href={`${root}/openapi.json`}
+            href={`${basePath}/openapi.json`}
             target="_blank"
           >
             {t("documentation")}
           </Menu.Item>
           {hasPassword && (
-            <Menu.Item leftSection={<IconPassword size={15} />} onClick={() => setChanges(true)}>
+            <Menu.Item leftSection={<IconPassword size={15} />} onClick={() => setChangingPassword(true)}>
               {t("change_password")}
             </Menu.Item>
           )}
@@ -128,28 +128,28 @@ function Preferences() {
           </Menu.Item>
         </Menu.Dropdown>
       </Menu>
-      {changes && (
+      {isChangingPassword && (
         <Suspense fallback={null}>
-          <ChangePassword close={() => setChanges(false)} />
+          <ChangePasswordDialog onClose={() => setChangingPassword(false)} />
         </Suspense>
       )}
     </Group>
   );
 }
 
-function Away() {
-  const t = useTexts(texts);
-  const since = useStore(awaySince);
+function OfflineBanner() {
+  const t = useMessages(messages);
+  const since = useStore(offlineSince);
   if (!since) return null;
   return (
     <Alert color="yellow" icon={<IconCloudOff />} role="status" mb="md" py="xs">
-      {t("away", { time: exactTime(since) })}
+      {t("away", { time: formatDateTime(since) })}
     </Alert>
   );
 }
 
 // A login lasts as long as its user is active.
-function useActiveSession() {
+function useSessionRenewal() {
   useEffect(() => {
     let renewed = Date.now();
     const renew = () => {
@@ -167,15 +167,15 @@ function useActiveSession() {
 }
 
 export function Shell() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const navigation = useNavigation();
   const waiting = useWaitingRequests().length;
   const path = useLocation({ select: (at) => at.pathname });
   const [opened, { toggle, close }] = useDisclosure();
-  const isPhone = useMediaQuery("(max-width: 48em)");
+  const isMobile = useMediaQuery("(max-width: 48em)");
   useEffect(close, [path, close]);
-  useLive();
-  useActiveSession();
+  useLiveUpdates();
+  useSessionRenewal();
   return (
     <AppShell
       header={{ height: "var(--bar)" }}
@@ -196,7 +196,7 @@ export function Shell() {
           aria-expanded={opened}
         />
         <Link to="/" className={classes.brand} aria-label="config-center">
-          <img src={`${consoleRoot}icon.svg`} alt="" width={24} height={24} />
+          <img src={`${consoleBasePath}icon.svg`} alt="" width={24} height={24} />
           <Text fw={650} size="sm" visibleFrom="xs">
             config-center
           </Text>
@@ -213,7 +213,7 @@ export function Shell() {
         </UnstyledButton>
         <Preferences />
       </AppShell.Header>
-      <AppShell.Navbar p="xs" aria-label={t("navigation")} inert={isPhone && !opened}>
+      <AppShell.Navbar p="xs" aria-label={t("navigation")} inert={isMobile && !opened}>
         {navigation.map(({ to, label, icon: Icon }) => (
           <NavLink
             key={to}
@@ -231,19 +231,19 @@ export function Shell() {
             }
             active={path === to || path.startsWith(`${to}/`)}
             noWrap
-            classNames={{ section: classes.beside }}
+            classNames={{ section: classes.navBadge }}
             className={classes.entry}
           />
         ))}
       </AppShell.Navbar>
       <AppShell.Main id="content" tabIndex={-1}>
-        <Away />
+        <OfflineBanner />
         <Suspense fallback={<Loader m="xl" />}>
           <Outlet />
         </Suspense>
       </AppShell.Main>
-      <Palette />
-      <LoginAgain />
+      <CommandPalette />
+      <ReloginDialog />
     </AppShell>
   );
 }

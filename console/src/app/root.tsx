@@ -2,13 +2,13 @@ import { createRootRoute, Link } from "@tanstack/react-router";
 import { Button, Code, EmptyState } from "@mantine/core";
 import { IconError404, IconMoodSad } from "@tabler/icons-react";
 
-import { messageOf } from "../api/errors";
-import { useTexts } from "../i18n";
+import { formatError } from "../api/errors";
+import { useMessages } from "../i18n";
 import { Shell } from "./Shell";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 function NotFound() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <EmptyState mt="xl" icon={<IconError404 size={40} />} title={t("not_found")}>
       <Button component={Link} to="/apps" mt="md">
@@ -18,14 +18,14 @@ function NotFound() {
   );
 }
 
-function Broken({ error }: { error: unknown }) {
-  const t = useTexts(texts);
+function ErrorFallback({ error }: { error: unknown }) {
+  const t = useMessages(messages);
   return (
     <EmptyState
       mt="xl"
       icon={<IconMoodSad size={40} />}
       title={t("broken")}
-      description={<Code>{messageOf(error)}</Code>}
+      description={<Code>{formatError(error)}</Code>}
     >
       <Button mt="md" onClick={() => window.location.reload()}>
         {t("reload")}
@@ -34,4 +34,4 @@ function Broken({ error }: { error: unknown }) {
   );
 }
 
-export const rootRoute = createRootRoute({ component: Shell, notFoundComponent: NotFound, errorComponent: Broken });
+export const rootRoute = createRootRoute({ component: Shell, notFoundComponent: NotFound, errorComponent: ErrorFallback });

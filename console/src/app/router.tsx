@@ -2,18 +2,18 @@
 import { createRoute, createRouter, lazyRouteComponent } from "@tanstack/react-router";
 
 import { rootRoute } from "./root";
-import { number, oneOf, parameters, text } from "./search";
-import { root } from "../api/root";
+import { numberParam, enumParam, searchSchema, stringParam } from "./search";
+import { basePath } from "../api/root";
 
 const startRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/",
-  validateSearch: parameters({
-    environment: text,
-    application: text,
-    author: text,
-    since: oneOf("1h", "24h", "7d"),
-    only: oneOf("emergencies"),
+  validateSearch: searchSchema({
+    environment: stringParam,
+    application: stringParam,
+    author: stringParam,
+    since: enumParam("1h", "24h", "7d"),
+    only: enumParam("emergencies"),
   }),
   component: lazyRouteComponent(() => import("../pages/start/Page")),
 });
@@ -21,25 +21,25 @@ const startRoute = createRoute({
 const appsRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps",
-  validateSearch: parameters({ q: text }),
+  validateSearch: searchSchema({ q: stringParam }),
   component: lazyRouteComponent(() => import("../pages/apps/Page")),
 });
 
 const appRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app",
-  validateSearch: parameters({
-    tab: oneOf("configs", "instances", "explain", "access", "keys", "connect"),
-    cluster: text, // of the configs shown; absent: default
-    q: text,
-    only: oneOf("differences", "drafts", "gray"),
+  validateSearch: searchSchema({
+    tab: enumParam("configs", "instances", "explain", "access", "keys", "connect"),
+    cluster: stringParam, // of the configs shown; absent: default
+    q: stringParam,
+    only: enumParam("differences", "drafts", "gray"),
     // The question of the Explain tab, as GET /v1/explain takes it.
-    environment: text,
-    key: text,
-    profiles: text,
-    configs: text,
-    namespace: text,
-    instance: text,
+    environment: stringParam,
+    key: stringParam,
+    profiles: stringParam,
+    configs: stringParam,
+    namespace: stringParam,
+    instance: stringParam,
   }),
   component: lazyRouteComponent(() => import("../pages/app/Page")),
 });
@@ -47,11 +47,11 @@ const appRoute = createRoute({
 const configRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app/$env/$cluster/$",
-  validateSearch: parameters({
-    tab: oneOf("text", "table", "history", "instances", "gray", "schema"),
-    line: number,
-    revision: number,
-    base: number,
+  validateSearch: searchSchema({
+    tab: enumParam("text", "table", "history", "instances", "gray", "schema"),
+    line: numberParam,
+    revision: numberParam,
+    base: numberParam,
   }),
   component: lazyRouteComponent(() => import("../pages/config/Page")),
 });
@@ -59,7 +59,7 @@ const configRoute = createRoute({
 const changesRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/changes",
-  validateSearch: parameters({ show: oneOf("review", "mine", "closed") }), // absent: all open ones
+  validateSearch: searchSchema({ show: enumParam("review", "mine", "closed") }), // absent: all open ones
   component: lazyRouteComponent(() => import("../pages/changes/Page")),
 });
 
@@ -74,21 +74,21 @@ const changeRoute = createRoute({
 const compareRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/compare",
-  validateSearch: parameters({ from: text, to: text, open: text, q: text, all: oneOf("keys") }),
+  validateSearch: searchSchema({ from: stringParam, to: stringParam, open: stringParam, q: stringParam, all: enumParam("keys") }),
   component: lazyRouteComponent(() => import("../pages/compare/Page")),
 });
 
 const searchRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/search",
-  validateSearch: parameters({ q: text, environment: text, application: text }),
+  validateSearch: searchSchema({ q: stringParam, environment: stringParam, application: stringParam }),
   component: lazyRouteComponent(() => import("../pages/search/Page")),
 });
 
 const passwordsRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/passwords",
-  validateSearch: parameters({ environment: text, application: text }),
+  validateSearch: searchSchema({ environment: stringParam, application: stringParam }),
   component: lazyRouteComponent(() => import("../pages/search/Passwords")),
 });
 
@@ -101,7 +101,7 @@ const grayRoute = createRoute({
 const instancesRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/instances",
-  validateSearch: parameters({ environment: text, application: text, config: text, only: oneOf("outdated") }),
+  validateSearch: searchSchema({ environment: stringParam, application: stringParam, config: stringParam, only: enumParam("outdated") }),
   component: lazyRouteComponent(() => import("../pages/instances/Page")),
 });
 
@@ -109,14 +109,14 @@ const instancesRoute = createRoute({
 const auditRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/audit",
-  validateSearch: parameters({
-    actor: text,
-    action: text,
-    target: text,
-    outcome: text,
-    from: text,
-    to: text,
-    only: oneOf("config_changes", "emergency"),
+  validateSearch: searchSchema({
+    actor: stringParam,
+    action: stringParam,
+    target: stringParam,
+    outcome: stringParam,
+    from: stringParam,
+    to: stringParam,
+    only: enumParam("config_changes", "emergency"),
   }),
   component: lazyRouteComponent(() => import("../pages/audit/Page")),
 });
@@ -124,14 +124,14 @@ const auditRoute = createRoute({
 const accessRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/access",
-  validateSearch: parameters({ tab: oneOf("users", "teams", "keys"), q: text, team: text, new: oneOf("user") }),
+  validateSearch: searchSchema({ tab: enumParam("users", "teams", "keys"), q: stringParam, team: stringParam, new: enumParam("user") }),
   component: lazyRouteComponent(() => import("../pages/access/Page")),
 });
 
 const settingsRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/settings",
-  validateSearch: parameters({ tab: oneOf("environments", "notifications") }),
+  validateSearch: searchSchema({ tab: enumParam("environments", "notifications") }),
   component: lazyRouteComponent(() => import("../pages/settings/Page")),
 });
 
@@ -159,7 +159,7 @@ export const router = createRouter({
     settingsRoute,
     nodesRoute,
   ]),
-  basepath: `${root}/console`,
+  basepath: `${basePath}/console`,
   defaultPreload: "intent",
   scrollRestoration: true,
 });

@@ -1,6 +1,6 @@
-import { defineTexts } from "../i18n";
+import { defineMessages } from "../i18n";
 
-export const texts = defineTexts("app", {
+export const messages = defineMessages("app", {
   en: {
     navigation: "Main navigation",
     waiting: "Waiting for you: {{count}}",
@@ -27,7 +27,7 @@ export const texts = defineTexts("app", {
     documentation: "API documentation",
     away: "No node has responded since {{time}}. Retrying. Your edits are safe.",
     away_title: "The node is not responding",
-    away_advice: "Check that the node is running and reachable at this address. This page retries automatically.",
+    away_help: "Check that the node is running and reachable at this address. This page retries automatically.",
     not_found: "Page not found",
     to_start: "Go to applications",
     broken: "Something went wrong on this page",
@@ -60,7 +60,7 @@ export const texts = defineTexts("app", {
     documentation: "API 文档",
     away: "自 {{time}} 起没有节点响应，正在重试。已输入的内容不会丢失。",
     away_title: "节点没有响应",
-    away_advice: "请确认节点正在运行，并且可以通过此地址访问。本页面会自动重试。",
+    away_help: "请确认节点正在运行，并且可以通过此地址访问。本页面会自动重试。",
     not_found: "页面不存在",
     to_start: "返回应用列表",
     broken: "页面出错了",

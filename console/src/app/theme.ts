@@ -59,18 +59,18 @@ const mono =
   'ui-monospace, "SF Mono", "Cascadia Mono", Menlo, "JetBrains Mono", Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK SC", monospace';
 
 // A list of options that `limit` cuts short ends with this text.
-const filterWith =
+const createOptionsFilter =
   (label: string): OptionsFilter =>
   (input) => {
     const first = (limit: number) => defaultOptionsFilter({ ...input, limit }) as typeof input.options;
-    const found = first(input.limit + 1);
-    const isCut = found.flatMap((one) => ("items" in one ? one.items : [one])).length > input.limit;
-    return isCut ? [...first(input.limit), { value: "\0more", label, disabled: true }] : found;
+    const result = first(input.limit + 1);
+    const isTruncated = result.flatMap((item) => ("items" in item ? item.items : [item])).length > input.limit;
+    return isTruncated ? [...first(input.limit), { value: "\0more", label, disabled: true }] : result;
   };
 
 // The texts are in the user's language. `close` names the cross of a dialog or a notification.
-export const themeWith = (close: string, moreOptions: string) => {
-  const filter = filterWith(moreOptions);
+export const createAppTheme = (close: string, moreOptions: string) => {
+  const filter = createOptionsFilter(moreOptions);
   return createTheme({
     colors: { brand, failure, caution },
     primaryColor: "brand",

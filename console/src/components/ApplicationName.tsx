@@ -2,12 +2,12 @@
 import { Badge, Tooltip } from "@mantine/core";
 
 import { useSharedApplication } from "../api/session";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
 // For places that take only a string: "shop", "application (shared)".
 export function useApplicationLabel(): (name: string) => string {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const shared = useSharedApplication();
   return (name) => (name === shared ? t("shared_name", { name }) : name);
 }
@@ -24,10 +24,10 @@ export function ApplicationName({ name }: { name: string }) {
 
 // Stands beside the plain name where there is room to explain it. Empty for other applications.
 export function SharedBadge({ application }: { application: string }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   if (application !== useSharedApplication()) return null;
   return (
-    <Tooltip label={t("shared_why")}>
+    <Tooltip label={t("shared_explanation")}>
       <Badge ml="xs" style={{ verticalAlign: "middle" }}>
         {t("shared")}
       </Badge>

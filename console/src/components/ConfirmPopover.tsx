@@ -1,27 +1,27 @@
 import type { ReactElement, ReactNode } from "react";
 import { Button, Group, Popover, Text } from "@mantine/core";
 
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
 interface Props {
   opened: boolean;
-  close: () => void;
-  question: ReactNode; // what the consequence is
-  action: string; // "": there is nothing to confirm, the question says why
-  act: () => void;
-  isBusy?: boolean;
+  onClose: () => void;
+  message: ReactNode; // what the consequence is
+  confirmLabel: string; // "": there is nothing to confirm, the question says why
+  onConfirm: () => void;
+  isLoading?: boolean;
   children: ReactElement; // what was clicked; the question appears beside it
 }
 
-export function ConfirmPopover({ opened, close, question, action, act, isBusy, children }: Props) {
-  const t = useTexts(texts);
+export function ConfirmPopover({ opened, onClose, message, confirmLabel, onConfirm, isLoading, children }: Props) {
+  const t = useMessages(messages);
   // The roles are given here: what is clicked may be an element that cannot have them.
   return (
     <Popover
       withRoles={false}
       opened={opened}
-      onChange={(open) => !open && close()}
+      onChange={(open) => !open && onClose()}
       width={300}
       position="bottom-end"
       withArrow
@@ -30,17 +30,17 @@ export function ConfirmPopover({ opened, close, question, action, act, isBusy, c
       returnFocus
     >
       <Popover.Target>{children}</Popover.Target>
-      <Popover.Dropdown role="dialog" aria-label={action || t("cancel")}>
+      <Popover.Dropdown role="dialog" aria-label={confirmLabel || t("cancel")}>
         <Text size="sm" mb="sm" component="div">
-          {question}
+          {message}
         </Text>
         <Group gap="xs" justify="flex-end">
-          <Button size="xs" variant="default" onClick={close}>
+          <Button size="xs" variant="default" onClick={onClose}>
             {t("cancel")}
           </Button>
-          {action && (
-            <Button size="xs" loading={isBusy} onClick={act}>
-              {action}
+          {confirmLabel && (
+            <Button size="xs" loading={isLoading} onClick={onConfirm}>
+              {confirmLabel}
             </Button>
           )}
         </Group>

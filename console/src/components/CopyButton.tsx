@@ -2,12 +2,12 @@ import { useState } from "react";
 import { ActionIcon, Tooltip } from "@mantine/core";
 import { IconCheck, IconCopy } from "@tabler/icons-react";
 
-import { useTexts } from "../i18n";
+import { useMessages } from "../i18n";
 import { copyText } from "./copy";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 export function CopyButton({ value, label }: { value: string; label?: string }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const [done, setDone] = useState(false);
   const name = done ? t("copied") : (label ?? t("copy"));
   return (

@@ -4,17 +4,17 @@ import { useMediaQuery } from "@mantine/hooks";
 import { useWindowVirtualizer } from "@tanstack/react-virtual";
 import { IconChevronDown, IconChevronUp, IconSelector } from "@tabler/icons-react";
 
-import { useTexts } from "../i18n";
+import { useMessages } from "../i18n";
 import classes from "./DataTable.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 export interface Column<T> {
   id: string;
   title: ReactNode;
   width?: number | string; // of the others they share what is left
   cell: (row: T) => ReactNode;
-  sort?: (row: T) => string | number; // the column's head sorts by it
-  wide?: boolean; // left out on a phone
+  sortValue?: (row: T) => string | number; // the column's head sorts by it
+  hideOnMobile?: boolean; // left out on a phone
   stacked?: boolean; // on a phone, its cell is below that of the first column
   align?: "right" | "center";
   wrap?: boolean; // else one line
@@ -26,11 +26,11 @@ interface Props<T> {
   rows: readonly T[];
   id: (row: T) => string;
   rowHeight?: number;
-  mark?: (row: T) => boolean; // emphasised, as the chosen row
-  fade?: (row: T) => boolean; // less important, in grey
+  isHighlighted?: (row: T) => boolean; // emphasised, as the chosen row
+  isDimmed?: (row: T) => boolean; // less important, in grey
   minWidth?: number;
-  open?: (row: T) => void; // what a click on the row does; give a button in a cell the same, for the keyboard
-  details?: (row: T) => ReactNode; // below the row, when it is open
+  onRowClick?: (row: T) => void; // what a click on the row does; give a button in a cell the same, for the keyboard
+  renderDetails?: (row: T) => ReactNode; // below the row, when it is open
 }
 
 const collator = new Intl.Collator(undefined, { numeric: true });
@@ -38,15 +38,15 @@ const compare = (a: string | number, b: string | number) =>
   typeof a === "number" && typeof b === "number" ? a - b : collator.compare(String(a), String(b));
 
 // A click on the row itself: not on a link or a button in it, nor one that marks text to copy.
-const isOnRow = ({ target }: MouseEvent) =>
+const isRowClick = ({ target }: MouseEvent) =>
   !(target as Element).closest("a, button, input") && !window.getSelection()?.toString();
 
 // In the page. The head itself moves while one scrolls.
-const topOfRows = (head: HTMLTableSectionElement | null) =>
+const rowsOffsetTop = (head: HTMLTableSectionElement | null) =>
   head ? head.offsetHeight + (head.parentElement as HTMLElement).getBoundingClientRect().top + window.scrollY : 0;
 
 // In place of rows that are not drawn.
-const Gap = ({ height }: { height: number }) => (
+const Spacer = ({ height }: { height: number }) => (
   <tbody aria-hidden>
     <tr style={{ height }} />
   </tbody>
@@ -59,25 +59,25 @@ export function DataTable<T>({
   rows,
   id,
   rowHeight = 41,
-  mark,
-  fade,
+  isHighlighted,
+  isDimmed,
   minWidth,
-  open,
-  details,
+  onRowClick,
+  renderDetails,
 }: Props<T>) {
-  const t = useTexts(texts);
-  const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
-  const [order, setOrder] = useState<{ column: string; down: boolean }>();
-  const shown = columns.filter((column) => !(isPhone && (column.wide || column.stacked)));
-  const stacked = columns.filter((column) => isPhone && column.stacked);
+  const t = useMessages(messages);
+  const isMobile = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
+  const [order, setOrder] = useState<{ column: string; descending: boolean }>();
+  const visibleColumns = columns.filter((column) => !(isMobile && (column.hideOnMobile || column.stacked)));
+  const stacked = columns.filter((column) => isMobile && column.stacked);
   // The head stays in sight, unless the table is wider than the page and scrolls sideways in its box.
   const isWide =
-    useMediaQuery(`(max-width: ${(minWidth ?? 0) + 264}px)`, false, { getInitialValueInEffect: false }) && !isPhone;
+    useMediaQuery(`(max-width: ${(minWidth ?? 0) + 264}px)`, false, { getInitialValueInEffect: false }) && !isMobile;
 
   const sorted = useMemo(() => {
-    const value = columns.find((column) => column.id === order?.column)?.sort;
+    const value = columns.find((column) => column.id === order?.column)?.sortValue;
     if (!value) return rows;
-    return [...rows].sort((a, b) => compare(value(a), value(b)) * (order?.down ? -1 : 1));
+    return [...rows].sort((a, b) => compare(value(a), value(b)) * (order?.descending ? -1 : 1));
   }, [rows, order, columns]);
 
   const head = useRef<HTMLTableSectionElement>(null);
@@ -87,7 +87,7 @@ export function DataTable<T>({
     estimateSize: () => rowHeight,
     getItemKey: (index) => id(sorted[index] as T),
     overscan: 40,
-    scrollMargin: topOfRows(head.current),
+    scrollMargin: rowsOffsetTop(head.current),
     enabled: isLong,
   });
   const items = isLong ? virtual.getVirtualItems() : sorted.map((_, index) => ({ index, start: 0, end: 0 }));
@@ -104,21 +104,21 @@ export function DataTable<T>({
     >
       <Table.Thead ref={head}>
         <Table.Tr>
-          {shown.map((column) => {
-            const down = order?.column === column.id ? order.down : undefined;
-            const Icon = down === undefined ? IconSelector : down ? IconChevronDown : IconChevronUp;
+          {visibleColumns.map((column) => {
+            const descending = order?.column === column.id ? order.descending : undefined;
+            const Icon = descending === undefined ? IconSelector : descending ? IconChevronDown : IconChevronUp;
             return (
               <Table.Th
                 key={column.id}
-                w={column === shown[0] && stacked.length > 0 ? undefined : column.width}
+                w={column === visibleColumns[0] && stacked.length > 0 ? undefined : column.width}
                 ta={column.align}
-                aria-sort={down === undefined ? undefined : down ? "descending" : "ascending"}
+                aria-sort={descending === undefined ? undefined : descending ? "descending" : "ascending"}
               >
-                {column.sort ? (
+                {column.sortValue ? (
                   <UnstyledButton
                     className={classes.sort}
                     title={typeof column.title === "string" ? t("sort_by", { column: column.title }) : undefined}
-                    onClick={() => setOrder(down ? undefined : { column: column.id, down: down === false })}
+                    onClick={() => setOrder(descending ? undefined : { column: column.id, descending: descending === false })}
                   >
                     {column.title}
                     <Icon size={14} />
@@ -131,24 +131,24 @@ export function DataTable<T>({
           })}
         </Table.Tr>
       </Table.Thead>
-      {above > 0 && <Gap height={above} />}
+      {above > 0 && <Spacer height={above} />}
       {items.map(({ index }) => {
         const row = sorted[index] as T;
-        const more = details?.(row);
+        const more = renderDetails?.(row);
         return (
           <Table.Tbody key={id(row)} data-index={index} ref={isLong ? virtual.measureElement : undefined}>
             <Table.Tr
               h={rowHeight}
               aria-rowindex={index + 2}
-              data-marked={mark?.(row) || undefined}
-              data-faded={fade?.(row) || undefined}
-              data-opens={open !== undefined || undefined}
-              onClick={open && ((event) => isOnRow(event) && open(row))}
+              data-marked={isHighlighted?.(row) || undefined}
+              data-faded={isDimmed?.(row) || undefined}
+              data-opens={onRowClick !== undefined || undefined}
+              onClick={onRowClick && ((event) => isRowClick(event) && onRowClick(row))}
             >
-              {shown.map((column, place) => (
+              {visibleColumns.map((column, columnIndex) => (
                 <Table.Td key={column.id} ta={column.align} className={column.wrap ? undefined : "ellipsis"}>
                   {column.cell(row)}
-                  {place === 0 &&
+                  {columnIndex === 0 &&
                     stacked.map((below) => (
                       <div key={below.id} className={below.wrap ? undefined : "ellipsis"}>
                         {below.cell(row)}
@@ -159,13 +159,13 @@ export function DataTable<T>({
             </Table.Tr>
             {more && (
               <Table.Tr className={classes.details}>
-                <Table.Td colSpan={shown.length}>{more}</Table.Td>
+                <Table.Td colSpan={visibleColumns.length}>{more}</Table.Td>
               </Table.Tr>
             )}
           </Table.Tbody>
         );
       })}
-      {below > 0 && <Gap height={below} />}
+      {below > 0 && <Spacer height={below} />}
     </Table>
   );
   if (!isWide) return table;

@@ -2,14 +2,14 @@ import { Badge, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { environmentsQuery } from "../api/rights";
-import { useTexts } from "../i18n";
+import { useMessages } from "../i18n";
 import { environmentColor } from "./environmentColor";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // Production looks different everywhere: its badge is filled.
 export function EnvironmentBadge({ name, size = "md" }: { name: string; size?: "sm" | "md" | "lg" }) {
-  const t = useTexts(texts);
-  const environment = useQuery(environmentsQuery).data?.find((one) => one.name === name);
+  const t = useMessages(messages);
+  const environment = useQuery(environmentsQuery).data?.find((item) => item.name === name);
   const badge = (
     <Badge
       flex="none"

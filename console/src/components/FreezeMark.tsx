@@ -3,25 +3,25 @@ import { useQuery } from "@tanstack/react-query";
 import { IconSnowflake } from "@tabler/icons-react";
 
 import { environmentsQuery } from "../api/rights";
-import { useRules } from "../api/rules";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
-import { exactTime } from "./Time";
+import { usePublishRules } from "../api/rules";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
+import { formatDateTime } from "./Time";
 
-// Stands beside the name of an environment while it is in a freeze time. `of`: an application or a config, as for
-// useRules(), because its team can have more freeze times.
-export function FreezeMark({ environment, of }: { environment: string; of: string }) {
-  const t = useTexts(texts);
+// Stands beside the name of an environment while it is in a freeze time. `subject`: an application or a config, as for
+// usePublishRules(), because its team can have more freeze times.
+export function FreezeIndicator({ environment, subject }: { environment: string; subject: string }) {
+  const t = useMessages(messages);
   // A freeze time begins and ends without a commit.
   useQuery({
     ...environmentsQuery,
     refetchInterval: ({ state }) =>
-      state.data?.some((one) => one.name === environment && (one.freezes ?? one.teams)) && 30_000,
+      state.data?.some((item) => item.name === environment && (item.freezes ?? item.teams)) && 30_000,
   });
-  const { frozenUntil, reason } = useRules()(environment, of);
+  const { frozenUntil, freezeReason } = usePublishRules()(environment, subject);
   if (!frozenUntil) return null;
-  const values = { environment, time: exactTime(new Date(frozenUntil)), reason };
-  const label = t(reason ? "frozen_because" : "frozen", values);
+  const values = { environment, time: formatDateTime(new Date(frozenUntil)), reason: freezeReason };
+  const label = t(freezeReason ? "frozen_because" : "frozen", values);
   return (
     <Tooltip label={label} events={{ hover: true, focus: false, touch: true }} multiline maw={300}>
       <Group component="span" role="img" aria-label={label} gap={2} wrap="nowrap" flex="none" fz="xs">

@@ -1,15 +1,15 @@
 import { Highlight, Text } from "@mantine/core";
 
-import type { Hit } from "../api/search";
-import { defineTexts, useTexts } from "../i18n";
+import type { SearchHit } from "../api/search";
+import { defineMessages, useMessages } from "../i18n";
 
-const texts = defineTexts("hit", {
+const messages = defineMessages("hit", {
   en: { secret: "secret: content not shown" },
   zh: { secret: "机密配置，不显示内容" },
 });
 
 // "port: 8080" does not show that it is server.port: it becomes "server.port: 8080", where the line begins with its key.
-function withWholeKey({ text = "", path = "" }: Hit) {
+function expandKeyPath({ text = "", path = "" }: SearchHit) {
   const line = text.trim();
   const key = path.split(".").at(-1) ?? "";
   if (key !== "" && line.startsWith(key) && !line.startsWith(path)) return { line: path + line.slice(key.length) };
@@ -17,9 +17,9 @@ function withWholeKey({ text = "", path = "" }: Hit) {
 }
 
 // The line of a config that was found, with what was looked for marked in it.
-export function HitLine({ hit, words }: { hit: Hit; words: string[] }) {
-  const t = useTexts(texts);
-  const { path, line } = withWholeKey(hit);
+export function SearchHitLine({ hit, words }: { hit: SearchHit; words: string[] }) {
+  const t = useMessages(messages);
+  const { path, line } = expandKeyPath(hit);
   return (
     <Text size="sm" component="span" className="mono ellipsis" display="block">
       <Text span inherit c="dimmed" mr="sm">

@@ -5,28 +5,28 @@ import { IconPlugConnected } from "@tabler/icons-react";
 
 import {
   countStates,
-  idOf,
+  instanceId,
   isComplete,
-  nameOf,
-  programsOf,
+  instanceName,
+  uniqueProcesses,
   useInstances,
   type Instance,
-  type Instances,
-  type Readers,
+  type InstanceList,
+  type InstanceFilter,
 } from "../api/instances";
-import { parseKey } from "../api/keys";
+import { parseAddress } from "../api/keys";
 import { useSharedApplication } from "../api/session";
 import { ApplicationName } from "./ApplicationName";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
-import { Failure } from "./Failure";
-import { StateName, States } from "./instances/States";
+import { ErrorAlert } from "./Failure";
+import { StateLabel, StateSummary } from "./instances/States";
 import { ButtonLink, ConfigLink } from "./links";
-import { MissingNodes } from "./MissingNodes";
-import { Time } from "./Time";
+import { MissingNodesAlert } from "./MissingNodes";
+import { RelativeTime } from "./Time";
 
-const texts = defineTexts("instances-table", {
+const messages = defineMessages("instances-table", {
   en: {
     instances: "Instances",
     config: "Config",
@@ -47,7 +47,7 @@ const texts = defineTexts("instances-table", {
     outdated: "outdated",
     gray: "On gray release {{name}}",
     none: "No instances are reading this",
-    none_advice: "Instances appear here as soon as they read or watch a config.",
+    none_help: "Instances appear here as soon as they read or watch a config.",
     connect: "Connect an application",
   },
   zh: {
@@ -70,64 +70,64 @@ const texts = defineTexts("instances-table", {
     outdated: "旧版本",
     gray: "使用灰度发布 {{name}}",
     none: "没有实例在读取",
-    none_advice: "实例读取或监听配置后会立即出现在这里。",
+    none_help: "实例读取或监听配置后会立即出现在这里。",
     connect: "接入应用",
   },
 });
 
 // The protocols of other products are named after them: "apollo" is Apollo.
-const protocolOf = ({ protocol }: Instance) =>
+const formatProtocol = ({ protocol }: Instance) =>
   protocol === "config-center" ? protocol : protocol.charAt(0).toUpperCase() + protocol.slice(1);
 
-const nodeOf = ({ node, site }: Instance) => [site, node].filter(Boolean).join(" / ");
+const formatNode = ({ node, site }: Instance) => [site, node].filter(Boolean).join(" / ");
 
-function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[] {
-  const t = useTexts(texts);
+function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance>[] {
+  const t = useMessages(messages);
   return useMemo(() => {
     const config: Column<Instance> = {
       id: "config",
       title: t("config"),
       wrap: true,
-      sort: ({ address }) => address,
-      cell: (one) => {
-        const { address: key } = one;
-        const place = parseKey(key);
+      sortValue: ({ address }) => address,
+      cell: (instance) => {
+        const { address } = instance;
+        const parsed = parseAddress(address);
         return (
           <>
-            <Group gap="0 6px" title={key} style={{ overflowWrap: "anywhere" }}>
-              <EnvironmentBadge name={place.env} size="sm" />
+            <Group gap="0 6px" title={address} style={{ overflowWrap: "anywhere" }}>
+              <EnvironmentBadge name={parsed.env} size="sm" />
               <Text span inherit c="dimmed">
-                <ApplicationName name={place.app} /> /
+                <ApplicationName name={parsed.app} /> /
               </Text>{" "}
-              <ConfigLink to={place} tab="instances" />
+              <ConfigLink to={parsed} tab="instances" />
             </Group>
             <Box hiddenFrom="sm" className="mono ellipsis">
-              {nameOf(one)}
+              {instanceName(instance)}
             </Box>
           </>
         );
       },
     };
-    const version: Column<Instance> = {
+    const release: Column<Instance> = {
       id: "version",
       title: t("version"),
       width: 150,
       stacked: true,
-      sort: (one) => one.release,
-      cell: (one) => (
+      sortValue: (instance) => instance.release,
+      cell: (instance) => (
         <Group gap={8} wrap="nowrap">
           <span>
             <Text span inherit hiddenFrom="sm">
               {t("version")}{" "}
             </Text>
-            {one.release}
+            {instance.release}
           </span>
-          {one.gray && (
-            <Badge size="sm" color="violet" title={t("gray", { name: one.gray })}>
-              {one.gray}
+          {instance.gray && (
+            <Badge size="sm" color="violet" title={t("gray", { name: instance.gray })}>
+              {instance.gray}
             </Badge>
           )}
-          {one.behind && (
+          {instance.behind && (
             <Badge size="sm" color="caution">
               {t("outdated")}
             </Badge>
@@ -139,11 +139,11 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
       id: "address",
       title: t("address"),
       width: 130,
-      wide: true,
-      sort: (one) => one.ip,
-      cell: (one) => (
-        <span className="mono" title={one.ip}>
-          {one.ip}
+      hideOnMobile: true,
+      sortValue: (instance) => instance.ip,
+      cell: (instance) => (
+        <span className="mono" title={instance.ip}>
+          {instance.ip}
         </span>
       ),
     };
@@ -151,26 +151,26 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
       id: "application",
       title: t("application"),
       width: 130,
-      wide: true,
-      sort: (one) => one.application ?? "",
-      cell: (one) => <span title={one.application}>{one.application}</span>,
+      hideOnMobile: true,
+      sortValue: (instance) => instance.application ?? "",
+      cell: (instance) => <span title={instance.application}>{instance.application}</span>,
     };
     return [
-      ...(ofOneConfig ? [] : [config]),
+      ...(isSingleConfig ? [] : [config]),
       {
         id: "name",
         title: t("name"),
-        width: ofOneConfig ? undefined : 150,
-        wide: !ofOneConfig,
-        sort: nameOf,
-        cell: (one) => (
+        width: isSingleConfig ? undefined : 150,
+        hideOnMobile: !isSingleConfig,
+        sortValue: instanceName,
+        cell: (instance) => (
           <>
-            <span className="mono" title={[one.instance, one.ip].filter(Boolean).join(" · ")}>
-              {nameOf(one)}
+            <span className="mono" title={[instance.instance, instance.ip].filter(Boolean).join(" · ")}>
+              {instanceName(instance)}
             </span>
-            {one.access_key && (
-              <Text size="xs" c="dimmed" truncate title={`${t("access_key")} ${one.access_key}`}>
-                {one.access_key_name ?? one.access_key}
+            {instance.access_key && (
+              <Text size="xs" c="dimmed" truncate title={`${t("access_key")} ${instance.access_key}`}>
+                {instance.access_key_name ?? instance.access_key}
               </Text>
             )}
           </>
@@ -180,88 +180,88 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
         id: "state",
         title: t("state"),
         width: 110,
-        sort: (one) => one.state,
-        cell: (one) => <StateName state={one.state} />,
+        sortValue: (instance) => instance.state,
+        cell: (instance) => <StateLabel state={instance.state} />,
       },
-      version,
-      ...(isShared ? [application] : ofOneConfig ? [address] : []),
+      release,
+      ...(isShared ? [application] : isSingleConfig ? [address] : []),
       {
         id: "client",
         title: t("client"),
-        wide: true,
-        width: ofOneConfig ? 130 : 90,
-        sort: (one) => one.client,
-        cell: (one) => <span title={one.client}>{one.client}</span>,
+        hideOnMobile: true,
+        width: isSingleConfig ? 130 : 90,
+        sortValue: (instance) => instance.client,
+        cell: (instance) => <span title={instance.client}>{instance.client}</span>,
       },
       {
         id: "protocol",
         title: t("protocol"),
-        wide: true,
+        hideOnMobile: true,
         width: 120,
-        sort: (one) => one.protocol,
-        cell: protocolOf,
+        sortValue: (instance) => instance.protocol,
+        cell: formatProtocol,
       },
       {
         id: "node",
         title: t("node"),
-        wide: true,
+        hideOnMobile: true,
         width: 80,
-        sort: nodeOf,
-        cell: (one) => <span title={nodeOf(one)}>{nodeOf(one)}</span>,
+        sortValue: formatNode,
+        cell: (instance) => <span title={formatNode(instance)}>{formatNode(instance)}</span>,
       },
       {
         id: "seen",
         title: t("seen"),
-        wide: true,
+        hideOnMobile: true,
         width: 135,
-        sort: (one) => one.seen,
-        cell: (one) => <Time at={one.seen} />,
+        sortValue: (instance) => instance.seen,
+        cell: (instance) => <RelativeTime at={instance.seen} />,
       },
     ];
-  }, [t, ofOneConfig, isShared]);
+  }, [t, isSingleConfig, isShared]);
 }
 
 // What an instance has sent is shown as text, and cannot change the direction of the words around it.
 function Refusal({ state, refusal }: Instance) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <Text size="sm" c={state === "refused" ? "failure" : "dimmed"} style={{ overflowWrap: "anywhere" }}>
       {state !== "refused" && `${t("refused_before")} `}
-      <bdi className="mono">{refusal?.reason}</bdi> · <Time at={refusal?.time} />
+      <bdi className="mono">{refusal?.reason}</bdi> · <RelativeTime at={refusal?.time} />
     </Text>
   );
 }
 
 export function InstanceRows({
   instances,
-  ofOneConfig = false,
+  isSingleConfig = false,
   isShared = false,
 }: {
   instances: readonly Instance[];
-  ofOneConfig?: boolean;
+  isSingleConfig?: boolean;
   isShared?: boolean; // that one config is of the shared application
 }) {
-  const t = useTexts(texts);
-  const isPhone = useMediaQuery("(max-width: 48em)");
+  const t = useMessages(messages);
+  const isMobile = useMediaQuery("(max-width: 48em)");
   return (
     <DataTable
       label={t("instances")}
-      columns={useColumns(ofOneConfig, isShared)}
+      columns={useColumns(isSingleConfig, isShared)}
       rows={instances}
-      id={idOf}
-      details={(one) => one.refusal?.reason && <Refusal {...one} />}
-      rowHeight={isPhone ? (ofOneConfig ? 62 : 83) : 41}
+      id={instanceId}
+      renderDetails={(instance) => instance.refusal?.reason && <Refusal {...instance} />}
+      rowHeight={isMobile ? (isSingleConfig ? 62 : 83) : 41}
     />
   );
 }
 
 // Says what a list lacks, if anything.
-export function Gaps({ instances }: { instances: Instances }) {
-  const t = useTexts(texts);
+export function IncompleteListAlerts({ instances }: { instances: InstanceList }) {
+  const t = useMessages(messages);
   return (
     <>
-      <MissingNodes nodes={instances.missing} isFilling={instances.isFilling} />
-      {instances.isCut && (
+      <MissingNodesAlert nodes={instances.missingNodes} isFilling={instances.isFilling} />
+      {instances.isTruncated && (
         <Alert color="gray" title={t("cut", { number: instances.items.length })} role="status" mb="md" />
       )}
     </>
@@ -270,13 +270,13 @@ export function Gaps({ instances }: { instances: Instances }) {
 
 // `application`: whose tab "Connect" says how.
 export function NoInstances({ application }: { application: string | undefined }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <EmptyState
       mt="xl"
       icon={<IconPlugConnected size={36} stroke={1.5} />}
       title={t("none")}
-      description={t("none_advice")}
+      description={t("none_help")}
     >
       {application ? (
         <ButtonLink mt="md" variant="light" to="/apps/$app" params={{ app: application }} search={{ tab: "connect" }}>
@@ -292,8 +292,8 @@ export function NoInstances({ application }: { application: string | undefined }
 }
 
 // "Read by  mail 2  shop 3"
-function ReadingApplications({ instances }: { instances: readonly Instance[] }) {
-  const t = useTexts(texts);
+function ConsumerApplications({ instances }: { instances: readonly Instance[] }) {
+  const t = useMessages(messages);
   const counts = new Map<string, number>();
   for (const { application = "" } of instances) counts.set(application, (counts.get(application) ?? 0) + 1);
   return (
@@ -309,23 +309,23 @@ function ReadingApplications({ instances }: { instances: readonly Instance[] }) 
 }
 
 // The instances and their current versions: <InstanceTable config={key} /> or <InstanceTable application="shop" />.
-export function InstanceTable(readers: Readers) {
-  const { data, error, refetch } = useInstances(readers);
+export function InstanceTable(filter: InstanceFilter) {
+  const { data, error, refetch } = useInstances(filter);
   const shared = useSharedApplication();
-  const isShared = shared !== undefined && readers.config?.app === shared;
-  if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
+  const isShared = shared !== undefined && filter.config?.app === shared;
+  if (error && !data) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (!data) return <Loader m="md" />;
   if (data.items.length === 0 && isComplete(data))
-    return <NoInstances application={readers.config?.app ?? readers.application} />;
+    return <NoInstances application={filter.config?.app ?? filter.application} />;
   return (
     <>
-      <Gaps instances={data} />
+      <IncompleteListAlerts instances={data} />
       <Text size="sm" mb="xs">
-        <States counts={countStates(programsOf(data.items))} />
+        <StateSummary counts={countStates(uniqueProcesses(data.items))} />
       </Text>
-      {isShared && data.items.length > 0 && <ReadingApplications instances={data.items} />}
+      {isShared && data.items.length > 0 && <ConsumerApplications instances={data.items} />}
       {data.items.length > 0 && (
-        <InstanceRows instances={data.items} ofOneConfig={readers.config !== undefined} isShared={isShared} />
+        <InstanceRows instances={data.items} isSingleConfig={filter.config !== undefined} isShared={isShared} />
       )}
     </>
   );

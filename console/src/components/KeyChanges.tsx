@@ -1,10 +1,10 @@
 import { Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 import classes from "./KeyChanges.module.css";
 
-const texts = defineTexts("key-changes", {
+const messages = defineMessages("key-changes", {
   en: {
     right_only: "Config created",
     left_only: "Config deleted",
@@ -29,12 +29,12 @@ const texts = defineTexts("key-changes", {
 
 type Change = Pick<Schemas["ConfigSummary"], "difference" | "keys" | "more_keys">;
 
-// "pool.size 10 → 3", one line for each key, at most `most`. What several configs have in common is shown once.
-export function KeyChanges({ configs, most = Infinity }: { configs: readonly Change[]; most?: number }) {
-  const t = useTexts(texts);
-  const keys = [...new Map(configs.flatMap((config) => config.keys).map((one) => [JSON.stringify(one), one]))];
+// "pool.size 10 → 3", one line for each key, at most `limit`. What several configs have in common is shown once.
+export function KeyChanges({ configs, limit = Infinity }: { configs: readonly Change[]; limit?: number }) {
+  const t = useMessages(messages);
+  const keys = [...new Map(configs.flatMap((config) => config.keys).map((key) => [JSON.stringify(key), key]))];
   const kinds = [...new Set(configs.map(({ difference }) => difference))].filter((kind) => kind !== "keys");
-  const hasMore = keys.length > most || configs.some((config) => config.more_keys);
+  const hasMore = keys.length > limit || configs.some((config) => config.more_keys);
   const show = (value: string | undefined) => (value === undefined ? t("absent") : value || '""');
   return (
     <ul className={classes.list}>
@@ -43,7 +43,7 @@ export function KeyChanges({ configs, most = Infinity }: { configs: readonly Cha
           {t(kind)}
         </Text>
       ))}
-      {keys.slice(0, most).map(([id, { key, left, right, item, moved }]) => (
+      {keys.slice(0, limit).map(([id, { key, left, right, item, moved }]) => (
         <li key={id} className="mono">
           {key}
           {item && ` (${item})`}{" "}

@@ -1,14 +1,14 @@
 import { Fragment, type ReactNode } from "react";
 
 import type { Schemas } from "../api/client";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 import { AnchorLink } from "./links";
-import { Source } from "./Source";
-import { Time } from "./Time";
+import { ReleaseSource } from "./Source";
+import { RelativeTime } from "./Time";
 
-export type Change = Schemas["LastChange"];
+export type LastChangeInfo = Schemas["LastChange"];
 
-const texts = defineTexts("last_change", {
+const messages = defineMessages("last_change", {
   en: {
     version: "release {{version}}",
     gray: "gray release {{name}}",
@@ -40,19 +40,19 @@ const texts = defineTexts("last_change", {
 const reasons = ["history_deleted", "history_unavailable", "history_too_long", "history_secret"] as const;
 
 // Who wrote it, who may be another user than who published it.
-export const writerOf = ({ author, draft_author }: Change) => draft_author ?? author;
+export const changeAuthor = ({ author, draft_author }: LastChangeInfo) => draft_author ?? author;
 
 // Who changed a value or a line, when and why; or why that is not known.
-export function LastChange({ change }: { change: Change }) {
-  const t = useTexts(texts);
+export function LastChange({ change }: { change: LastChangeInfo }) {
+  const t = useMessages(messages);
   const release = change.gray ? t("gray", { name: change.gray }) : t("version", { version: change.release });
   if (change.unknown) {
-    const reason = reasons.find((one) => one === change.unknown);
+    const reason = reasons.find((reason) => reason === change.unknown);
     return `${t("unknown", { release })} ${reason ? t(reason) : ""}`;
   }
   const parts: ReactNode[] = [
-    <b key="writer">{writerOf(change)}</b>,
-    <Time key="time" at={change.time} />,
+    <b key="writer">{changeAuthor(change)}</b>,
+    <RelativeTime key="time" at={change.time} />,
     release,
     change.rolled_back_from && t("rollback", { version: change.rolled_back_from }),
     change.change_request && (
@@ -61,7 +61,7 @@ export function LastChange({ change }: { change: Change }) {
       </AnchorLink>
     ),
     change.draft_author && t("published_by", { name: change.author ?? "" }),
-    change.source && <Source key="source" source={change.source} />,
+    change.source && <ReleaseSource key="source" source={change.source} />,
     change.emergency && t("emergency", { reason: change.emergency }),
     change.comment && `“${change.comment}”`,
   ];

@@ -2,9 +2,9 @@ import { Alert } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 
 import type { NodeId } from "../api/instances";
-import { defineTexts, language, useTexts } from "../i18n";
+import { defineMessages, getLanguage, useMessages } from "../i18n";
 
-const texts = defineTexts("missing-nodes", {
+const messages = defineMessages("missing-nodes", {
   en: {
     missing_one: "Incomplete: node {{nodes}} did not respond.",
     missing_other: "Incomplete: nodes {{nodes}} did not respond.",
@@ -18,14 +18,14 @@ const texts = defineTexts("missing-nodes", {
 
 // The sentence for a result that lacks the answers of these nodes, or whose list of instances is filling; empty if it is
 // complete.
-export function useMissingNodes(nodes: readonly NodeId[] = [], isFilling = false): string {
-  const t = useTexts(texts);
+export function useMissingNodesMessage(nodes: readonly NodeId[] = [], isFilling = false): string {
+  const t = useMessages(messages);
   if (nodes.length === 0) return isFilling ? t("filling") : "";
-  return t("missing", { count: nodes.length, nodes: new Intl.ListFormat(language()).format(nodes.map(String)) });
+  return t("missing", { count: nodes.length, nodes: new Intl.ListFormat(getLanguage()).format(nodes.map(String)) });
 }
 
-export function MissingNodes({ nodes, isFilling }: { nodes: readonly NodeId[] | undefined; isFilling?: boolean }) {
-  const sentence = useMissingNodes(nodes, isFilling);
-  if (!sentence) return null;
-  return <Alert color="caution" icon={<IconAlertTriangle />} title={sentence} role="status" mb="md" />;
+export function MissingNodesAlert({ nodes, isFilling }: { nodes: readonly NodeId[] | undefined; isFilling?: boolean }) {
+  const message = useMissingNodesMessage(nodes, isFilling);
+  if (!message) return null;
+  return <Alert color="caution" icon={<IconAlertTriangle />} title={message} role="status" mb="md" />;
 }

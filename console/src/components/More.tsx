@@ -1,18 +1,18 @@
 // A list that is not complete says so.
 import { Button, Group, Loader, Text } from "@mantine/core";
 
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
-interface Pages {
+interface InfiniteQueryState {
   hasNextPage: boolean;
   isFetchingNextPage: boolean;
   fetchNextPage: () => Promise<unknown>;
 }
 
 // Loads the next page of useInfiniteQuery().
-export function ShowMore({ of: { hasNextPage, isFetchingNextPage, fetchNextPage } }: { of: Pages }) {
-  const t = useTexts(texts);
+export function LoadMoreButton({ query: { hasNextPage, isFetchingNextPage, fetchNextPage } }: { query: InfiniteQueryState }) {
+  const t = useMessages(messages);
   if (!hasNextPage) return null;
   return (
     <Group justify="center" mt="sm">
@@ -23,8 +23,8 @@ export function ShowMore({ of: { hasNextPage, isFetchingNextPage, fetchNextPage 
   );
 }
 
-export function NotShown({ count }: { count: number }) {
-  const t = useTexts(texts);
+export function OmittedCount({ count }: { count: number }) {
+  const t = useMessages(messages);
   if (count <= 0) return null;
   return (
     <Text size="sm" c="dimmed" mt="xs">
@@ -34,8 +34,8 @@ export function NotShown({ count }: { count: number }) {
 }
 
 // Of a search or a comparison that is still running. `remaining`: configs; absent or 0 if that is not known.
-export function Progress({ remaining }: { remaining: number | undefined }) {
-  const t = useTexts(texts);
+export function ScanProgress({ remaining }: { remaining: number | undefined }) {
+  const t = useMessages(messages);
   return (
     <Group gap="xs" mb="sm" role="status">
       <Loader size={16} />

@@ -6,24 +6,24 @@ import classes from "./Page.module.css";
 
 interface Props {
   title: ReactNode;
-  name: string; // in the browser's tab, and for screen readers
-  above?: { label: string; to: string }[]; // the way here
+  documentTitle: string; // in the browser's tab, and for screen readers
+  breadcrumbs?: { label: string; to: string }[]; // the way here
   actions?: ReactNode; // at the right; the main one last
-  note?: ReactNode; // one line below the title
-  fill?: boolean; // the content takes what is left of the window's height
+  subtitle?: ReactNode; // one line below the title
+  fullHeight?: boolean; // the content takes what is left of the window's height
   children: ReactNode;
 }
 
 // Title, what can be done, and the content: the same on every page.
-export function Page({ title, name, above, actions, note, fill, children }: Props) {
+export function Page({ title, documentTitle, breadcrumbs, actions, subtitle, fullHeight, children }: Props) {
   useEffect(() => {
-    document.title = `${name} · config-center`;
-  }, [name]);
+    document.title = `${documentTitle} · config-center`;
+  }, [documentTitle]);
   return (
-    <Box className={fill ? classes.fill : undefined}>
-      {above && (
+    <Box className={fullHeight ? classes.fill : undefined}>
+      {breadcrumbs && (
         <Breadcrumbs mb={4} separatorMargin={6}>
-          {above.map(({ label, to }) => (
+          {breadcrumbs.map(({ label, to }) => (
             <Anchor key={to} component={Link} to={to} size="sm" c="dimmed">
               {label}
             </Anchor>
@@ -36,9 +36,9 @@ export function Page({ title, name, above, actions, note, fill, children }: Prop
         </Title>
         {actions && <Group gap="xs">{actions}</Group>}
       </Group>
-      {note && (
+      {subtitle && (
         <Text size="sm" c="dimmed" mt={4} component="div">
-          {note}
+          {subtitle}
         </Text>
       )}
       <Space h="md" />

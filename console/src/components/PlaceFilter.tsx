@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery } from "../api/rights";
 import { useApplicationOption } from "./ApplicationName";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 
-const texts = defineTexts("filter", {
+const messages = defineMessages("filter", {
   en: {
     environment: "Environment",
     any_environment: "All environments",
@@ -25,13 +25,13 @@ const texts = defineTexts("filter", {
 interface Props {
   environment: string | undefined;
   application: string | undefined;
-  onChange: (chosen: { environment?: string | undefined; application?: string | undefined }) => void;
+  onChange: (selected: { environment?: string | undefined; application?: string | undefined }) => void;
   needsEnvironment?: boolean; // none does not mean all
 }
 
 // Narrows a list to an environment and an application; the page keeps the choice in its address.
-export function PlaceFilter({ environment, application, onChange, needsEnvironment }: Props) {
-  const t = useTexts(texts);
+export function ScopeFilter({ environment, application, onChange, needsEnvironment }: Props) {
+  const t = useMessages(messages);
   const applicationOption = useApplicationOption();
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
@@ -42,7 +42,7 @@ export function PlaceFilter({ environment, application, onChange, needsEnvironme
         placeholder={t(needsEnvironment ? "environment" : "any_environment")}
         data={environments.map(({ name }) => name)}
         value={environment ?? null}
-        onChange={(chosen) => onChange({ environment: chosen ?? undefined })}
+        onChange={(selected) => onChange({ environment: selected ?? undefined })}
         clearable
         w={{ base: "100%", xs: 190 }}
       />
@@ -51,7 +51,7 @@ export function PlaceFilter({ environment, application, onChange, needsEnvironme
         placeholder={t("any_application")}
         data={applications.map(({ name }) => applicationOption(name))}
         value={application ?? null}
-        onChange={(chosen) => onChange({ application: chosen ?? undefined })}
+        onChange={(selected) => onChange({ application: selected ?? undefined })}
         clearable
         searchable
         limit={100}

@@ -6,41 +6,41 @@ import { IconKey } from "@tabler/icons-react";
 import { CopyButton } from "./CopyButton";
 
 // A key or password that is shown this once.
-export interface Secret {
+export interface OneTimeSecret {
   id: string; // whose it is: a newer one replaces it, since it is no longer valid
   title: string;
   value: string;
 }
 
 interface Props {
-  secrets: Secret[];
-  copy: string;
-  copied: string;
-  leave: string; // what one is asked who leaves the page without them
-  done: (secret: Secret) => void;
+  secrets: OneTimeSecret[];
+  copyLabel: string;
+  dismissLabel: string;
+  leavePrompt: string; // what one is asked who leaves the page without them
+  onDismiss: (secret: OneTimeSecret) => void;
 }
 
-interface Place {
+interface RouteLocation {
   pathname: string;
   search: unknown;
 }
 
-const tabOf = ({ search }: Place) => (search as { tab?: string }).tab;
+const getTab = ({ search }: RouteLocation) => (search as { tab?: string }).tab;
 
 // A filter in the address may change meanwhile.
-const leaves = (current: Place, next: Place) => current.pathname !== next.pathname || tabOf(current) !== tabOf(next);
+const leavesPage = (current: RouteLocation, next: RouteLocation) => current.pathname !== next.pathname || getTab(current) !== getTab(next);
 
 // Each is kept until it is done.
-export function useSecrets() {
-  const [secrets, setSecrets] = useState<Secret[]>([]);
-  const show = (secret: Secret) => setSecrets((before) => [...before.filter(({ id }) => id !== secret.id), secret]);
-  const done = (secret: Secret) => setSecrets((before) => before.filter((one) => one !== secret));
-  return { secrets, show, done };
+export function useOneTimeSecrets() {
+  const [secrets, setSecrets] = useState<OneTimeSecret[]>([]);
+  const show = (secret: OneTimeSecret) => setSecrets((before) => [...before.filter(({ id }) => id !== secret.id), secret]);
+  const dismiss = (secret: OneTimeSecret) => setSecrets((before) => before.filter((candidate) => candidate !== secret));
+  return { secrets, show, onDismiss: dismiss };
 }
 
-export function ShownOnce({ secrets, copy, copied, leave, done }: Props) {
+export function OneTimeSecrets({ secrets, copyLabel, dismissLabel, leavePrompt, onDismiss }: Props) {
   useBlocker({
-    shouldBlockFn: ({ current, next }) => leaves(current, next) && !window.confirm(leave),
+    shouldBlockFn: ({ current, next }) => leavesPage(current, next) && !window.confirm(leavePrompt),
     enableBeforeUnload: true,
     disabled: secrets.length === 0,
   });
@@ -50,10 +50,10 @@ export function ShownOnce({ secrets, copy, copied, leave, done }: Props) {
         <Text size="sm" className="mono" style={{ wordBreak: "break-all" }}>
           {secret.value}
         </Text>
-        <CopyButton value={secret.value} label={copy} />
+        <CopyButton value={secret.value} label={copyLabel} />
       </Group>
-      <Button size="xs" variant="default" mt="sm" onClick={() => done(secret)}>
-        {copied}
+      <Button size="xs" variant="default" mt="sm" onClick={() => onDismiss(secret)}>
+        {dismissLabel}
       </Button>
     </Alert>
   ));

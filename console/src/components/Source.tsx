@@ -1,9 +1,9 @@
 import { Anchor } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 
-const texts = defineTexts("source", {
+const messages = defineMessages("source", {
   en: {
     git: "from Git",
     pipeline: "from a pipeline",
@@ -33,8 +33,8 @@ function WebLink({ url, children }: { url: string; children: string }) {
 }
 
 // The repository, commit and run that a content comes from. It has links, unless it is within a button.
-export function Source({ source, plain }: { source: Schemas["ReleaseSource"]; plain?: boolean }) {
-  const t = useTexts(texts);
+export function ReleaseSource({ source, plain }: { source: Schemas["ReleaseSource"]; plain?: boolean }) {
+  const t = useMessages(messages);
   const { repository = "", commit, run, user } = source;
   const name = [repository.split(/[/:]/).slice(-2).join("/"), commit?.slice(0, 7)].filter(Boolean).join("@");
   const link = (url: string, text: string) => (plain ? text : <WebLink url={url}>{text}</WebLink>);

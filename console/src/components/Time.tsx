@@ -1,8 +1,8 @@
 import { Tooltip } from "@mantine/core";
 import { useEffect, useState } from "react";
 
-import { language, useTexts, type Language } from "../i18n";
-import { texts } from "./texts";
+import { getLanguage, useMessages, type Language } from "../i18n";
+import { messages } from "./texts";
 
 const units = [
   ["year", 365 * 86_400],
@@ -19,32 +19,32 @@ const relative: Record<Language, Intl.RelativeTimeFormat> = {
   zh: new Intl.RelativeTimeFormat("zh", { numeric: "auto" }),
 };
 
-export function ago(time: Date, now = new Date()): string {
+export function formatRelativeTime(time: Date, now = new Date()): string {
   const seconds = (time.getTime() - now.getTime()) / 1000;
-  if (Math.abs(seconds) < 1 && language() === "zh") return "刚刚"; // Intl says 现在, which is not said of the past
+  if (Math.abs(seconds) < 1 && getLanguage() === "zh") return "刚刚"; // Intl says 现在, which is not said of the past
   const [unit, size] = units.find(([, length]) => Math.abs(seconds) >= length) ?? ["second", 1];
-  return relative[language()].format(Math.trunc(seconds / size), unit);
+  return relative[getLanguage()].format(Math.trunc(seconds / size), unit);
 }
 
-const two = (number: number) => String(number).padStart(2, "0");
+const padTwoDigits = (number: number) => String(number).padStart(2, "0");
 
-function zoneOf(time: Date) {
-  const east = -time.getTimezoneOffset();
-  if (east === 0) return "UTC";
-  const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.abs(east) % 60];
-  return `UTC${east > 0 ? "+" : "-"}${hours}${minutes > 0 ? `:${two(minutes)}` : ""}`;
+function formatTimeZone(time: Date) {
+  const offsetMinutes = -time.getTimezoneOffset();
+  if (offsetMinutes === 0) return "UTC";
+  const [hours, minutes] = [Math.floor(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];
+  return `UTC${offsetMinutes > 0 ? "+" : "-"}${hours}${minutes > 0 ? `:${padTwoDigits(minutes)}` : ""}`;
 }
 
-// Parts of exactTime(), for a gutter or the axis of a chart.
-export const dayOf = (time: Date) => `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())}`;
-export const minuteOf = (time: Date) => `${two(time.getHours())}:${two(time.getMinutes())}`;
+// Parts of formatDateTime(), for a gutter or the axis of a chart.
+export const formatDate = (time: Date) => `${time.getFullYear()}-${padTwoDigits(time.getMonth() + 1)}-${padTwoDigits(time.getDate())}`;
+export const formatHourMinute = (time: Date) => `${padTwoDigits(time.getHours())}:${padTwoDigits(time.getMinutes())}`;
 
 // "2026-01-02 15:04:05 UTC+8" in every language, in the browser's time zone.
-export const exactTime = (time: Date) => `${dayOf(time)} ${minuteOf(time)}:${two(time.getSeconds())} ${zoneOf(time)}`;
+export const formatDateTime = (time: Date) => `${formatDate(time)} ${formatHourMinute(time)}:${padTwoDigits(time.getSeconds())} ${formatTimeZone(time)}`;
 
 // "3 minutes ago", with the exact local time on hover.
-export function Time({ at }: { at: string | undefined }) {
-  const t = useTexts(texts);
+export function RelativeTime({ at }: { at: string | undefined }) {
+  const t = useMessages(messages);
   const [, setNow] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 30_000);
@@ -53,8 +53,8 @@ export function Time({ at }: { at: string | undefined }) {
   if (!at) return t("never");
   const time = new Date(at);
   return (
-    <Tooltip label={exactTime(time)}>
-      <time dateTime={at}>{ago(time)}</time>
+    <Tooltip label={formatDateTime(time)}>
+      <time dateTime={at}>{formatRelativeTime(time)}</time>
     </Tooltip>
   );
 }

@@ -1,13 +1,13 @@
 import { TextInput, type TextInputProps } from "@mantine/core";
 
 // The browser's field knows local times without a zone.
-const toField = (time: string | undefined, withSeconds: boolean) => {
+const toInputValue = (time: string | undefined, withSeconds: boolean) => {
   const at = new Date(time ?? "");
   if (Number.isNaN(at.getTime())) return "";
   return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, withSeconds ? 19 : 16);
 };
 
-const fromField = (value: string) => {
+const fromInputValue = (value: string) => {
   const at = new Date(value);
   return Number.isNaN(at.getTime()) ? undefined : at.toISOString();
 };
@@ -24,8 +24,8 @@ export function TimeInput({ value, onChange, ...rest }: Props) {
     <TextInput
       {...rest}
       type="datetime-local"
-      value={toField(value, rest.step === 1)}
-      onChange={(event) => onChange(fromField(event.currentTarget.value))}
+      value={toInputValue(value, rest.step === 1)}
+      onChange={(event) => onChange(fromInputValue(event.currentTarget.value))}
     />
   );
 }

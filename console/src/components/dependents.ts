@@ -1,8 +1,8 @@
 import type { Schemas } from "../api/client";
-import { defineTexts, useTexts } from "../i18n";
+import { defineMessages, useMessages } from "../i18n";
 import { notifyWarning } from "./notify";
 
-const texts = defineTexts("dependents", {
+const messages = defineMessages("dependents", {
   en: {
     title: "These depended on {{name}}:",
     line: "{{kind}} {{name}} ({{scope}}): {{effect}}",
@@ -46,15 +46,15 @@ const texts = defineTexts("dependents", {
 });
 
 // Describes a dependent of an application that is to be deleted.
-export function useDependentText() {
-  const t = useTexts(texts);
+export function useFormatDependent() {
+  const t = useMessages(messages);
   return ({ kind, name, scope }: Schemas["Dependent"]) =>
     `${t(kind)} ${name}${!scope || name.startsWith(`${scope}/`) ? "" : ` (${scope})`}`;
 }
 
 // Shows what has ended with a user or an access key, if that is more than its sessions.
 export function useNotifyDependents() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (owner: string, dependents: Schemas["Dependent"][] = []) => {
     const lines = dependents
       .filter(({ kind }) => kind !== "sessions")

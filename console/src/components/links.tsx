@@ -5,25 +5,25 @@ import type { ComponentProps, ReactNode } from "react";
 import { Anchor, Button, Menu, type AnchorProps, type ButtonProps, type MenuItemProps } from "@mantine/core";
 import { createLink } from "@tanstack/react-router";
 
-import { linkTo, type ConfigKey } from "../api/keys";
+import { configRouteParams, type ConfigAddress } from "../api/keys";
 
-type Native<P> = P & Omit<ComponentProps<"a">, keyof P>;
+type WithAnchorProps<P> = P & Omit<ComponentProps<"a">, keyof P>;
 
-export const AnchorLink = createLink((props: Native<AnchorProps>) => <Anchor {...props} />);
-export const ButtonLink = createLink((props: Native<ButtonProps>) => <Button component="a" {...props} />);
-export const MenuLink = createLink((props: Native<MenuItemProps>) => <Menu.Item component="a" {...props} />);
+export const AnchorLink = createLink((props: WithAnchorProps<AnchorProps>) => <Anchor {...props} />);
+export const ButtonLink = createLink((props: WithAnchorProps<ButtonProps>) => <Button component="a" {...props} />);
+export const MenuLink = createLink((props: WithAnchorProps<MenuItemProps>) => <Menu.Item component="a" {...props} />);
 
 interface ConfigLinkProps extends Omit<AnchorProps, "size"> {
-  to: ConfigKey;
+  to: ConfigAddress;
   tab?: "text" | "table" | "history" | "instances" | "gray" | "schema" | undefined;
   line?: number | undefined;
   revision?: number | undefined; // selected in the history
   children?: ReactNode;
 }
 
-export function ConfigLink({ to, tab, line, revision, children, ...look }: ConfigLinkProps) {
+export function ConfigLink({ to, tab, line, revision, children, ...styleProps }: ConfigLinkProps) {
   return (
-    <AnchorLink to="/apps/$app/$env/$cluster/$" params={linkTo(to)} search={{ tab, line, revision }} inherit {...look}>
+    <AnchorLink to="/apps/$app/$env/$cluster/$" params={configRouteParams(to)} search={{ tab, line, revision }} inherit {...styleProps}>
       {children ?? to.name}
     </AnchorLink>
   );

@@ -11,10 +11,10 @@ import {
   IconUsers,
 } from "@tabler/icons-react";
 
-import { useMay, useMayEverywhere, useOnlyAudits } from "../api/rights";
-import { defineTexts, useTexts } from "../i18n";
+import { useCan, useCanEverywhere, useIsAuditOnly } from "../api/rights";
+import { defineMessages, useMessages } from "../i18n";
 
-const texts = defineTexts("navigation", {
+const messages = defineMessages("navigation", {
   en: {
     start: "Recent changes",
     applications: "Applications",
@@ -43,26 +43,26 @@ const texts = defineTexts("navigation", {
 
 // The pages that the user may open, in the menu and in the palette.
 export function useNavigation() {
-  const may = useMay();
-  const everywhere = useMayEverywhere();
-  const reads = !useOnlyAudits();
-  const t = useTexts(texts);
+  const can = useCan();
+  const canEverywhere = useCanEverywhere();
+  const canRead = !useIsAuditOnly();
+  const t = useMessages(messages);
   const pages = [
-    { to: "/", label: t("start"), icon: IconActivity, shown: reads },
-    { to: "/apps", label: t("applications"), icon: IconApps, shown: true },
-    { to: "/changes", label: t("changes"), icon: IconGitPullRequest, shown: may("read_draft") || may("inspect") },
-    { to: "/compare", label: t("compare"), icon: IconArrowsDiff, shown: reads },
-    { to: "/search", label: t("search"), icon: IconSearch, shown: reads },
-    { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: reads },
-    { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") || may("publish") },
-    { to: "/access", label: t("access"), icon: IconUsers, shown: may("inspect") || may("manage_keys") },
+    { to: "/", label: t("start"), icon: IconActivity, visible: canRead },
+    { to: "/apps", label: t("applications"), icon: IconApps, visible: true },
+    { to: "/changes", label: t("changes"), icon: IconGitPullRequest, visible: can("read_draft") || can("inspect") },
+    { to: "/compare", label: t("compare"), icon: IconArrowsDiff, visible: canRead },
+    { to: "/search", label: t("search"), icon: IconSearch, visible: canRead },
+    { to: "/instances", label: t("instances"), icon: IconTopologyStar3, visible: canRead },
+    { to: "/audit", label: t("audit"), icon: IconHistory, visible: can("read_audit") || can("publish") },
+    { to: "/access", label: t("access"), icon: IconUsers, visible: can("inspect") || can("manage_keys") },
     {
       to: "/settings",
       label: t("settings"),
       icon: IconSettings,
-      shown: may("manage_applications") || everywhere("inspect"),
+      visible: can("manage_applications") || canEverywhere("inspect"),
     },
-    { to: "/nodes", label: t("nodes"), icon: IconServer2, shown: everywhere("operate") },
+    { to: "/nodes", label: t("nodes"), icon: IconServer2, visible: canEverywhere("operate") },
   ] as const;
-  return pages.filter(({ shown }) => shown);
+  return pages.filter(({ visible }) => visible);
 }

@@ -1,10 +1,10 @@
 import { Anchor } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 
-import { messageOf } from "../api/errors";
+import { formatError } from "../api/errors";
 
 // One line that something is done, with what takes it back.
-export function notifyDone(message: string, undo?: { label: string; act: () => void }) {
+export function notifySuccess(message: string, undo?: { label: string; onClick: () => void }) {
   const id = notifications.show({
     color: "teal",
     withBorder: true,
@@ -18,7 +18,7 @@ export function notifyDone(message: string, undo?: { label: string; act: () => v
             ml="sm"
             onClick={() => {
               notifications.hide(id);
-              undo.act();
+              undo.onClick();
             }}
           >
             {undo.label}
@@ -38,11 +38,11 @@ export function notifyWarning(message: string) {
   });
 }
 
-export function notifyFailed(error: unknown) {
+export function notifyError(error: unknown) {
   notifications.show({
     color: "failure",
     withBorder: true,
     autoClose: false,
-    message: messageOf(error),
+    message: formatError(error),
   });
 }

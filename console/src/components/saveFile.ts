@@ -12,10 +12,10 @@ const isFormula = /^[=+\-@\t\r]/;
 
 function cell(value: unknown): string {
   const text = typeof value === "object" ? JSON.stringify(value) : String(value ?? "");
-  const harmless = isFormula.test(text) ? `'${text}` : text;
-  return /[",\n\r]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+  const escaped = isFormula.test(text) ? `'${text}` : text;
+  return /[",\n\r]/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
 
 // The mark at the beginning has spreadsheets read it as UTF-8.
-export const csvText = (rows: readonly (readonly unknown[])[]) =>
+export const toCsv = (rows: readonly (readonly unknown[])[]) =>
   `\uFEFF${rows.map((row) => row.map(cell).join(",")).join("\r\n")}\r\n`;

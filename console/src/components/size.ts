@@ -1,4 +1,4 @@
-import { language } from "../i18n";
+import { getLanguage } from "../i18n";
 
 const units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
@@ -6,5 +6,5 @@ const units = ["B", "KiB", "MiB", "GiB", "TiB"];
 export function formatSize(bytes: number): string {
   let unit = 0;
   for (; bytes >= 1024 && unit < units.length - 1; unit++) bytes /= 1024;
-  return `${bytes.toLocaleString(language(), { maximumFractionDigits: bytes < 10 && unit > 0 ? 1 : 0 })} ${units[unit]}`;
+  return `${bytes.toLocaleString(getLanguage(), { maximumFractionDigits: bytes < 10 && unit > 0 ? 1 : 0 })} ${units[unit]}`;
 }

@@ -1,6 +1,6 @@
-import { defineTexts } from "../i18n";
+import { defineMessages } from "../i18n";
 
-export const texts = defineTexts("components", {
+export const messages = defineMessages("components", {
   en: {
     copy: "Copy",
     copied: "Copied",
@@ -12,7 +12,7 @@ export const texts = defineTexts("components", {
     production: "production",
     shared: "shared",
     shared_name: "{{name}} (shared)",
-    shared_why: "All applications can read its configs",
+    shared_explanation: "All applications can read its configs",
     frozen_mark: "frozen",
     frozen: "{{environment}} is frozen until {{time}}",
     frozen_because: "{{environment}} is frozen until {{time}}: {{reason}}",
@@ -37,7 +37,7 @@ export const texts = defineTexts("components", {
     production: "生产环境",
     shared: "共享",
     shared_name: "{{name}}（共享）",
-    shared_why: "所有应用都可以读取它的配置",
+    shared_explanation: "所有应用都可以读取它的配置",
     frozen_mark: "封网中",
     frozen: "{{environment}} 封网至 {{time}}",
     frozen_because: "{{environment}} 封网至 {{time}}：{{reason}}",

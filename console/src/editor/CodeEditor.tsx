@@ -15,20 +15,20 @@ import {
   placeholder as hint,
 } from "@codemirror/view";
 
-import { language } from "../i18n";
+import { getLanguage } from "../i18n";
 import { toDiagnostics } from "./diagnostics";
-import { languageOf } from "./languages";
-import { lineSeparatorOf, replaceText, separator, splitLines } from "./lines";
-import { look } from "./look";
+import { loadLanguage } from "./languages";
+import { detectLineSeparator, replaceText, separator, splitLines } from "./lines";
+import { editorTheme } from "./look";
 import { phrases } from "./phrases";
-import { sealedChips } from "./sealedChips";
+import { encryptedChips } from "./sealedChips";
 import type { Cursor, EditorHandle, EditorProps, Format } from "./types";
-import { valueInLine } from "./valueInLine";
+import { findValueRange } from "./valueInLine";
 
 // Ctrl-Enter belongs to the page: it publishes.
 const keys = defaultKeymap.filter((binding) => binding.key !== "Mod-Enter");
 
-const always = [
+const baseExtensions = [
   lineNumbers(),
   highlightSpecialChars(),
   history(),
@@ -50,18 +50,18 @@ const always = [
     ...foldKeymap,
     ...keys,
   ]),
-  look,
+  editorTheme,
 ];
 
-const readOnlyOf = (readOnly: boolean) => [EditorState.readOnly.of(readOnly)];
+const readOnlyExtension = (readOnly: boolean) => [EditorState.readOnly.of(readOnly)];
 
-const nameOf = (label: string) => EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" });
+const labelExtension = (label: string) => EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" });
 
 // Without a column, the value is selected: after a search for a key, typing replaces it.
 function goTo(view: EditorView, format: Format, line: number, column?: number) {
   const at = view.state.doc.line(Math.min(Math.max(line, 1), view.state.doc.lines));
   const position = Math.min(Math.max(column ?? Infinity, 1) - 1, at.length);
-  const { from, to } = (column === undefined && valueInLine(at.text, format)) || { from: position, to: position };
+  const { from, to } = (column === undefined && findValueRange(at.text, format)) || { from: position, to: position };
   view.dispatch({
     selection: { anchor: at.from + from, head: at.from + to },
     effects: EditorView.scrollIntoView(at.from + from, { y: "center" }),
@@ -69,14 +69,14 @@ function goTo(view: EditorView, format: Format, line: number, column?: number) {
   view.focus();
 }
 
-function cursorOf({ state }: EditorView): Cursor {
+function getCursor({ state }: EditorView): Cursor {
   const { from, to } = state.selection.main;
   const line = state.doc.lineAt(from);
   return { line: line.number, from: from - line.from, to: Math.min(to, line.to) - line.from };
 }
 
 // What changes while the editor is open.
-function createParts() {
+function createCompartments() {
   return {
     language: new Compartment(),
     readOnly: new Compartment(),
@@ -97,98 +97,98 @@ export default function CodeEditor({
   line,
   onChange,
   blame,
-  onSealed,
+  onEncryptedClick,
   height,
   placeholder,
   autoFocus,
   ref,
 }: EditorProps) {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const [view, setView] = useState<EditorView>();
-  const [parts] = useState(createParts);
-  const changed = useRef(onChange);
-  const shown = useRef(text);
+  const [compartments] = useState(createCompartments);
+  const onChangeRef = useRef(onChange);
+  const renderedText = useRef(text);
   useEffect(() => {
-    changed.current = onChange;
+    onChangeRef.current = onChange;
   }, [onChange]);
-  const openSealed = useEffectEvent(() => onSealed?.());
+  const handleEncryptedClick = useEffectEvent(() => onEncryptedClick?.());
 
   useEffect(() => {
     const created = new EditorView({
-      parent: place.current as HTMLDivElement,
+      parent: container.current as HTMLDivElement,
       state: EditorState.create({
-        doc: splitLines(shown.current),
+        doc: splitLines(renderedText.current),
         extensions: [
-          always,
-          separator.of(EditorState.lineSeparator.of(lineSeparatorOf(shown.current))),
-          EditorState.phrases.of(phrases[language()]),
-          parts.language.of([]),
-          parts.readOnly.of([]),
-          parts.name.of([]),
-          parts.hint.of([]),
-          parts.completion.of([]),
-          parts.blame.of([]),
-          sealedChips(() => openSealed()),
+          baseExtensions,
+          separator.of(EditorState.lineSeparator.of(detectLineSeparator(renderedText.current))),
+          EditorState.phrases.of(phrases[getLanguage()]),
+          compartments.language.of([]),
+          compartments.readOnly.of([]),
+          compartments.name.of([]),
+          compartments.hint.of([]),
+          compartments.completion.of([]),
+          compartments.blame.of([]),
+          encryptedChips(() => handleEncryptedClick()),
           EditorView.updateListener.of((update) => {
-            if (update.docChanged) changed.current?.(() => update.state.sliceDoc());
+            if (update.docChanged) onChangeRef.current?.(() => update.state.sliceDoc());
           }),
         ],
       }),
     });
     setView(created);
     return () => created.destroy();
-  }, [parts]);
+  }, [compartments]);
 
   // In the same step as the handle below: done later, this would revert a text that was set with the handle.
   useLayoutEffect(() => {
-    if (!view || shown.current === text) return;
-    shown.current = text;
+    if (!view || renderedText.current === text) return;
+    renderedText.current = text;
     replaceText(view, text);
   }, [view, text]);
 
   useEffect(() => {
     if (!view) return;
-    let wanted = true;
-    void languageOf(format).then(
-      (support) => wanted && view.dispatch({ effects: parts.language.reconfigure(support) }),
+    let isActive = true;
+    void loadLanguage(format).then(
+      (support) => isActive && view.dispatch({ effects: compartments.language.reconfigure(support) }),
     );
     return () => {
-      wanted = false;
+      isActive = false;
     };
-  }, [view, parts, format]);
+  }, [view, compartments, format]);
 
   useEffect(() => {
     if (!view || !schema || Object.keys(schema).length === 0) return;
-    let wanted = true;
+    let isActive = true;
     void import("./complete/completion").then(
-      ({ completionOf }) =>
-        wanted && view.dispatch({ effects: parts.completion.reconfigure(completionOf(schema, format)) }),
+      ({ schemaCompletion }) =>
+        isActive && view.dispatch({ effects: compartments.completion.reconfigure(schemaCompletion(schema, format)) }),
     );
     return () => {
-      wanted = false;
+      isActive = false;
     };
-  }, [view, parts, schema, format]);
+  }, [view, compartments, schema, format]);
 
   useEffect(() => {
     if (!view || !blame) return;
-    let wanted = true;
+    let isActive = true;
     void import("./blame").then(
-      ({ blameColumn }) => wanted && view.dispatch({ effects: parts.blame.reconfigure(blameColumn(blame)) }),
+      ({ blameGutter }) => isActive && view.dispatch({ effects: compartments.blame.reconfigure(blameGutter(blame)) }),
     );
     return () => {
-      wanted = false;
-      view.dispatch({ effects: parts.blame.reconfigure([]) });
+      isActive = false;
+      view.dispatch({ effects: compartments.blame.reconfigure([]) });
     };
-  }, [view, parts, blame]);
+  }, [view, compartments, blame]);
 
   useEffect(
-    () => view?.dispatch({ effects: parts.readOnly.reconfigure(readOnlyOf(readOnly)) }),
-    [view, parts, readOnly],
+    () => view?.dispatch({ effects: compartments.readOnly.reconfigure(readOnlyExtension(readOnly)) }),
+    [view, compartments, readOnly],
   );
-  useEffect(() => view?.dispatch({ effects: parts.name.reconfigure(nameOf(label)) }), [view, parts, label]);
+  useEffect(() => view?.dispatch({ effects: compartments.name.reconfigure(labelExtension(label)) }), [view, compartments, label]);
   useEffect(
-    () => view?.dispatch({ effects: parts.hint.reconfigure(placeholder ? hint(placeholder) : []) }),
-    [view, parts, placeholder],
+    () => view?.dispatch({ effects: compartments.hint.reconfigure(placeholder ? hint(placeholder) : []) }),
+    [view, compartments, placeholder],
   );
   useEffect(
     () => view?.dispatch(setDiagnostics(view.state, toDiagnostics(view.state.doc, problems ?? []))),
@@ -209,12 +209,12 @@ export default function CodeEditor({
             text: () => view.state.sliceDoc(),
             replace: (next) => replaceText(view, next),
             goTo: (to, column) => goTo(view, format, to, column),
-            cursor: () => cursorOf(view),
+            cursor: () => getCursor(view),
             focus: () => view.focus(),
           }
         : null,
     [view, format],
   );
 
-  return <div ref={place} style={{ height, overflow: "hidden" }} />;
+  return <div ref={container} style={{ height, overflow: "hidden" }} />;
 }

@@ -1,15 +1,15 @@
 import { lazy, Suspense } from "react";
 import { Skeleton } from "@mantine/core";
 
-import type { DifferenceProps } from "./types";
+import type { DiffProps } from "./types";
 
-const DifferenceView = lazy(() => import("./difference/DifferenceView"));
+const DiffView = lazy(() => import("./difference/DifferenceView"));
 
 // Two texts side by side, or one above the other on a phone. Lines that are the same are folded.
-export function Difference(props: DifferenceProps) {
+export function Diff(props: DiffProps) {
   return (
     <Suspense fallback={<Skeleton height={200} />}>
-      <DifferenceView {...props} />
+      <DiffView {...props} />
     </Suspense>
   );
 }

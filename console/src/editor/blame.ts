@@ -4,7 +4,7 @@ import { Prec, StateField, type EditorState } from "@codemirror/state";
 import { gutter, GutterMarker, ViewPlugin } from "@codemirror/view";
 
 import { splitLines } from "./lines";
-import type { BlameColumn } from "./types";
+import type { BlameData } from "./types";
 
 class Label extends GutterMarker {
   constructor(
@@ -19,7 +19,7 @@ class Label extends GutterMarker {
   override toDOM = () => document.createTextNode(this.text);
 }
 
-export function blameColumn({ text, changeOfLine, labels, onCursor }: BlameColumn) {
+export function blameGutter({ text, changeIndexByLine, labels, onCursor }: BlameData) {
   const blamed = splitLines(text);
   const differences = StateField.define({
     create: ({ doc }) => Chunk.build(blamed, doc),
@@ -31,16 +31,16 @@ export function blameColumn({ text, changeOfLine, labels, onCursor }: BlameColum
     const { from } = state.doc.lineAt(position);
     const last = state.field(differences).findLast(({ fromB }) => fromB <= from);
     if (last && from < last.toB) return undefined;
-    const there = last ? from - last.toB + last.toA : from;
-    return changeOfLine[blamed.lineAt(Math.min(there, blamed.length)).number - 1];
+    const originalPosition = last ? from - last.toB + last.toA : from;
+    return changeIndexByLine[blamed.lineAt(Math.min(originalPosition, blamed.length)).number - 1];
   };
-  const tell = (state: EditorState) => onCursor(changeAt(state, state.selection.main.head));
+  const notify = (state: EditorState) => onCursor(changeAt(state, state.selection.main.head));
 
   return [
     differences,
     ViewPlugin.define((view) => {
-      tell(view.state);
-      return { update: ({ state, selectionSet, docChanged }) => void ((selectionSet || docChanged) && tell(state)) };
+      notify(view.state);
+      return { update: ({ state, selectionSet, docChanged }) => void ((selectionSet || docChanged) && notify(state)) };
     }),
     Prec.high(
       gutter({

@@ -13,4 +13,4 @@ const loaders: Record<Format, () => Promise<Extension>> = {
   text: () => Promise.resolve([]),
 };
 
-export const languageOf = (format: Format): Promise<Extension> => loaders[format]();
+export const loadLanguage = (format: Format): Promise<Extension> => loaders[format]();

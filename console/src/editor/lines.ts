@@ -5,10 +5,10 @@ import type { EditorView } from "@codemirror/view";
 export const separator = new Compartment();
 
 // A text with several kinds of line ends is split at "\n", and its "\r" are shown.
-export const lineSeparatorOf = (text: string) =>
+export const detectLineSeparator = (text: string) =>
   text.includes("\r\n") && !/(^|[^\r])\n|\r(?!\n)/.test(text) ? "\r\n" : "\n";
 
-export const splitLines = (text: string) => Text.of(text.split(lineSeparatorOf(text)));
+export const splitLines = (text: string) => Text.of(text.split(detectLineSeparator(text)));
 
 // Only what differs, so that the cursor, folded lines and marks elsewhere stay.
 export function replaceText(view: EditorView, text: string) {
@@ -21,6 +21,6 @@ export function replaceText(view: EditorView, text: string) {
     same++;
   view.dispatch({
     changes: { from, to: before.length - same, insert: Text.of(after.slice(from, after.length - same).split("\n")) },
-    effects: separator.reconfigure(EditorState.lineSeparator.of(lineSeparatorOf(text))),
+    effects: separator.reconfigure(EditorState.lineSeparator.of(detectLineSeparator(text))),
   });
 }

@@ -5,7 +5,7 @@ import { tags } from "@lezer/highlight";
 
 import "./look.css";
 
-const colours = HighlightStyle.define([
+const highlightStyle = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.variableName), tags.tagName], color: "var(--code-key)" },
   { tag: [tags.string, tags.quote, tags.attributeValue], color: "var(--code-string)" },
   { tag: [tags.number], color: "var(--code-number)" },
@@ -83,7 +83,7 @@ const frame = EditorView.theme({
   },
   ".cm-completionDetail": { color: "var(--code-comment)", fontStyle: "normal" },
   ".cm-tooltip.cm-completionInfo": { padding: "6px 10px" },
-  ".cm-sealed": {
+  ".cm-encrypted": {
     padding: "1px 8px",
     borderRadius: "9px",
     background: "var(--mantine-color-grape-light)",
@@ -104,4 +104,4 @@ const frame = EditorView.theme({
   ".cm-diagnostic": { padding: "6px 10px", borderLeftWidth: "3px" },
 });
 
-export const look = [frame, syntaxHighlighting(colours)];
+export const editorTheme = [frame, syntaxHighlighting(highlightStyle)];

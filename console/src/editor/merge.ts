@@ -9,9 +9,9 @@ export interface Conflict {
 }
 
 // Lines as they come out, or lines that both have changed in different ways.
-export type Part = string[] | Conflict;
+export type MergeRegion = string[] | Conflict;
 
-export const isConflict = (part: Part): part is Conflict => !Array.isArray(part);
+export const isConflict = (part: MergeRegion): part is Conflict => !Array.isArray(part);
 
 interface Edit {
   from: number; // lines of the base, from 0; the last one is left out
@@ -19,8 +19,8 @@ interface Edit {
   lines: string[];
 }
 
-function editsOf(base: Text, text: Text, lines: string[]): Edit[] {
-  const index = (of: Text, position: number) => (position > of.length ? of.lines : of.lineAt(position).number - 1);
+function computeEdits(base: Text, text: Text, lines: string[]): Edit[] {
+  const index = (doc: Text, position: number) => (position > doc.length ? doc.lines : doc.lineAt(position).number - 1);
   return Chunk.build(base, text).map(({ fromA, toA, fromB, toB }) => ({
     from: index(base, fromA),
     to: index(base, toA),
@@ -29,11 +29,11 @@ function editsOf(base: Text, text: Text, lines: string[]): Edit[] {
 }
 
 // Two edits meet when they change a common line, or insert at the same place.
-const meet = (a: Edit, from: number, to: number) =>
+const overlaps = (a: Edit, from: number, to: number) =>
   (a.from < to && from < a.to) || (a.from === from && (a.from === a.to || from === to));
 
 // What `edits` make of the base's lines `from` to `to`.
-function applied(base: string[], edits: Edit[], from: number, to: number): string[] {
+function applyEdits(base: string[], edits: Edit[], from: number, to: number): string[] {
   const lines: string[] = [];
   let at = from;
   for (const edit of edits) {
@@ -43,17 +43,17 @@ function applied(base: string[], edits: Edit[], from: number, to: number): strin
   return [...lines, ...base.slice(at, to)];
 }
 
-const same = (a: string[], b: string[]) => a.length === b.length && a.every((line, index) => line === b[index]);
+const linesEqual = (a: string[], b: string[]) => a.length === b.length && a.every((line, index) => line === b[index]);
 
-export function merge(base: string, theirs: string, mine: string): Part[] {
+export function merge(base: string, theirs: string, mine: string): MergeRegion[] {
   const lines = base.split("\n");
   const text = Text.of(lines);
   const edits = ([theirs, mine] as const).map((changed) => {
     const changedLines = changed.split("\n");
-    return editsOf(text, Text.of(changedLines), changedLines);
+    return computeEdits(text, Text.of(changedLines), changedLines);
   }) as [Edit[], Edit[]];
 
-  const parts: Part[] = [];
+  const parts: MergeRegion[] = [];
   let at = 0;
   while (edits[0].length > 0 || edits[1].length > 0) {
     const first = Math.min(...edits.map((side) => side[0]?.from ?? Infinity));
@@ -64,7 +64,7 @@ export function merge(base: string, theirs: string, mine: string): Part[] {
       grown = false;
       for (const side of [0, 1] as const) {
         const next = edits[side][0];
-        if (!next || !(next === start || meet(next, from, to))) continue;
+        if (!next || !(next === start || overlaps(next, from, to))) continue;
         group[side].push(next);
         edits[side].shift();
         from = Math.min(from, next.from);
@@ -74,19 +74,19 @@ export function merge(base: string, theirs: string, mine: string): Part[] {
     }
     parts.push(lines.slice(at, from));
     at = to;
-    const [their, my] = group.map((side) => applied(lines, side, from, to)) as [string[], string[]];
+    const [their, my] = group.map((side) => applyEdits(lines, side, from, to)) as [string[], string[]];
     if (group[0].length === 0) parts.push(my);
-    else if (group[1].length === 0 || same(their, my)) parts.push(their);
+    else if (group[1].length === 0 || linesEqual(their, my)) parts.push(their);
     else parts.push({ base: lines.slice(from, to), theirs: their, mine: my });
   }
   parts.push(lines.slice(at));
   return parts;
 }
 
-// `choose` gives the lines for each conflict.
-export const joinParts = (parts: Part[], choose: (conflict: Conflict) => string[]) =>
-  parts.flatMap((part) => (isConflict(part) ? choose(part) : part)).join("\n");
+// `resolve` gives the lines for each conflict.
+export const resolveConflicts = (parts: MergeRegion[], resolve: (conflict: Conflict) => string[]) =>
+  parts.flatMap((part) => (isConflict(part) ? resolve(part) : part)).join("\n");
 
 // Without a choice: where both have changed a line it is there twice.
-export const join = (base: string, theirs: string, mine: string) =>
-  joinParts(merge(base, theirs, mine), (conflict) => [...conflict.theirs, ...conflict.mine]);
+export const mergeKeepingBoth = (base: string, theirs: string, mine: string) =>
+  resolveConflicts(merge(base, theirs, mine), (conflict) => [...conflict.theirs, ...conflict.mine]);

@@ -1,8 +1,8 @@
 // Shows a short chip in place of each encrypted value. The text keeps the value.
 import { Decoration, EditorView, MatchDecorator, ViewPlugin, WidgetType, type ViewUpdate } from "@codemirror/view";
 
-import { sealedPattern } from "../api/sealed";
-import { sealedTexts } from "../components/SealedText";
+import { encryptedValuePattern } from "../api/sealed";
+import { encryptedMessages } from "../components/SealedText";
 import { translate } from "../i18n";
 
 class Chip extends WidgetType {
@@ -11,13 +11,13 @@ class Chip extends WidgetType {
 
   toDOM() {
     const chip = document.createElement("span");
-    chip.className = "cm-sealed";
-    chip.textContent = translate(sealedTexts)("encrypted");
+    chip.className = "cm-encrypted";
+    chip.textContent = translate(encryptedMessages)("encrypted");
     return chip;
   }
 }
 
-const matcher = new MatchDecorator({ regexp: sealedPattern(), decoration: Decoration.replace({ widget: new Chip() }) });
+const matcher = new MatchDecorator({ regexp: encryptedValuePattern(), decoration: Decoration.replace({ widget: new Chip() }) });
 
 const chips = ViewPlugin.define(
   (view) => ({
@@ -33,11 +33,11 @@ const chips = ViewPlugin.define(
 );
 
 // `open` is called after a click on a chip, when the cursor is at it.
-export const sealedChips = (open: () => void) => [
+export const encryptedChips = (open: () => void) => [
   chips,
   EditorView.domEventHandlers({
     click({ target }, view) {
-      if (!(target instanceof HTMLElement) || !target.matches(".cm-sealed")) return;
+      if (!(target instanceof HTMLElement) || !target.matches(".cm-encrypted")) return;
       view.dispatch({ selection: { anchor: view.posAtDOM(target) } });
       open();
     },

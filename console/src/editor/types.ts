@@ -18,9 +18,9 @@ export interface Cursor {
   to: number;
 }
 
-export interface BlameColumn {
+export interface BlameData {
   text: string; // as it was published
-  changeOfLine: readonly number[]; // for each of its lines an index in `labels`
+  changeIndexByLine: readonly number[]; // for each of its lines an index in `labels`
   labels: readonly string[];
   onCursor: (change: number | undefined) => void; // undefined: the line of the cursor is not in `text`
 }
@@ -42,30 +42,30 @@ export interface EditorProps {
   schema?: object | undefined; // a JSON Schema: its keys and values are proposed while one types
   line?: number | undefined; // the cursor goes there, and again when this changes
   onChange?: (text: () => string) => void; // at each key: the text is only put together when it is asked for
-  blame?: BlameColumn | undefined;
-  onSealed?: () => void; // after a click on an encrypted value; the cursor is at it
+  blame?: BlameData | undefined;
+  onEncryptedClick?: () => void; // after a click on an encrypted value; the cursor is at it
   height?: string; // of the text as it is, unless given
   placeholder?: string | undefined; // in grey while there is no text
   autoFocus?: boolean;
   ref?: Ref<EditorHandle>; // null while the editor is loading: change `text` then
 }
 
-export interface DifferenceProps {
+export interface DiffProps {
   before: string;
   after: string;
   format: Format;
-  beforeLabel: Side; // old left, new right, everywhere
-  afterLabel: Side;
-  takeOver?: (after: string) => void; // offers to take lines from the left to the right: the text that this makes
-  pickLine?: ((line: number) => void) | undefined; // a click on a line's number in the right text
+  beforeLabel: DiffLabel; // old left, new right, everywhere
+  afterLabel: DiffLabel;
+  onApply?: (after: string) => void; // offers to take lines from the left to the right: the text that this makes
+  onLineClick?: ((line: number) => void) | undefined; // a click on a line's number in the right text
   notes?: ReadonlyMap<number, ReactNode>; // shown below these lines of the right text, which are from 1
   unfoldedLines?: readonly number[]; // of the right text: they must not be folded away
-  onShown?: () => void; // the texts are on the page
+  onRendered?: () => void; // the texts are on the page
   height?: string; // at most; the text scrolls in it
 }
 
 // What stands above a text: its environment and version.
-export interface Side {
+export interface DiffLabel {
   name: string; // for screen readers
   title?: ReactNode; // the name, unless given
 }

@@ -12,7 +12,7 @@ const before: Partial<Record<Format, RegExp>> = {
 };
 
 // The columns (from 0) of the value in one line, without its quotation marks and its comment.
-export function valueInLine(line: string, format: Format): { from: number; to: number } | undefined {
+export function findValueRange(line: string, format: Format): { from: number; to: number } | undefined {
   const from = before[format]?.exec(line)?.[0].length;
   if (from === undefined) return undefined;
   const rest = line.slice(from).replace(/\r$/, "");

@@ -1,5 +1,5 @@
 // Made by vite.config.ts.
 declare module "virtual:chinese-errors" {
-  const sentences: Record<string, string>;
-  export default sentences;
+  const templates: Record<string, string>;
+  export default templates;
 }

@@ -1,13 +1,13 @@
 // The errors of a node in the current language. Needs no browser, like the code that makes requests.
 import i18next from "i18next";
 
-import { sentenceOf, type Sentences } from "./sentence";
+import { renderErrorMessage, type ErrorTemplates } from "./sentence";
 
-let chineseErrors: Sentences = {};
+let chineseErrors: ErrorTemplates = {};
 let loading: Promise<void> | undefined;
 
 // Resolves when errors can be said in the current language. Their Chinese sentences are many, so they are loaded late.
-export function loadErrors() {
+export function loadErrorMessages() {
   if (i18next.language !== "zh") return Promise.resolve();
   loading ??= import("virtual:chinese-errors").then(
     (loaded) => {
@@ -21,4 +21,4 @@ export function loadErrors() {
 
 // The sentence of {reason, values} in the current language; undefined: take the node's English message.
 export const translateError = (error: unknown) =>
-  i18next.language === "zh" ? sentenceOf(chineseErrors, error) : undefined;
+  i18next.language === "zh" ? renderErrorMessage(chineseErrors, error) : undefined;

@@ -2,20 +2,20 @@ import { useRef, useState, type DragEvent } from "react";
 import { Button, Group, Text } from "@mantine/core";
 import { IconUpload } from "@tabler/icons-react";
 
-import { useTexts } from "../i18n";
-import { fromDrop, fromInput, type Chosen } from "./files";
+import { useMessages } from "../i18n";
+import { filesFromDrop, filesFromInput, type SelectedFile } from "./files";
 import classes from "./Import.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-export function Choose({ choose }: { choose: (chosen: Chosen[]) => void }) {
-  const t = useTexts(texts);
+export function FileDropzone({ onSelect }: { onSelect: (selected: SelectedFile[]) => void }) {
+  const t = useMessages(messages);
   const files = useRef<HTMLInputElement>(null);
-  const folder = useRef<HTMLInputElement>(null);
+  const directory = useRef<HTMLInputElement>(null);
   const [isOver, setOver] = useState(false);
   const drop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
-    void fromDrop(event.dataTransfer).then((found) => found.length > 0 && choose(found));
+    void filesFromDrop(event.dataTransfer).then((result) => result.length > 0 && onSelect(result));
   };
   const picker = { type: "file", multiple: true, hidden: true } as const;
   return (
@@ -32,26 +32,26 @@ export function Choose({ choose }: { choose: (chosen: Chosen[]) => void }) {
       <IconUpload size={28} stroke={1.5} aria-hidden />
       <Text fw={500}>{t("drop")}</Text>
       <Text size="sm" c="dimmed">
-        {t("drop_advice")}
+        {t("drop_help")}
       </Text>
       <Group mt="sm" gap="xs">
         <Button variant="default" onClick={() => files.current?.click()} data-autofocus>
           {t("files")}
         </Button>
-        <Button variant="default" onClick={() => folder.current?.click()}>
+        <Button variant="default" onClick={() => directory.current?.click()}>
           {t("folder")}
         </Button>
       </Group>
       <input
         {...picker}
         ref={files}
-        onChange={({ currentTarget: { files } }) => files?.length && choose(fromInput(files))}
+        onChange={({ currentTarget: { files } }) => files?.length && onSelect(filesFromInput(files))}
       />
       <input
         {...picker}
-        ref={folder}
+        ref={directory}
         webkitdirectory=""
-        onChange={({ currentTarget: { files } }) => files?.length && choose(fromInput(files))}
+        onChange={({ currentTarget: { files } }) => files?.length && onSelect(filesFromInput(files))}
       />
     </div>
   );

@@ -2,19 +2,19 @@ import { useState } from "react";
 import { Alert, Button, Checkbox, Group, Loader, Modal, Select, Stack } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../api/client";
+import { api, unwrap } from "../api/client";
 import { dependsOn } from "../api/dependencies";
-import { isConflict, messageOf } from "../api/errors";
-import { applicationsQuery, environmentsQuery, useMay } from "../api/rights";
+import { isConflict, formatError } from "../api/errors";
+import { applicationsQuery, environmentsQuery, useCan } from "../api/rights";
 import { useApplicationOption } from "../components/ApplicationName";
-import { Failure } from "../components/Failure";
-import { StepsNotice, useFollowRollout } from "../components/gray/rollouts";
-import { notifyDone } from "../components/notify";
-import { useTexts } from "../i18n";
-import { Choose } from "./Choose";
-import { isZip, pack, type Chosen } from "./files";
-import { Preview } from "./Preview";
-import { texts } from "./texts";
+import { ErrorAlert } from "../components/Failure";
+import { StepsNotice, useAnnounceRollout } from "../components/gray/rollouts";
+import { notifySuccess } from "../components/notify";
+import { useMessages } from "../i18n";
+import { FileDropzone } from "./Choose";
+import { isZip, buildArchive, type SelectedFile } from "./files";
+import { ImportPreview } from "./Preview";
+import { messages } from "./texts";
 
 interface Target {
   env: string;
@@ -30,34 +30,34 @@ function send(zip: Blob, { env, app, force }: Target, dry_run: boolean) {
     headers: { "Content-Type": "application/zip" },
   };
   return app === undefined
-    ? ask(api.POST("/v1/import/{env}", { params: { path: { env }, query }, ...more }))
-    : ask(api.POST("/v1/import/{env}/{app}", { params: { path: { env, app }, query }, ...more }));
+    ? unwrap(api.POST("/v1/import/{env}", { params: { path: { env }, query }, ...more }))
+    : unwrap(api.POST("/v1/import/{env}/{app}", { params: { path: { env, app }, query }, ...more }));
 }
 
 // Files become configs of an application; what would change is shown before anything does.
-export default function Import({ app: given, close }: { app?: string; close: () => void }) {
-  const t = useTexts(texts);
+export default function ImportDialog({ app: fixedApp, onClose }: { app?: string; onClose: () => void }) {
+  const t = useMessages(messages);
   const applicationOption = useApplicationOption();
-  const may = useMay();
-  const followRollout = useFollowRollout();
-  const [chosen, setChosen] = useState<Chosen[]>();
+  const can = useCan();
+  const announceRollout = useAnnounceRollout();
+  const [selected, setSelected] = useState<SelectedFile[]>();
   const [env, setEnv] = useState<string>();
   const [application, setApplication] = useState<string | null>(null);
   const [force, setForce] = useState(false);
 
   const all = useQuery(environmentsQuery).data ?? [];
   const environments = all
-    .map((one) => one.name)
-    .filter((environment) => may("publish", { environment, ...(given && { application: given }) }));
+    .map((item) => item.name)
+    .filter((environment) => can("publish", { environment, ...(fixedApp && { application: fixedApp }) }));
   const applications = useQuery(applicationsQuery).data ?? [];
-  const target: Target = { env: env ?? environments[0] ?? "", app: given ?? application ?? undefined, force };
-  const needsApplication = chosen !== undefined && given === undefined && !isZip(chosen);
-  const isReady = chosen !== undefined && target.env !== "" && (!needsApplication || application !== null);
+  const target: Target = { env: env ?? environments[0] ?? "", app: fixedApp ?? application ?? undefined, force };
+  const needsApplication = selected !== undefined && fixedApp === undefined && !isZip(selected);
+  const isReady = selected !== undefined && target.env !== "" && (!needsApplication || application !== null);
 
   const preview = useQuery({
-    queryKey: ["import", target, chosen?.map(({ path, file }) => [path, file.size, file.lastModified])],
+    queryKey: ["import", target, selected?.map(({ path, file }) => [path, file.size, file.lastModified])],
     queryFn: async () => {
-      const { zip, files } = await pack(chosen ?? []);
+      const { zip, files } = await buildArchive(selected ?? []);
       return { zip, files, result: await send(zip, target, true) };
     },
     enabled: isReady,
@@ -67,18 +67,18 @@ export default function Import({ app: given, close }: { app?: string; close: () 
   const run = useMutation({
     mutationFn: (zip: Blob) => send(zip, target, false),
     onSuccess: ({ published, deleted, rollout }) => {
-      if (!rollout) notifyDone(t("done", { count: published.filter((one) => !one.unchanged).length + deleted.length }));
-      followRollout({ rollout, published });
-      close();
+      if (!rollout) notifySuccess(t("done", { count: published.filter((item) => !item.unchanged).length + deleted.length }));
+      announceRollout({ rollout, published });
+      onClose();
     },
   });
   const result = preview.data?.result;
-  const count = result ? result.published.filter((one) => !one.unchanged).length + result.deleted.length : 0;
+  const count = result ? result.published.filter((item) => !item.unchanged).length + result.deleted.length : 0;
   const error = run.error ?? preview.error;
-  const refusal = result?.refused && messageOf(result.refused);
+  const rejection = result?.refused && formatError(result.refused);
 
   return (
-    <Modal opened onClose={close} title={given ? t("title_app", { app: given }) : t("title")} size="lg">
+    <Modal opened onClose={onClose} title={fixedApp ? t("title_app", { app: fixedApp }) : t("title")} size="lg">
       <Stack gap="md">
         <Group align="end" grow>
           <Select
@@ -91,38 +91,38 @@ export default function Import({ app: given, close }: { app?: string; close: () 
           {needsApplication && (
             <Select
               label={t("application")}
-              data={applications.map((one) => applicationOption(one.name))}
+              data={applications.map((application) => applicationOption(application.name))}
               value={application}
               onChange={setApplication}
               searchable
-              placeholder={t("application_advice")}
+              placeholder={t("application_help")}
             />
           )}
         </Group>
-        {!chosen && <Choose choose={setChosen} />}
+        {!selected && <FileDropzone onSelect={setSelected} />}
         {isReady && preview.isPending && <Loader size="sm" />}
-        {preview.data && <Preview {...preview.data} application={target.app} />}
+        {preview.data && <ImportPreview {...preview.data} application={target.app} />}
         <StepsNotice environments={[target.env]} apps={target.app ? [target.app] : []} />
-        {refusal && (
+        {rejection && (
           <Alert color="yellow" py="xs">
-            {refusal}
+            {rejection}
           </Alert>
         )}
-        {error && <Failure error={error} />}
+        {error && <ErrorAlert error={error} />}
         {(isConflict(error) || force) && (
           <Checkbox label={t("force")} checked={force} onChange={(event) => setForce(event.currentTarget.checked)} />
         )}
         <Group justify="end">
-          {chosen && (
-            <Button variant="subtle" mr="auto" onClick={() => setChosen(undefined)}>
+          {selected && (
+            <Button variant="subtle" mr="auto" onClick={() => setSelected(undefined)}>
               {t("others")}
             </Button>
           )}
-          <Button variant="default" onClick={close}>
+          <Button variant="default" onClick={onClose}>
             {t("cancel")}
           </Button>
           <Button
-            disabled={count === 0 || refusal !== undefined}
+            disabled={count === 0 || rejection !== undefined}
             loading={run.isPending}
             onClick={() => preview.data && run.mutate(preview.data.zip)}
           >

@@ -3,29 +3,29 @@ import { useQuery } from "@tanstack/react-query";
 
 import { readPublished } from "../api/contents";
 import { dependsOn } from "../api/dependencies";
-import { parseKey } from "../api/keys";
-import { Failure } from "../components/Failure";
-import { Difference } from "../editor/Difference";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { parseAddress } from "../api/keys";
+import { ErrorAlert } from "../components/Failure";
+import { Diff } from "../editor/Difference";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
 // What is published now, and what the import would publish.
-export function ImportDifference({ name, content }: { name: string; content: Uint8Array }) {
-  const t = useTexts(texts);
-  const now = useQuery({
+export function ImportDiff({ name, content }: { name: string; content: Uint8Array }) {
+  const t = useMessages(messages);
+  const published = useQuery({
     queryKey: ["import", name],
-    queryFn: () => readPublished(parseKey(name)),
-    meta: dependsOn(["config"], parseKey(name)),
+    queryFn: () => readPublished(parseAddress(name)),
+    meta: dependsOn(["config"], parseAddress(name)),
   });
-  if (now.error) return <Failure error={now.error} />;
-  if (!now.data) return <Skeleton h={80} />;
-  if (now.data.secret) return <Alert py="xs">{t("secret")}</Alert>;
+  if (published.error) return <ErrorAlert error={published.error} />;
+  if (!published.data) return <Skeleton h={80} />;
+  if (published.data.secret) return <Alert py="xs">{t("secret")}</Alert>;
   return (
-    <Difference
-      before={now.data.content}
+    <Diff
+      before={published.data.content}
       after={new TextDecoder().decode(content)}
-      format={now.data.format}
-      beforeLabel={{ name: t("published", { version: now.data.version }) }}
+      format={published.data.format}
+      beforeLabel={{ name: t("published", { version: published.data.release }) }}
       afterLabel={{ name: t("imported") }}
       height="18rem"
     />

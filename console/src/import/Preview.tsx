@@ -2,14 +2,14 @@ import { Fragment, useState } from "react";
 import { Anchor, Badge, Group, ScrollArea, Switch, Table, Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { parseKey } from "../api/keys";
-import { NotShown } from "../components/More";
-import { useTexts } from "../i18n";
-import type { Package } from "./files";
-import { ImportDifference } from "./ImportDifference";
-import { texts } from "./texts";
+import { parseAddress } from "../api/keys";
+import { OmittedCount } from "../components/More";
+import { useMessages } from "../i18n";
+import type { ImportArchive } from "./files";
+import { ImportDiff } from "./ImportDifference";
+import { messages } from "./texts";
 
-type Imported = Schemas["ImportResult"];
+type ImportResult = Schemas["ImportResult"];
 type Kind = "new" | "changed" | "equal" | "deleted";
 
 interface Line {
@@ -20,43 +20,43 @@ interface Line {
 
 const colors: Record<Kind, string> = { new: "teal", changed: "blue", deleted: "caution", equal: "gray" };
 const kinds = Object.keys(colors) as Kind[];
-const shownAtMost = 500;
+const maxRows = 500;
 
-const linesOf = ({ published, deleted, as_text }: Imported, asText: string): Line[] =>
+const toRows = ({ published, deleted, as_text }: ImportResult, asText: string): Line[] =>
   [
-    ...deleted.map((key): Line => ({ key, kind: "deleted", note: "" })),
-    ...published.map(({ address: key, release: version, unchanged, format }): Line => ({
-      key,
-      kind: unchanged ? "equal" : version === 1 ? "new" : "changed",
-      note: as_text.includes(key) ? asText : format,
+    ...deleted.map((address): Line => ({ key: address, kind: "deleted", note: "" })),
+    ...published.map(({ address, release, unchanged, format }): Line => ({
+      key: address,
+      kind: unchanged ? "equal" : release === 1 ? "new" : "changed",
+      note: as_text.includes(address) ? asText : format,
     })),
   ].sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind) || a.key.localeCompare(b.key));
 
 interface Props {
-  result: Imported; // of a dry run: nothing has been changed yet
-  files: Package["files"];
+  result: ImportResult; // of a dry run: nothing has been changed yet
+  files: ImportArchive["files"];
   application: string | undefined; // absent: the zip has several
 }
 
-export function Preview({ result, files, application }: Props) {
-  const t = useTexts(texts);
-  const [withEqual, setWithEqual] = useState(false);
+export function ImportPreview({ result, files, application }: Props) {
+  const t = useMessages(messages);
+  const [showEqual, setShowEqual] = useState(false);
   const [open, setOpen] = useState<string>();
-  const lines = linesOf(result, t("as_text"));
-  const wanted = lines.filter(({ kind }) => withEqual || kind !== "equal");
-  const shown = wanted.slice(0, shownAtMost);
+  const lines = toRows(result, t("as_text"));
+  const filtered = lines.filter(({ kind }) => showEqual || kind !== "equal");
+  const visible = filtered.slice(0, maxRows);
   const count = (kind: Kind) => lines.filter((line) => line.kind === kind).length;
-  const nameOf = (key: string) => {
-    const { app, cluster, name } = parseKey(key);
+  const displayName = (address: string) => {
+    const { app, cluster, name } = parseAddress(address);
     return [!application && app, (!application || cluster !== "default") && cluster, name].filter(Boolean).join(" / ");
   };
   // Of exports of other products the node alone knows what becomes what.
-  const contentOf = (key: string) => {
-    const { app, cluster, name } = parseKey(key);
+  const getContent = (address: string) => {
+    const { app, cluster, name } = parseAddress(address);
     return files[application ? `${cluster}/${name}` : `${app}/${cluster}/${name}`];
   };
-  const passwords = result.published.flatMap(({ address: key, plain_secrets: found = [] }) =>
-    found.map(({ line }) => `${nameOf(key)}:${line}`),
+  const passwords = result.published.flatMap(({ address, plain_secrets: result = [] }) =>
+    result.map(({ line }) => `${displayName(address)}:${line}`),
   );
   return (
     <section aria-label={t("preview")}>
@@ -77,12 +77,12 @@ export function Preview({ result, files, application }: Props) {
             size="xs"
             ml="auto"
             label={t("show_equal")}
-            checked={withEqual}
-            onChange={(event) => setWithEqual(event.currentTarget.checked)}
+            checked={showEqual}
+            onChange={(event) => setShowEqual(event.currentTarget.checked)}
           />
         )}
       </Group>
-      {shown.length === 0 ? (
+      {visible.length === 0 ? (
         <Text size="sm">{t("nothing")}</Text>
       ) : (
         <ScrollArea.Autosize mah="45vh" viewportProps={{ tabIndex: 0 }}>
@@ -95,8 +95,8 @@ export function Preview({ result, files, application }: Props) {
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
-              {shown.map(({ key, kind, note }) => {
-                const content = kind === "changed" ? contentOf(key) : undefined;
+              {visible.map(({ key, kind, note }) => {
+                const content = kind === "changed" ? getContent(key) : undefined;
                 return (
                   <Fragment key={key}>
                     <Table.Tr>
@@ -108,10 +108,10 @@ export function Preview({ result, files, application }: Props) {
                             aria-expanded={open === key}
                             onClick={() => setOpen(open === key ? undefined : key)}
                           >
-                            {nameOf(key)}
+                            {displayName(key)}
                           </Anchor>
                         ) : (
-                          nameOf(key)
+                          displayName(key)
                         )}
                       </Table.Td>
                       <Table.Td>{note}</Table.Td>
@@ -122,7 +122,7 @@ export function Preview({ result, files, application }: Props) {
                     {content && open === key && (
                       <Table.Tr>
                         <Table.Td colSpan={3}>
-                          <ImportDifference name={key} content={content} />
+                          <ImportDiff name={key} content={content} />
                         </Table.Td>
                       </Table.Tr>
                     )}
@@ -133,7 +133,7 @@ export function Preview({ result, files, application }: Props) {
           </Table>
         </ScrollArea.Autosize>
       )}
-      <NotShown count={wanted.length - shown.length} />
+      <OmittedCount count={filtered.length - visible.length} />
       {passwords.length > 0 && (
         <Text size="sm" mt="xs" lineClamp={4}>
           {t("passwords", { count: passwords.length, places: passwords.slice(0, 10).join(", ") })}
@@ -142,7 +142,7 @@ export function Preview({ result, files, application }: Props) {
       )}
       {result.skipped.length > 0 && (
         <Text size="xs" c="dimmed" mt="xs">
-          {t("left_out", { names: result.skipped.join(", ") })}
+          {t("skipped", { names: result.skipped.join(", ") })}
         </Text>
       )}
     </section>

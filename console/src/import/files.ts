@@ -1,56 +1,56 @@
 // The selected or dropped files, as the zip that a node imports.
 import { unzipSync, zipSync } from "fflate";
 
-export interface Chosen {
+export interface SelectedFile {
   path: string; // with the folder's own name, when a folder was chosen
   file: File;
 }
 
-export const fromInput = (files: FileList): Chosen[] =>
+export const filesFromInput = (files: FileList): SelectedFile[] =>
   [...files].map((file) => ({ path: file.webkitRelativePath || file.name, file }));
 
-async function readEntry(entry: FileSystemEntry): Promise<Chosen[]> {
+async function readEntry(entry: FileSystemEntry): Promise<SelectedFile[]> {
   if (entry.isFile) {
     const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
     return [{ path: entry.fullPath.slice(1), file }];
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader();
-  const found: Chosen[] = [];
+  const result: SelectedFile[] = [];
   // A browser gives a folder's entries in portions, and nothing when there are no more.
   for (;;) {
-    const some = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
-    if (some.length === 0) return found;
-    found.push(...(await Promise.all(some.map(readEntry))).flat());
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    if (batch.length === 0) return result;
+    result.push(...(await Promise.all(batch.map(readEntry))).flat());
   }
 }
 
 // Its entries have to be taken during the event itself.
-export function fromDrop(data: DataTransfer): Promise<Chosen[]> {
+export function filesFromDrop(data: DataTransfer): Promise<SelectedFile[]> {
   const entries = [...data.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
-  return Promise.all(entries.map(readEntry)).then((found) => found.flat());
+  return Promise.all(entries.map(readEntry)).then((result) => result.flat());
 }
 
-const withoutFirstFolder = (path: string) => path.slice(path.indexOf("/") + 1);
+const stripRootDirectory = (path: string) => path.slice(path.indexOf("/") + 1);
 
-export const isZip = (chosen: readonly Chosen[]) => chosen.length === 1 && /\.zip$/i.test(chosen[0]?.path ?? "");
+export const isZip = (selected: readonly SelectedFile[]) => selected.length === 1 && /\.zip$/i.test(selected[0]?.path ?? "");
 
-const bytesOf = async (file: File) => new Uint8Array(await file.arrayBuffer());
+const readBytes = async (file: File) => new Uint8Array(await file.arrayBuffer());
 
-export interface Package {
+export interface ImportArchive {
   zip: Blob;
   files: Record<string, Uint8Array>; // by path in the zip
 }
 
 // A zip goes as it is, and so does the folder that a zip of ours was unpacked to. Of any other folder the files become
 // configs of the cluster "default", called by their path in it.
-export async function pack(chosen: readonly Chosen[]): Promise<Package> {
-  const [first] = chosen;
-  if (first && isZip(chosen)) return { zip: first.file, files: unzipSync(await bytesOf(first.file)) };
-  const isExport = chosen.some(({ path }) => withoutFirstFolder(path) === ".config-center.json");
+export async function buildArchive(selected: readonly SelectedFile[]): Promise<ImportArchive> {
+  const [first] = selected;
+  if (first && isZip(selected)) return { zip: first.file, files: unzipSync(await readBytes(first.file)) };
+  const isExport = selected.some(({ path }) => stripRootDirectory(path) === ".config-center.json");
   const files: Record<string, Uint8Array> = {};
-  for (const { path, file } of chosen) {
-    const inFolder = path.includes("/") ? withoutFirstFolder(path) : path;
-    files[isExport ? inFolder : `default/${inFolder}`] = await bytesOf(file);
+  for (const { path, file } of selected) {
+    const relativePath = path.includes("/") ? stripRootDirectory(path) : path;
+    files[isExport ? relativePath : `default/${relativePath}`] = await readBytes(file);
   }
   return {
     zip: new Blob([zipSync(files, { level: 1 }) as Uint8Array<ArrayBuffer>], { type: "application/zip" }),

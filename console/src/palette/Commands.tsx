@@ -7,80 +7,80 @@ import { IconSearch } from "@tabler/icons-react";
 
 import { ApiError } from "../api/errors";
 import { applicationsQuery, environmentsQuery } from "../api/rights";
-import { findHits, understand } from "../api/search";
-import { Failure } from "../components/Failure";
-import { useTexts } from "../i18n";
+import { searchConfigs, parseSearchQuery } from "../api/search";
+import { ErrorAlert } from "../components/Failure";
+import { useMessages } from "../i18n";
 import classes from "./Commands.module.css";
-import { useEntries, type Dialog, type Entry } from "./entries";
-import { texts } from "./texts";
+import { usePaletteEntries, type Dialog, type PaletteEntry } from "./entries";
+import { messages } from "./texts";
 
 // The node is asked when typing pauses for a moment; only the answer to the newest text counts.
 function useHits(query: string) {
   const environments = useQuery(environmentsQuery).data;
   const applications = useQuery(applicationsQuery).data;
-  const [asked] = useDebouncedValue(query, 120);
-  const names = (places: { name: string }[] = []) => places.map(({ name }) => name);
-  const understood = understand(asked, names(environments), names(applications));
+  const [debouncedQuery] = useDebouncedValue(query, 120);
+  const names = (scopes: { name: string }[] = []) => scopes.map(({ name }) => name);
+  const parsedQuery = parseSearchQuery(debouncedQuery, names(environments), names(applications));
   const isKnown = environments !== undefined && applications !== undefined;
   const { data, error, isFetching } = useQuery({
-    queryKey: ["find", understood],
-    queryFn: async ({ signal }) => (await findHits(understood, 100, signal)).hits,
-    enabled: isKnown && asked !== "",
+    queryKey: ["find", parsedQuery],
+    queryFn: async ({ signal }) => (await searchConfigs(parsedQuery, 100, signal)).hits,
+    enabled: isKnown && debouncedQuery !== "",
     placeholderData: keepPreviousData,
     retry: (_, error) => !(error instanceof ApiError),
     meta: { live: false },
   });
-  const isPending = query !== "" && (query !== asked || !isKnown || isFetching);
-  return { understood, hits: query === "" ? [] : (data ?? []), error, isPending };
+  const isPending = query !== "" && (query !== debouncedQuery || !isKnown || isFetching);
+  return { parsedQuery, hits: query === "" ? [] : (data ?? []), error, isPending };
 }
 
-export default function Commands({ close, show }: { close: () => void; show: (dialog: Dialog) => void }) {
-  const t = useTexts(texts);
+export default function CommandDialog({ onClose, show }: { onClose: () => void; show: (dialog: Dialog) => void }) {
+  const t = useMessages(messages);
   const id = useId();
   const navigate = useNavigate();
   const [text, setText] = useState("");
-  const [chosen, setChosen] = useState(0);
+  const [selected, setSelected] = useState(0);
   const [isEntered, setEntered] = useState(false); // Enter was pressed before the hits of the newest text were there
   const query = text.trim();
-  const { understood, hits, error, isPending } = useHits(query);
-  const groups = useEntries(query, hits, understood.words, show);
+  const { parsedQuery, hits, error, isPending } = useHits(query);
+  const groups = usePaletteEntries(query, hits, parsedQuery.words, show);
   const entries = groups.flatMap((group) => group.entries);
 
   // Back to where one was, unless something was opened.
   const before = useRef(document.activeElement);
   const cancel = () => {
-    close();
+    onClose();
     requestAnimationFrame(() => before.current instanceof HTMLElement && before.current.focus());
   };
-  const run = (entry: Entry | undefined) => {
+  const run = (entry: PaletteEntry | undefined) => {
     if (!entry) return;
-    close();
-    entry.act();
+    onClose();
+    entry.run();
   };
-  const runChosen = useEffectEvent(() => run(entries[chosen]));
+  const runSelected = useEffectEvent(() => run(entries[selected]));
   useEffect(() => {
     if (isEntered && !isPending) {
       setEntered(false);
-      runChosen();
+      runSelected();
     }
   }, [isEntered, isPending]);
   useEffect(() => {
-    document.getElementById(`${id}-${chosen}`)?.scrollIntoView({ block: "nearest" });
-  }, [id, chosen]);
+    document.getElementById(`${id}-${selected}`)?.scrollIntoView({ block: "nearest" });
+  }, [id, selected]);
 
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.nativeEvent.isComposing) return; // Enter and arrows belong to the input of Chinese
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step && entries.length > 0) setChosen((chosen + step + entries.length) % entries.length);
-    else if (event.key === "Enter" && isPending && (entries[chosen]?.isHit ?? entries.length === 0)) setEntered(true);
-    else if (event.key === "Enter") run(entries[chosen]);
+    if (step && entries.length > 0) setSelected((selected + step + entries.length) % entries.length);
+    else if (event.key === "Enter" && isPending && (entries[selected]?.isHit ?? entries.length === 0)) setEntered(true);
+    else if (event.key === "Enter") run(entries[selected]);
     else return;
     event.preventDefault();
   };
 
   const showAll = () => {
-    close();
-    const { words, environment, application } = understood;
+    onClose();
+    const { words, environment, application } = parsedQuery;
     void navigate({ to: "/search", search: { q: words.join(" "), environment, application } });
   };
 
@@ -107,7 +107,7 @@ export default function Commands({ close, show }: { close: () => void; show: (di
               aria-label={t("title")}
               aria-expanded
               aria-controls={`${id}-list`}
-              aria-activedescendant={entries.length > 0 ? `${id}-${chosen}` : undefined}
+              aria-activedescendant={entries.length > 0 ? `${id}-${selected}` : undefined}
               aria-autocomplete="list"
               autoComplete="off"
               spellCheck={false}
@@ -115,7 +115,7 @@ export default function Commands({ close, show }: { close: () => void; show: (di
               value={text}
               onChange={(event) => {
                 setText(event.currentTarget.value);
-                setChosen(0);
+                setSelected(0);
                 setEntered(false);
               }}
               onKeyDown={onKeyDown}
@@ -140,9 +140,9 @@ export default function Commands({ close, show }: { close: () => void; show: (di
                       key={entry.id}
                       id={`${id}-${at}`}
                       role="option"
-                      aria-selected={at === chosen}
+                      aria-selected={at === selected}
                       className={classes.entry}
-                      onMouseMove={() => setChosen(at)}
+                      onMouseMove={() => setSelected(at)}
                       onClick={() => run(entry)}
                     >
                       <entry.icon size={17} stroke={1.7} className={classes.icon} />
@@ -153,13 +153,13 @@ export default function Commands({ close, show }: { close: () => void; show: (di
               </div>
             ))}
           </div>
-          {error && <Failure error={error} />}
+          {error && <ErrorAlert error={error} />}
           {entries.length === 0 && (
             <Text size="sm" c="dimmed" p="md" role="status">
               {t(isPending ? "searching" : "nothing")}
             </Text>
           )}
-          <Group className={classes.foot} gap="md">
+          <Group className={classes.footer} gap="md">
             {hits.length > 0 && (
               <button type="button" className={classes.all} onClick={showAll}>
                 {t("all")}

@@ -1,12 +1,12 @@
 import { Group, Kbd, Modal, Stack, Text } from "@mantine/core";
 
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
 const mod = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘" : "Ctrl";
 
-export default function Shortcuts({ close }: { close: () => void }) {
-  const t = useTexts(texts);
+export default function ShortcutsDialog({ onClose }: { onClose: () => void }) {
+  const t = useMessages(messages);
   const shortcuts: [string, ...string[]][] = [
     [t("key_palette"), mod, "K"],
     [t("key_draft"), mod, "S"],
@@ -17,11 +17,11 @@ export default function Shortcuts({ close }: { close: () => void }) {
     [t("key_shortcuts"), "?"],
   ];
   return (
-    <Modal opened onClose={close} title={t("shortcuts")}>
+    <Modal opened onClose={onClose} title={t("shortcuts")}>
       <Stack gap="xs">
-        {shortcuts.map(([what, ...keys]) => (
-          <Group key={what} justify="space-between" wrap="nowrap">
-            <Text size="sm">{what}</Text>
+        {shortcuts.map(([description, ...keys]) => (
+          <Group key={description} justify="space-between" wrap="nowrap">
+            <Text size="sm">{description}</Text>
             <Group gap={4} wrap="nowrap">
               {keys.map((key) => (
                 <Kbd key={key}>{key}</Kbd>

@@ -20,32 +20,32 @@ import {
   type Icon,
 } from "@tabler/icons-react";
 
-import { formatKey, linkTo, type ConfigKey } from "../api/keys";
-import { useRecent } from "../api/recent";
-import { applicationsQuery, useMay, useMayEverywhere } from "../api/rights";
-import { wordsOf, type Hit } from "../api/search";
+import { formatAddress, configRouteParams, type ConfigAddress } from "../api/keys";
+import { useRecentConfigs } from "../api/recent";
+import { applicationsQuery, useCan, useCanEverywhere } from "../api/rights";
+import { tokenizeQuery, type SearchHit } from "../api/search";
 import { logOut } from "../api/session";
 import { ApplicationName } from "../components/ApplicationName";
 import { EnvironmentBadge } from "../components/EnvironmentBadge";
-import { HitLine } from "../components/HitLine";
+import { SearchHitLine } from "../components/HitLine";
 import { useNavigation } from "../components/navigation";
-import { language, setLanguage, useTexts } from "../i18n";
+import { getLanguage, setLanguage, useMessages } from "../i18n";
 import classes from "./Commands.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 export type Dialog = "commands" | "shortcuts" | "application";
 
-export interface Entry {
+export interface PaletteEntry {
   id: string;
   icon: Icon;
   content: ReactNode;
-  act: () => void;
+  run: () => void;
   isHit?: boolean; // of the node: it takes a moment until they are those of the newest text
 }
 
-export interface Group {
+export interface PaletteGroup {
   title: string;
-  entries: Entry[];
+  entries: PaletteEntry[];
 }
 
 // English names find a command in Chinese too.
@@ -54,19 +54,19 @@ const matches = (words: readonly string[], ...texts: string[]) => {
   return words.every((word) => text.includes(word));
 };
 
-function useCommands(show: (dialog: Dialog) => void): (Entry & { names: string })[] {
-  const t = useTexts(texts);
-  const may = useMay();
-  const everywhere = useMayEverywhere();
+function useCommands(show: (dialog: Dialog) => void): (PaletteEntry & { names: string })[] {
+  const t = useMessages(messages);
+  const can = useCan();
+  const canEverywhere = useCanEverywhere();
   const navigate = useNavigate();
   const navigation = useNavigation();
   const { setColorScheme } = useMantineColorScheme();
   const other = useComputedColorScheme() === "dark" ? "light" : "dark";
-  const command = (id: string, icon: Icon, label: string, act: () => void) => ({
+  const command = (id: string, icon: Icon, label: string, run: () => void) => ({
     id,
     icon,
     content: label,
-    act,
+    run,
     names: `${id} ${label}`,
   });
   // What people look for by other words than the name of its page.
@@ -76,52 +76,52 @@ function useCommands(show: (dialog: Dialog) => void): (Entry & { names: string }
       icon: IconUsers,
       label: t("roles"),
       target: { to: "/access", search: { tab: "users" } },
-      shown: may("inspect"),
+      visible: can("inspect"),
     },
     {
       id: "new access keys",
       icon: IconKey,
       label: t("access_keys"),
       target: { to: "/access", search: { tab: "keys" } },
-      shown: may("manage_keys") || may("inspect"),
+      visible: can("manage_keys") || can("inspect"),
     },
     {
       id: "environments approvals freeze times",
       icon: IconSnowflake,
       label: t("environments"),
       target: { to: "/settings", search: { tab: "environments" } },
-      shown: everywhere("manage_environments"),
+      visible: canEverywhere("manage_environments"),
     },
     {
       id: "notifications webhooks chat mail",
       icon: IconBell,
       label: t("notifications"),
       target: { to: "/settings", search: { tab: "notifications" } },
-      shown: may("manage_applications"),
+      visible: can("manage_applications"),
     },
   ] as const;
   return [
-    ...(may("manage_applications")
+    ...(can("manage_applications")
       ? [command("new application", IconPlus, t("new_application"), () => show("application"))]
       : []),
-    ...(everywhere("manage_users")
+    ...(canEverywhere("manage_users")
       ? [command("new user", IconPlus, t("new_user"), () => void navigate({ to: "/access", search: { new: "user" } }))]
       : []),
     ...navigation.map(({ to, icon, label }) =>
       command(to, icon, t("go_to", { page: label }), () => void navigate({ to })),
     ),
     ...tabs
-      .filter(({ shown }) => shown)
+      .filter(({ visible }) => visible)
       .map(({ id, icon, label, target }) => command(id, icon, label, () => void navigate(target))),
     command("plain passwords secrets", IconLockOpen, t("passwords"), () => void navigate({ to: "/passwords" })),
-    command("language", IconLanguage, t("language"), () => setLanguage(language() === "zh" ? "en" : "zh")),
+    command("language", IconLanguage, t("language"), () => setLanguage(getLanguage() === "zh" ? "en" : "zh")),
     command("dark light", IconSunMoon, t(other), () => setColorScheme(other)),
     command("shortcuts", IconKeyboard, t("shortcuts"), () => show("shortcuts")),
     command("log out", IconLogout, t("log_out"), () => void logOut()),
   ];
 }
 
-function ConfigName({ to }: { to: ConfigKey }) {
+function ConfigName({ to }: { to: ConfigAddress }) {
   return (
     <Box component="span" display="flex" className={classes.name}>
       <EnvironmentBadge name={to.env} size="sm" />
@@ -136,49 +136,49 @@ function ConfigName({ to }: { to: ConfigKey }) {
 }
 
 // What is known at once; hits of the node come after, so that they move nothing which is chosen already.
-export function useEntries(
+export function usePaletteEntries(
   query: string,
-  hits: readonly Hit[],
+  hits: readonly SearchHit[],
   marked: string[],
   show: (dialog: Dialog) => void,
-): Group[] {
-  const t = useTexts(texts);
+): PaletteGroup[] {
+  const t = useMessages(messages);
   const navigate = useNavigate();
-  const words = wordsOf(query);
+  const words = tokenizeQuery(query);
   const commands = useCommands(show).filter(({ names }) => matches(words, names));
-  const recent = useRecent().filter((key) => matches(words, formatKey(key)));
+  const recent = useRecentConfigs().filter((address) => matches(words, formatAddress(address)));
   const applications = useQuery(applicationsQuery).data ?? [];
 
-  const open = (to: ConfigKey, line?: number) =>
-    void navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(to), search: { line } });
-  const recentEntries = recent.slice(0, words.length > 0 ? 3 : 6).map((key) => ({
-    id: `recent ${formatKey(key)}`,
+  const open = (to: ConfigAddress, line?: number) =>
+    void navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(to), search: { line } });
+  const recentEntries = recent.slice(0, words.length > 0 ? 3 : 6).map((address) => ({
+    id: `recent ${formatAddress(address)}`,
     icon: IconClock,
-    content: <ConfigName to={key} />,
-    act: () => open(key),
+    content: <ConfigName to={address} />,
+    run: () => open(address),
   }));
   const matching = applications.filter(({ name }) => words.length > 0 && matches(words, name));
   const appEntries = matching.slice(0, 5).map(({ name }) => ({
     id: `application ${name}`,
     icon: IconApps,
     content: <ApplicationName name={name} />,
-    act: () => void navigate({ to: "/apps/$app", params: { app: name } }),
+    run: () => void navigate({ to: "/apps/$app", params: { app: name } }),
   }));
-  const isNew = (hit: Hit) =>
-    hit.line !== undefined || !recent.slice(0, 3).some((key) => formatKey(key) === formatKey(hit.to));
+  const isNew = (hit: SearchHit) =>
+    hit.line !== undefined || !recent.slice(0, 3).some((address) => formatAddress(address) === formatAddress(hit.address));
   const hitEntries = hits
     .filter(isNew)
     .slice(0, 30)
     .map((hit) => ({
-      id: `config ${formatKey(hit.to)} ${hit.line ?? ""}`,
+      id: `config ${formatAddress(hit.address)} ${hit.line ?? ""}`,
       icon: IconFileText,
       content: (
         <>
-          <ConfigName to={hit.to} />
-          {hit.line !== undefined && <HitLine hit={hit} words={marked} />}
+          <ConfigName to={hit.address} />
+          {hit.line !== undefined && <SearchHitLine hit={hit} words={marked} />}
         </>
       ),
-      act: () => open(hit.to, hit.line),
+      run: () => open(hit.address, hit.line),
       isHit: true,
     }));
   return [

@@ -1,6 +1,6 @@
-import { defineTexts } from "../i18n";
+import { defineMessages } from "../i18n";
 
-export const texts = defineTexts("palette", {
+export const messages = defineMessages("palette", {
   en: {
     title: "Search and commands",
     placeholder: "Application, config or key, for example: shop prod server.port",

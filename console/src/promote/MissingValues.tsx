@@ -1,48 +1,48 @@
 import { Alert, Checkbox, Stack, Text, TextInput } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { parseKey } from "../api/keys";
-import { useTexts } from "../i18n";
-import { keyOfConfig } from "./choices";
-import { texts } from "./texts";
+import { parseAddress } from "../api/keys";
+import { useMessages } from "../i18n";
+import { qualifyKey } from "./choices";
+import { messages } from "./texts";
 
-// By keyOfConfig(). true: the value of the source. Absent or empty: the key is omitted.
-export type Answers = Record<string, string | true>;
+// By qualifyKey(). true: the value of the source. Absent or empty: the key is omitted.
+export type MissingValueInputs = Record<string, string | true>;
 
 interface Props {
   missing: Schemas["Promotion"]["missing"];
-  showsApplication: boolean;
+  showApplication: boolean;
   from: string;
   to: string;
-  answers: Answers;
-  change: (answers: Answers) => void;
+  inputs: MissingValueInputs;
+  onChange: (inputs: MissingValueInputs) => void;
 }
 
-export function MissingValues({ missing, showsApplication, from, to, answers, change }: Props) {
-  const t = useTexts(texts);
+export function MissingValues({ missing, showApplication, from, to, inputs, onChange }: Props) {
+  const t = useMessages(messages);
   return (
     <Alert color="yellow" title={t("missing", { environment: to })}>
       <Stack gap="sm">
-        <Text size="sm">{t("missing_advice")}</Text>
+        <Text size="sm">{t("missing_help")}</Text>
         {missing.map(({ config, key, in_source: value = "" }) => {
-          const id = keyOfConfig(config, key);
-          const answer = answers[id] ?? "";
+          const id = qualifyKey(config, key);
+          const input = inputs[id] ?? "";
           return (
             <div key={id} role="group" aria-label={id} style={{ overflowWrap: "anywhere" }}>
               <TextInput
-                label={`${showsApplication ? `${parseKey(config).app} / ` : ""}${parseKey(config).name}: ${key}`}
+                label={`${showApplication ? `${parseAddress(config).app} / ` : ""}${parseAddress(config).name}: ${key}`}
                 labelProps={{ className: "mono" }}
                 autoComplete="off"
-                disabled={answer === true}
-                value={answer === true ? value : answer}
-                onChange={(event) => change({ ...answers, [id]: event.currentTarget.value })}
+                disabled={input === true}
+                value={input === true ? value : input}
+                onChange={(event) => onChange({ ...inputs, [id]: event.currentTarget.value })}
               />
               <Checkbox
                 size="xs"
                 mt={6}
                 label={t("use_source", { environment: from, value })}
-                checked={answer === true}
-                onChange={(event) => change({ ...answers, [id]: event.currentTarget.checked || "" })}
+                checked={input === true}
+                onChange={(event) => onChange({ ...inputs, [id]: event.currentTarget.checked || "" })}
               />
             </div>
           );

@@ -4,22 +4,22 @@ import { keepPreviousData, useMutation, useQuery, useQueryClient } from "@tansta
 import { useNavigate } from "@tanstack/react-router";
 import { IconArrowRight } from "@tabler/icons-react";
 
-import { api, ask, type Schemas } from "../api/client";
+import { api, unwrap, type Schemas } from "../api/client";
 import { dependsOn, dependsOnPermissions } from "../api/dependencies";
-import { linkTo, parseKey } from "../api/keys";
-import { environmentsQuery, useMay } from "../api/rights";
+import { configRouteParams, parseAddress } from "../api/keys";
+import { environmentsQuery, useCan } from "../api/rights";
 import { useUser } from "../api/session";
-import { Failure } from "../components/Failure";
+import { ErrorAlert } from "../components/Failure";
 import { StepsNotice } from "../components/gray/rollouts";
-import { notifyDone } from "../components/notify";
-import { useTexts } from "../i18n";
-import { choose, keyOfConfig, patternOf, type Choices } from "./choices";
-import { MissingValues, type Answers } from "./MissingValues";
-import { Patterns, usePatterns } from "./Patterns";
+import { notifySuccess } from "../components/notify";
+import { useMessages } from "../i18n";
+import { applyChoice, qualifyKey, toKeyPattern, type KeyChoices } from "./choices";
+import { MissingValues, type MissingValueInputs } from "./MissingValues";
+import { PatternEditor, usePatterns } from "./Patterns";
 import { PromotedConfig } from "./PromotedConfig";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-type Promoted = Schemas["PromotedConfig"];
+type PromotionItem = Schemas["PromotedConfig"];
 
 interface Props {
   app: string; // "": all
@@ -27,39 +27,39 @@ interface Props {
   configs?: string[] | undefined; // names; absent: all
   from?: string | undefined;
   to?: string | undefined;
-  close: () => void;
+  onClose: () => void;
 }
 
-const isChanged = ({ result }: Promoted) => result === "new" || result === "keys" || result === "text";
+const isChanged = ({ result }: PromotionItem) => result === "new" || result === "keys" || result === "text";
 
-const noChoices: Choices = { take: [], keep: [] };
+const noChoices: KeyChoices = { take: [], keep: [] };
 
 // Shows what would change, asks for what the target lacks, and makes drafts or a change request of it.
-export default function Promote({ app, cluster, configs, from: givenFrom, to: givenTo, close }: Props) {
-  const t = useTexts(texts);
-  const may = useMay();
+export default function PromoteDialog({ app, cluster, configs, from: initialFrom, to: initialTo, onClose }: Props) {
+  const t = useMessages(messages);
+  const can = useCan();
   const client = useQueryClient();
   const navigate = useNavigate();
   const { name: user } = useUser();
   const environments = (useQuery(environmentsQuery).data ?? []).map(({ name }) => name);
-  const sources = environments.filter((environment) => may("read", { environment, application: app }));
-  const [from, setFrom] = useState(givenFrom ?? sources[0] ?? null);
-  const [to, setTo] = useState(givenTo ?? null);
+  const sources = environments.filter((environment) => can("read", { environment, application: app }));
+  const [from, setFrom] = useState(initialFrom ?? sources[0] ?? null);
+  const [to, setTo] = useState(initialTo ?? null);
   const [choices, setChoices] = useState(noChoices);
-  const [answers, setAnswers] = useState<Answers>({});
+  const [inputs, setInputs] = useState<MissingValueInputs>({});
   const [review, setReview] = useState<{ title: string; description: string }>();
   const patterns = usePatterns();
   const [isForced, setForced] = useState(false);
   const only = configs?.length === 1 ? configs[0] : undefined;
   const targets = environments.filter(
-    (environment) => environment !== from && may("edit_draft", { environment, application: app, config: only }),
+    (environment) => environment !== from && can("edit_draft", { environment, application: app, config: only }),
   );
-  const place = [from, app, cluster].filter(Boolean).join("/");
+  const scope = [from, app, cluster].filter(Boolean).join("/");
 
-  const body = { from: place, to: to ?? "", configs, ...choices };
+  const body = { from: scope, to: to ?? "", configs, ...choices };
   const plan = useQuery({
     queryKey: ["promote", body],
-    queryFn: ({ signal }) => ask(api.POST("/v1/promote", { body: { ...body, dry_run: true, diff: true }, signal })),
+    queryFn: ({ signal }) => unwrap(api.POST("/v1/promote", { body: { ...body, dry_run: true, diff: true }, signal })),
     enabled: from !== null && to !== null && from !== to,
     placeholderData: keepPreviousData,
     retry: false,
@@ -68,7 +68,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
   });
   const all = plan.data?.configs ?? [];
   const changed = all.filter(isChanged);
-  const shown = [...changed, ...all.filter((one) => !isChanged(one) && (one.result === "hidden" || one.kept_values))];
+  const visible = [...changed, ...all.filter((item) => !isChanged(item) && (item.result === "hidden" || item.kept_values))];
   const missing = plan.data?.missing ?? [];
   const hasOthers = changed.some(({ draft }) => draft && draft.author !== user);
   // Only what has been shown is saved.
@@ -78,14 +78,14 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
     const take = [...choices.take];
     const values: Record<string, string | null> = {};
     for (const { config, key } of missing) {
-      const id = keyOfConfig(config, key);
-      const answer = answers[id];
-      if (answer === true) take.push(id.replace(/ \(document \d+\)$/, ""));
-      else values[id] = answer || null;
+      const id = qualifyKey(config, key);
+      const input = inputs[id];
+      if (input === true) take.push(id.replace(/ \(document \d+\)$/, ""));
+      else values[id] = input || null;
     }
     const fingerprint = plan.data?.fingerprint;
     try {
-      return await ask(
+      return await unwrap(
         api.POST("/v1/promote", { body: { ...body, take, values, fingerprint, force: isForced, ...more } }),
       );
     } finally {
@@ -100,15 +100,15 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
       const only = drafts.length === 1 ? drafts[0] : undefined;
       const show = () =>
         only
-          ? navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(only.address)) })
+          ? navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(parseAddress(only.address)) })
           : app
             ? navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } })
             : navigate({ to: "/compare", search: { from: from ?? undefined, to: to ?? undefined } });
-      notifyDone(t("saved", { count: drafts.length, environment: to ?? "" }), {
+      notifySuccess(t("saved", { count: drafts.length, environment: to ?? "" }), {
         label: t("show"),
-        act: () => void show(),
+        onClick: () => void show(),
       });
-      close();
+      onClose();
     },
   });
   const request = useMutation({
@@ -123,18 +123,18 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
     setFrom(source);
     setTo(source === target ? null : target);
     setChoices(noChoices);
-    setAnswers({});
+    setInputs({});
   };
   const alwaysKeep = (config: string, key: string) => {
-    patterns.add(parseKey(config).app, patternOf(key));
-    setChoices({ ...choices, take: choices.take.filter((one) => one !== keyOfConfig(config, patternOf(key))) });
+    patterns.add(parseAddress(config).app, toKeyPattern(key));
+    setChoices({ ...choices, take: choices.take.filter((item) => item !== qualifyKey(config, toKeyPattern(key))) });
   };
 
   return (
-    <Modal opened onClose={close} title={t("title")} size="min(60rem, 95vw)" centered={false}>
+    <Modal opened onClose={onClose} title={t("title")} size="min(60rem, 95vw)" centered={false}>
       <Stack gap="md">
         <Text size="sm" c="dimmed">
-          {t("advice")}
+          {t("help")}
         </Text>
         <Group align="end" wrap="nowrap">
           <Select
@@ -153,7 +153,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             onChange={(value) => switchTo(from, value)}
             allowDeselect={false}
             flex={1}
-            data-autofocus={!givenTo || undefined}
+            data-autofocus={!initialTo || undefined}
           />
         </Group>
         {plan.isLoading && <Skeleton h={120} />}
@@ -162,32 +162,32 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
         )}
         {from &&
           to &&
-          shown.map((config) => (
+          visible.map((config) => (
             <PromotedConfig
               key={config.address}
               config={config}
-              showsApplication={!app}
+              showApplication={!app}
               from={from}
               to={to}
-              choose={(key, isPromoted) =>
-                setChoices(choose(choices, keyOfConfig(config.address, patternOf(key)), isPromoted))
+              onToggleKey={(key, isPromoted) =>
+                setChoices(applyChoice(choices, qualifyKey(config.address, toKeyPattern(key)), isPromoted))
               }
-              alwaysKeep={
-                patterns.mayChange(parseKey(config.address).app) ? (key) => alwaysKeep(config.address, key) : undefined
+              onAlwaysKeep={
+                patterns.canChange(parseAddress(config.address).app) ? (key) => alwaysKeep(config.address, key) : undefined
               }
             />
           ))}
         {from && to && missing.length > 0 && (
           <MissingValues
             missing={missing}
-            showsApplication={!app}
+            showApplication={!app}
             from={from}
             to={to}
-            answers={answers}
-            change={setAnswers}
+            inputs={inputs}
+            onChange={setInputs}
           />
         )}
-        <Patterns app={app} patterns={patterns} />
+        <PatternEditor app={app} patterns={patterns} />
         {hasOthers && (
           <Switch label={t("force")} checked={isForced} onChange={(event) => setForced(event.currentTarget.checked)} />
         )}
@@ -207,10 +207,10 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           </>
         )}
-        {to && <StepsNotice environments={[to]} apps={changed.map(({ address }) => parseKey(address).app)} />}
-        {error && <Failure error={error} />}
+        {to && <StepsNotice environments={[to]} apps={changed.map(({ address }) => parseAddress(address).app)} />}
+        {error && <ErrorAlert error={error} />}
         <Group justify="end">
-          <Button variant="default" onClick={review ? () => setReview(undefined) : close}>
+          <Button variant="default" onClick={review ? () => setReview(undefined) : onClose}>
             {t(review ? "back" : "cancel")}
           </Button>
           {review ? (

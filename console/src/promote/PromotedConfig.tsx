@@ -1,16 +1,16 @@
 import { Anchor, Badge, Checkbox, Code, Group, Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { messageOf } from "../api/errors";
-import { parseKey } from "../api/keys";
+import { formatError } from "../api/errors";
+import { parseAddress } from "../api/keys";
 import { useUser } from "../api/session";
-import { Time } from "../components/Time";
-import { useTexts } from "../i18n";
+import { RelativeTime } from "../components/Time";
+import { useMessages } from "../i18n";
 import { hasPattern } from "./choices";
 import classes from "./Promote.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-type Promoted = Schemas["PromotedConfig"];
+type PromotionItem = Schemas["PromotedConfig"];
 
 const colors = {
   new: "teal",
@@ -21,30 +21,30 @@ const colors = {
   target_only: "gray",
 };
 
-function ChangedInTarget({ change, to }: { change: NonNullable<Promoted["changed_in_target"]>; to: string }) {
-  const t = useTexts(texts);
+function ChangedInTarget({ onChange, to }: { onChange: NonNullable<PromotionItem["changed_in_target"]>; to: string }) {
+  const t = useMessages(messages);
   return (
     <Text size="xs" c="caution">
-      {t(change.emergency ? "changed_in_emergency" : "changed_later", { author: change.author, to })} ·{" "}
-      <Time at={change.time} />
+      {t(onChange.emergency ? "changed_in_emergency" : "changed_later", { author: onChange.author, to })} ·{" "}
+      <RelativeTime at={onChange.time} />
     </Text>
   );
 }
 
 interface Props {
-  config: Promoted;
-  showsApplication: boolean;
+  config: PromotionItem;
+  showApplication: boolean;
   from: string;
   to: string;
-  choose: (key: string, isPromoted: boolean) => void;
-  alwaysKeep: ((key: string) => void) | undefined; // absent: no permission
+  onToggleKey: (key: string, isPromoted: boolean) => void;
+  onAlwaysKeep: ((key: string) => void) | undefined; // absent: no permission
 }
 
 // One row for each key that differs. It is ticked if the target gets the value of the source.
-export function PromotedConfig({ config, showsApplication, from, to, choose, alwaysKeep }: Props) {
-  const t = useTexts(texts);
+export function PromotedConfig({ config, showApplication, from, to, onToggleKey, onAlwaysKeep }: Props) {
+  const t = useMessages(messages);
   const { name: user } = useUser();
-  const { app, cluster, name } = parseKey(config.address);
+  const { app, cluster, name } = parseAddress(config.address);
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
@@ -53,12 +53,12 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
     <section aria-label={name}>
       <Group gap="xs">
         <Text size="sm" fw={600} className="mono" style={{ overflowWrap: "anywhere" }}>
-          {showsApplication && `${app} / `}
+          {showApplication && `${app} / `}
           {cluster !== "default" && `${cluster} / `}
           {name}
         </Text>
         <Badge color={colors[config.result]}>{t(config.result)}</Badge>
-        {config.changed_in_target && <ChangedInTarget change={config.changed_in_target} to={to} />}
+        {config.changed_in_target && <ChangedInTarget onChange={config.changed_in_target} to={to} />}
       </Group>
       {config.result === "new" && !config.diff && (
         <Text size="sm" c="dimmed">
@@ -81,7 +81,7 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
             mt={2}
             checked={isPromoted}
             disabled={!hasPattern(key)}
-            onChange={() => choose(key, !isPromoted)}
+            onChange={() => onToggleKey(key, !isPromoted)}
             aria-label={t("take", { key })}
           />
           <div className={classes.key}>
@@ -99,8 +99,8 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
                 {t("kept", { environment: to })}
               </Text>
             )}
-            {isPromoted && alwaysKeep && hasPattern(key) && (
-              <Anchor component="button" size="xs" onClick={() => alwaysKeep(key)}>
+            {isPromoted && onAlwaysKeep && hasPattern(key) && (
+              <Anchor component="button" size="xs" onClick={() => onAlwaysKeep(key)}>
                 {t("always_keep")}
               </Anchor>
             )}
@@ -111,13 +111,13 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
           <span className={`mono ${!isPromoted && after ? classes.unused : ""}`}>{after ?? "–"}</span>
           {change && (
             <div className={classes.notes}>
-              <ChangedInTarget change={change} to={to} />
+              <ChangedInTarget onChange={change} to={to} />
             </div>
           )}
         </div>
       ))}
       {config.diff && (
-        <details open={config.result === "text" || (config.result === "new" && !showsApplication)}>
+        <details open={config.result === "text" || (config.result === "new" && !showApplication)}>
           <Text component="summary" size="xs" mt={6} style={{ cursor: "pointer" }}>
             {t("lines")}
           </Text>
@@ -133,7 +133,7 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
       )}
       {config.problem && (
         <Text size="sm" c="failure" mt={4}>
-          {messageOf(config.problem)}
+          {formatError(config.problem)}
         </Text>
       )}
     </section>

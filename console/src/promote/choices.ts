@@ -1,26 +1,26 @@
 // What the user has decided about single keys, as the patterns `take` and `keep` of a promotion.
-import { parseKey } from "../api/keys";
+import { parseAddress } from "../api/keys";
 
-export interface Choices {
+export interface KeyChoices {
   take: string[];
   keep: string[];
 }
 
 // The key in one config only: "shop/default/redis.yaml:host".
-export function keyOfConfig(config: string, key: string) {
-  const { app, cluster, name } = parseKey(config);
+export function qualifyKey(config: string, key: string) {
+  const { app, cluster, name } = parseAddress(config);
   return `${app}/${cluster}/${name}:${key}`;
 }
 
 // Patterns apply to all documents of a config, and to a list of values as a whole.
-export const patternOf = (key: string) => key.replace(/ \(document \d+\)$/, "").replace(/(\[\d+\])+$/, "");
+export const toKeyPattern = (key: string) => key.replace(/ \(document \d+\)$/, "").replace(/(\[\d+\])+$/, "");
 
 // No pattern selects a whole document, or a line of a text.
 export const hasPattern = (key: string) => !/^(\(document \d+\)|line \d+)$/.test(key);
 
 // Takes back the opposite choice if there is one.
-export function choose({ take, keep }: Choices, pattern: string, isPromoted: boolean): Choices {
-  const isOther = (one: string) => !`${one}[`.startsWith(`${pattern}[`) && !pattern.startsWith(`${one}[`);
+export function applyChoice({ take, keep }: KeyChoices, pattern: string, isPromoted: boolean): KeyChoices {
+  const isOther = (item: string) => !`${item}[`.startsWith(`${pattern}[`) && !pattern.startsWith(`${item}[`);
   if (isPromoted)
     return keep.every(isOther) ? { take: [...take, pattern], keep } : { take, keep: keep.filter(isOther) };
   return take.every(isOther) ? { take, keep: [...keep, pattern] } : { take: take.filter(isOther), keep };

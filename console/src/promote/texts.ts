@@ -1,9 +1,9 @@
-import { defineTexts } from "../i18n";
+import { defineMessages } from "../i18n";
 
-export const texts = defineTexts("promote", {
+export const messages = defineMessages("promote", {
   en: {
     title: "Promote to another environment",
-    advice:
+    help:
       "Selected keys take their value from the source. Environment-specific keys start out unselected. Nothing is published yet.",
     value_in: "In {{environment}}",
     kept: "Keeps its value in {{environment}}",
@@ -16,7 +16,7 @@ export const texts = defineTexts("promote", {
     nothing: "Nothing to promote to {{environment}}.",
     use_source: "Use the value from {{environment}}: {{value}}",
     patterns: "Keys that are always kept",
-    patterns_advice:
+    patterns_help:
       "Addresses, credentials and secrets are detected by name and value. Add other keys, such as *.pool-size, or exclude keys, such as !docs.url. The last matching pattern wins.",
     patterns_of: "Patterns for {{app}}",
     patterns_of_all: "Patterns for all applications",
@@ -36,7 +36,7 @@ export const texts = defineTexts("promote", {
     hidden: "secret, not promoted",
     target_only: "only in the target",
     missing: "Values missing in {{environment}}",
-    missing_advice: "These keys are environment-specific. Leave a field empty to omit the key.",
+    missing_help: "These keys are environment-specific. Leave a field empty to omit the key.",
     others_draft: "{{author}} has a draft of this config. It will be replaced.",
     force: "Replace other users’ drafts",
     save: "Save as drafts",
@@ -49,7 +49,7 @@ export const texts = defineTexts("promote", {
   },
   zh: {
     title: "同步到其他环境",
-    advice: "勾选的键将采用来源环境的值。环境专属的键默认不勾选。此时不会发布任何内容。",
+    help: "勾选的键将采用来源环境的值。环境专属的键默认不勾选。此时不会发布任何内容。",
     value_in: "{{environment}} 的值",
     kept: "保持 {{environment}} 的值",
     moved: "已移动",
@@ -61,7 +61,7 @@ export const texts = defineTexts("promote", {
     nothing: "没有需要同步到 {{environment}} 的内容。",
     use_source: "采用 {{environment}} 的值：{{value}}",
     patterns: "始终保留的键",
-    patterns_advice:
+    patterns_help:
       "地址、凭据和机密会按名称和值自动识别。可以添加其他键（如 *.pool-size），或排除某些键（如 !docs.url）。以最后一个匹配的模式为准。",
     patterns_of: "{{app}} 的模式",
     patterns_of_all: "所有应用的模式",
@@ -81,7 +81,7 @@ export const texts = defineTexts("promote", {
     hidden: "机密，未同步",
     target_only: "仅目标环境有",
     missing: "{{environment}} 缺少的值",
-    missing_advice: "这些键是环境专属的。留空则去掉该键。",
+    missing_help: "这些键是环境专属的。留空则去掉该键。",
     others_draft: "{{author}} 有此配置的草稿，将被替换。",
     force: "替换其他人的草稿",
     save: "保存为草稿",

@@ -1,33 +1,33 @@
 import { lazy, Suspense, useState } from "react";
 import { useQuery } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../api/keys";
-import { environmentsQuery, useMay } from "../api/rights";
+import type { ConfigAddress } from "../api/keys";
+import { environmentsQuery, useCan } from "../api/rights";
 
-const Promote = lazy(() => import("./Promote"));
+const PromoteDialog = lazy(() => import("./Promote"));
 
 // Promotes one config. `targets`: where the user may; `next`: the first of them after the config's environment.
-export function usePromote({ env, app, cluster, name }: ConfigKey) {
-  const may = useMay();
+export function usePromote({ env, app, cluster, name }: ConfigAddress) {
+  const can = useCan();
   const [opened, setOpened] = useState<{ to: string | undefined }>();
-  const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
+  const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
   const targets = environments.filter(
-    (one) => one !== env && may("edit_draft", { environment: one, application: app, config: name }),
+    (environment) => environment !== env && can("edit_draft", { environment, application: app, config: name }),
   );
-  const next = targets.find((one) => environments.indexOf(one) > environments.indexOf(env));
+  const next = targets.find((target) => environments.indexOf(target) > environments.indexOf(env));
   return {
     targets,
     next,
     open: (to = next) => setOpened({ to }),
     dialog: opened && (
       <Suspense fallback={null}>
-        <Promote
+        <PromoteDialog
           app={app}
           cluster={cluster}
           configs={[name]}
           from={env}
           to={opened.to}
-          close={() => setOpened(undefined)}
+          onClose={() => setOpened(undefined)}
         />
       </Suspense>
     ),

@@ -2,38 +2,38 @@ import { useState } from "react";
 import { Group, Modal, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 
-import { PlaceFilter } from "../components/PlaceFilter";
-import { exactTime } from "../components/Time";
+import { ScopeFilter } from "../components/PlaceFilter";
+import { formatDateTime } from "../components/Time";
 import { minutesAgo, TimeInput } from "../components/TimeInput";
-import { useTexts } from "../i18n";
-import { RollBackForm } from "./RollBackForm";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { RollbackForm } from "./RollBackForm";
+import { messages } from "./texts";
 
 interface Props {
   environment?: string | undefined;
   application?: string | undefined;
-  close: () => void;
+  onClose: () => void;
 }
 
 // An environment, or an application in it, goes back to how it was.
-export default function BackToTime({ close, ...first }: Props) {
-  const t = useTexts(texts);
-  const [{ environment, application }, setPlace] = useState(first);
+export default function PointInTimeRollbackDialog({ onClose, ...first }: Props) {
+  const t = useMessages(messages);
+  const [{ environment, application }, setScope] = useState(first);
   const [kind, setKind] = useState<"time" | "revision">("time");
   const [time, setTime] = useState<string | undefined>(() => `${minutesAgo(60).slice(0, 16)}:00Z`);
   const [revision, setRevision] = useState("");
   // Without a fraction, it includes its whole second, as the history shows it.
   const to = kind === "time" ? time?.replace(".000Z", "Z") : revision;
-  const [settled] = useDebouncedValue(to, 300); // a preview of an environment is work for the node
-  const place = environment && (application ? `${environment}/${application}` : environment);
+  const [debounced] = useDebouncedValue(to, 300); // a preview of an environment is work for the node
+  const scope = environment && (application ? `${environment}/${application}` : environment);
   return (
-    <Modal opened onClose={close} title={t("back_to_time")} size="lg">
+    <Modal opened onClose={onClose} title={t("back_to_time")} size="lg">
       <Stack gap="sm">
         <Group gap="xs">
-          <PlaceFilter
+          <ScopeFilter
             environment={environment}
             application={application}
-            onChange={(chosen) => setPlace({ environment, application, ...chosen })}
+            onChange={(selected) => setScope({ environment, application, ...selected })}
             needsEnvironment
           />
         </Group>
@@ -58,13 +58,13 @@ export default function BackToTime({ close, ...first }: Props) {
             />
           )}
         </Group>
-        {!(place && to) && <Text size="sm">{t("choose")}</Text>}
-        {place && to && to === settled && (
-          <RollBackForm
-            key={`${place} ${to}`}
-            target={{ scope: place, to }}
-            title={t("back_to", { place, to: kind === "time" ? exactTime(new Date(to)) : t("revision", { revision }) })}
-            close={close}
+        {!(scope && to) && <Text size="sm">{t("choose")}</Text>}
+        {scope && to && to === debounced && (
+          <RollbackForm
+            key={`${scope} ${to}`}
+            target={{ scope, to }}
+            title={t("back_to", { place: scope, to: kind === "time" ? formatDateTime(new Date(to)) : t("revision", { revision }) })}
+            onClose={onClose}
           />
         )}
       </Stack>

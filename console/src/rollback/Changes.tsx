@@ -1,19 +1,19 @@
 import { Badge, Box, Paper, ScrollArea, Stack, Text } from "@mantine/core";
 
-import { parseKey } from "../api/keys";
-import type { Preview } from "../api/rollback";
+import { parseAddress } from "../api/keys";
+import type { RollbackPreview } from "../api/rollback";
 import { KeyChanges } from "../components/KeyChanges";
-import { useTexts } from "../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { messages } from "./texts";
 
-type Config = Preview["configs"][number];
+type Config = RollbackPreview["configs"][number];
 
 // Configs with the same changes are one group: one value in 15 applications is one line.
-function groupsOf(configs: readonly Config[]): Config[][] {
+function groupByChange(configs: readonly Config[]): Config[][] {
   const groups = new Map<string, Config[]>();
   for (const config of configs) {
     const { name, difference, keys, more_keys, changed_since } = config;
-    const id = JSON.stringify([parseKey(name).env, difference, keys, more_keys, changed_since]);
+    const id = JSON.stringify([parseAddress(name).env, difference, keys, more_keys, changed_since]);
     groups.set(id, [...(groups.get(id) ?? []), config]);
   }
   return [...groups.values()];
@@ -21,7 +21,7 @@ function groupsOf(configs: readonly Config[]): Config[][] {
 
 // Many names would push the other groups out of sight.
 function Names({ configs }: { configs: readonly Config[] }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const names = configs.map(({ name }) => <div key={name}>{name}</div>);
   return (
     <Text component="div" size="xs" c="dimmed" mt={4} style={{ overflowWrap: "anywhere" }}>
@@ -39,8 +39,8 @@ function Names({ configs }: { configs: readonly Config[] }) {
   );
 }
 
-export function Changes({ preview: { configs, config_count } }: { preview: Preview }) {
-  const t = useTexts(texts);
+export function RollbackChanges({ preview: { configs, config_count } }: { preview: RollbackPreview }) {
+  const t = useMessages(messages);
   return (
     <section aria-label={t("preview")}>
       <Text size="sm" fw={600} mb={4}>
@@ -48,7 +48,7 @@ export function Changes({ preview: { configs, config_count } }: { preview: Previ
       </Text>
       <ScrollArea.Autosize mah="40dvh" type="auto" viewportProps={{ tabIndex: 0 }}>
         <Stack gap="xs">
-          {groupsOf(configs).map((group) => (
+          {groupByChange(configs).map((group) => (
             <Paper key={group[0]?.name} withBorder p="xs">
               <KeyChanges configs={group} />
               {group[0]?.changed_since && <Badge color="caution">{t("changed_since")}</Badge>}

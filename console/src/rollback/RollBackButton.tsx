@@ -2,31 +2,31 @@ import { useState } from "react";
 import { Button, Modal, type ButtonProps } from "@mantine/core";
 import { IconArrowBackUp } from "@tabler/icons-react";
 
-import { useTexts } from "../i18n";
-import { RollBackForm } from "./RollBackForm";
-import { texts } from "./texts";
+import { useMessages } from "../i18n";
+import { RollbackForm } from "./RollBackForm";
+import { messages } from "./texts";
 
-export interface OfRevision {
+export interface RevisionTarget {
   revision: number;
   scope?: string | undefined; // only the revision's configs there, such as prod/shop
 }
 
-export function RollBackDialog({ revision, scope, close }: OfRevision & { close: () => void }) {
-  const title = useTexts(texts)("of_revision", { revision });
+export function RollbackDialog({ revision, scope, onClose }: RevisionTarget & { onClose: () => void }) {
+  const title = useMessages(messages)("of_revision", { revision });
   return (
-    <Modal opened onClose={close} title={title} size="lg">
-      <RollBackForm target={{ revision, scope }} title={title} close={close} />
+    <Modal opened onClose={onClose} title={title} size="lg">
+      <RollbackForm target={{ revision, scope }} title={title} onClose={onClose} />
     </Modal>
   );
 }
 
 interface Props extends ButtonProps {
   revision: number;
-  open?: () => void; // the page shows the dialog, because this button can disappear meanwhile
+  onOpen?: () => void; // the page shows the dialog, because this button can disappear meanwhile
 }
 
-export function RollBackButton({ revision, open, ...look }: Props) {
-  const t = useTexts(texts);
+export function RollbackButton({ revision, onOpen, ...styleProps }: Props) {
+  const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -35,12 +35,12 @@ export function RollBackButton({ revision, open, ...look }: Props) {
         leftSection={<IconArrowBackUp size={16} />}
         aria-label={t("of_revision", { revision })}
         aria-haspopup="dialog"
-        onClick={open ?? (() => setOpen(true))}
-        {...look}
+        onClick={onOpen ?? (() => setOpen(true))}
+        {...styleProps}
       >
         {t("roll_back")}
       </Button>
-      {isOpen && <RollBackDialog revision={revision} close={() => setOpen(false)} />}
+      {isOpen && <RollbackDialog revision={revision} onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -3,83 +3,83 @@ import { Alert, Anchor, Button, Checkbox, Group, Loader, Stack, Text, TextInput 
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { isConflict, messageOf } from "../api/errors";
-import { parseKey, placeOfConfig } from "../api/keys";
-import { useMay } from "../api/rights";
-import { previewQuery, proposeRollback, rollBack, type Preview, type Target } from "../api/rollback";
-import { Failure } from "../components/Failure";
-import { notifyDone } from "../components/notify";
-import { useWays } from "../components/useWays";
-import { useTexts } from "../i18n";
-import { Changes } from "./Changes";
-import { texts } from "./texts";
-import { Warnings } from "./Warnings";
+import { isConflict, formatError } from "../api/errors";
+import { parseAddress, configScope } from "../api/keys";
+import { useCan } from "../api/rights";
+import { rollbackPreviewQuery, proposeRollback, rollBack, type RollbackPreview, type RollbackTarget } from "../api/rollback";
+import { ErrorAlert } from "../components/Failure";
+import { notifySuccess } from "../components/notify";
+import { usePublishMode } from "../components/useWays";
+import { useMessages } from "../i18n";
+import { RollbackChanges } from "./Changes";
+import { messages } from "./texts";
+import { RollbackWarnings } from "./Warnings";
 
 interface Props {
-  target: Target;
+  target: RollbackTarget;
   title: string; // proposed for a change request
-  close: () => void;
+  onClose: () => void;
 }
 
 // The form itself explains these, and offers another way.
-const isExplained = ({ code, reason }: NonNullable<Preview["refusal"]>) =>
+const isExplained = ({ code, reason }: NonNullable<RollbackPreview["refusal"]>) =>
   code === "permission_denied" || reason === "change_request_required" || reason === "environment_frozen";
 
-function useRights(configs: Preview["configs"]) {
-  const may = useMay();
-  const places = configs.map(({ name, difference }) => ({ ...parseKey(name), isDeleted: difference === "left_only" }));
+function usePermissions(configs: RollbackPreview["configs"]) {
+  const can = useCan();
+  const addresses = configs.map(({ name, difference }) => ({ ...parseAddress(name), isDeleted: difference === "left_only" }));
   return {
-    places,
-    mayPublish: places.every((one) => may(one.isDeleted ? "remove" : "publish", placeOfConfig(one))),
-    mayEdit: places.every((one) => may("edit_draft", placeOfConfig(one))),
+    addresses,
+    canPublish: addresses.every((item) => can(item.isDeleted ? "remove" : "publish", configScope(item))),
+    canEdit: addresses.every((item) => can("edit_draft", configScope(item))),
   };
 }
 
 // The preview by keys, and the rollback in the way that the environment requires.
-export function RollBackForm({ target: wanted, title, close }: Props) {
-  const t = useTexts(texts);
+export function RollbackForm({ target: requested, title, onClose }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
   const [force, setForce] = useState(false);
-  const [keep, setKeep] = useState(false);
-  const target = { ...wanted, ...(force && { force }), keep_passwords: keep || undefined };
+  const [keepPasswords, setKeepPasswords] = useState(false);
+  const target = { ...requested, ...(force && { force }), keep_passwords: keepPasswords || undefined };
   const {
     data: preview,
     error,
     isFetching,
     refetch,
   } = useQuery({
-    ...previewQuery(target),
+    ...rollbackPreviewQuery(target),
     placeholderData: (before) => before,
   });
   const configs = preview?.configs ?? [];
-  const { places, mayPublish, mayEdit } = useRights(configs);
+  const { addresses, canPublish, canEdit } = usePermissions(configs);
   // Ending a gray release needs no approval.
-  const released = configs.some((one) => one.left_release !== one.right_release) || !mayPublish ? places : [];
-  const { way, choose, notes, others } = useWays(released, mayPublish, mayEdit);
-  const [typed, setTyped] = useState<string>();
-  const line = typed ?? (way === "request" ? title : "");
+  const released = configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
+  const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit);
+  const [input, setInput] = useState<string>();
+  const line = input ?? (mode === "request" ? title : "");
 
-  const act = useMutation({
-    mutationFn: async (seen: Preview) => {
-      if (way === "request") {
-        const { number } = await proposeRollback(target, seen, line);
+  const mutation = useMutation({
+    mutationFn: async (previewed: RollbackPreview) => {
+      if (mode === "request") {
+        const { number } = await proposeRollback(target, previewed, line);
         await navigate({ to: "/changes/$number", params: { number: String(number) } });
       } else {
-        const done = await (way === "emergency" ? rollBack(target, seen, "", line) : rollBack(target, seen, line));
-        notifyDone(t("done", { count: seen.config_count, revision: done.revision }));
+        const done = await (mode === "emergency" ? rollBack(target, previewed, "", line) : rollBack(target, previewed, line));
+        notifySuccess(t("done", { count: previewed.config_count, revision: done.revision }));
       }
       void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
-      close();
+      onClose();
     },
     onError: (failure) => isConflict(failure) && refetch(),
   });
 
-  const warnings = <Warnings preview={preview} keep={keep} setKeep={setKeep} />;
+  const warnings = <RollbackWarnings preview={preview} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />;
   if (error) {
     return (
       <Stack gap="sm">
-        <Failure error={error} retry={() => void refetch()} />
+        <ErrorAlert error={error} onRetry={() => void refetch()} />
         {warnings}
       </Stack>
     );
@@ -96,27 +96,27 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
 
   const { refusal } = preview;
   const isChangedAgain =
-    "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
-  const deleted = places.filter(({ isDeleted }) => isDeleted).length;
+    "revision" in target && (force || refusal?.code === "conflict" || configs.some((config) => config.changed_since));
+  const deleted = addresses.filter(({ isDeleted }) => isDeleted).length;
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
   const ended = [...new Set(preview.abandons?.map(({ name }) => name))];
-  const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
-  const submit = (event: FormEvent) => {
+  const isReady = !isFetching && (force || !isChangedAgain) && (mode === "publish" || line.trim() !== "");
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
-    if (isReady && !act.isPending) act.mutate(preview);
+    if (isReady && !mutation.isPending) mutation.mutate(preview);
   };
-  if (!mayPublish && !mayEdit) {
+  if (!canPublish && !canEdit) {
     return (
       <Stack gap="sm">
-        <Changes preview={preview} />
+        <RollbackChanges preview={preview} />
         {warnings}
-        <Alert py="xs">{t("no_right")}</Alert>
+        <Alert py="xs">{t("access_denied")}</Alert>
       </Stack>
     );
   }
   return (
-    <Stack component="form" gap="sm" onSubmit={submit}>
-      <Changes preview={preview} />
+    <Stack component="form" gap="sm" onSubmit={handleSubmit}>
+      <RollbackChanges preview={preview} />
       {isChangedAgain && (
         <Alert color="caution" py="xs">
           {t("has_later")}
@@ -141,48 +141,48 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
       )}
       {refusal && !isExplained(refusal) && refusal.code !== "conflict" && (
         <Alert color="failure" py="xs">
-          {messageOf(refusal)}
+          {formatError(refusal)}
         </Alert>
       )}
       {notes.length > 0 && (
-        <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
+        <Alert color={mode === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
         </Alert>
       )}
-      {act.error &&
-        (isConflict(act.error) ? (
+      {mutation.error &&
+        (isConflict(mutation.error) ? (
           <Alert color="yellow" py="xs">
             {t("outdated")}
           </Alert>
         ) : (
-          <Failure error={act.error} />
+          <ErrorAlert error={mutation.error} />
         ))}
       <TextInput
-        label={t(way)}
+        label={t(mode)}
         value={line}
-        onChange={(event) => setTyped(event.currentTarget.value)}
-        required={way !== "publish"}
-        maxLength={way === "request" ? 200 : 1000}
+        onChange={(event) => setInput(event.currentTarget.value)}
+        required={mode !== "publish"}
+        maxLength={mode === "request" ? 200 : 1000}
       />
       <Group gap="xs" justify="flex-end">
-        {others.map((one) => (
-          <Anchor key={one.way} component="button" type="button" size="sm" mr="auto" onClick={() => choose(one.way)}>
-            {one.label}
+        {alternatives.map((item) => (
+          <Anchor key={item.mode} component="button" type="button" size="sm" mr="auto" onClick={() => setMode(item.mode)}>
+            {item.label}
           </Anchor>
         ))}
         <Group gap="xs" justify="flex-end">
-          <Button variant="default" onClick={close}>
+          <Button variant="default" onClick={onClose}>
             {t("cancel")}
           </Button>
           <Button
             type="submit"
-            color={way === "emergency" ? "caution" : undefined}
-            loading={act.isPending}
+            color={mode === "emergency" ? "caution" : undefined}
+            loading={mutation.isPending}
             disabled={!isReady}
           >
-            {way === "request" ? t("open_request") : t("act", { count: preview.config_count })}
+            {mode === "request" ? t("open_request") : t("act", { count: preview.config_count })}
           </Button>
         </Group>
       </Group>

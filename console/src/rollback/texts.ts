@@ -1,6 +1,6 @@
-import { defineTexts } from "../i18n";
+import { defineMessages } from "../i18n";
 
-export const texts = defineTexts("rollback", {
+export const messages = defineMessages("rollback", {
   en: {
     roll_back: "Roll back",
     of_revision: "Roll back revision {{revision}}",
@@ -31,7 +31,7 @@ export const texts = defineTexts("rollback", {
     passwords_stay: "Passwords will not change",
     keep_passwords: "Keep the current passwords",
     outdated: "Another change was published in the meantime. Check the new preview.",
-    no_right: "You do not have permission to change all of these configs.",
+    access_denied: "You do not have permission to change all of these configs.",
     publish: "Comment",
     request: "Title",
     emergency: "Why is this an emergency?",
@@ -68,7 +68,7 @@ export const texts = defineTexts("rollback", {
     passwords_stay: "密码保持不变",
     keep_passwords: "保留当前的密码",
     outdated: "在此期间有新的变更发布，请确认新的预览。",
-    no_right: "您没有修改所有这些配置的权限。",
+    access_denied: "您没有修改所有这些配置的权限。",
     publish: "备注",
     request: "标题",
     emergency: "紧急原因",

@@ -3,76 +3,76 @@ import { memo } from "react";
 import { Alert, Skeleton, Stack, Text } from "@mantine/core";
 import { IconAlertTriangle, IconEyeOff } from "@tabler/icons-react";
 
-import type { Gray } from "../../api/gray";
+import type { GrayRelease } from "../../api/gray";
 import {
   countStates,
-  grayOf,
-  idOf,
+  receivedGrayName,
+  instanceId,
   isComplete,
-  isHarmed,
-  nameOf,
+  isUnhealthy,
+  instanceName,
   useInstances,
   type Instance,
-  type State,
+  type InstanceState,
 } from "../../api/instances";
-import { parseKey } from "../../api/keys";
-import { useTexts } from "../../i18n";
-import { Failure } from "../Failure";
-import { Harmed } from "../instances/Harmed";
-import { StateMark, States, stateTexts } from "../instances/States";
-import { Gaps } from "../InstanceTable";
+import { parseAddress } from "../../api/keys";
+import { useMessages } from "../../i18n";
+import { ErrorAlert } from "../Failure";
+import { UnhealthyInstances } from "../instances/Harmed";
+import { StateIcon, StateSummary, stateMessages } from "../instances/States";
+import { IncompleteListAlerts } from "../InstanceTable";
 import classes from "./Picture.module.css";
 import { StepBar } from "./StepBar";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-const mostMarks = 2000; // of one side; refused and lost ones come first
+const maxMarkers = 2000; // of one side; refused and lost ones come first
 
 // The fewer instances, the more is shown of each.
-const sizeFor = (count: number) => (count <= 24 ? "named" : count <= 200 ? "large" : "small");
-type Size = ReturnType<typeof sizeFor>;
+const markerSize = (count: number) => (count <= 24 ? "named" : count <= 200 ? "large" : "small");
+type Size = ReturnType<typeof markerSize>;
 
-const Mark = memo(function Mark({ name, state, isNamed }: { name: string; state: State; isNamed: boolean }) {
-  const title = `${name}: ${useTexts(stateTexts)(state)}`;
-  if (!isNamed) return <StateMark state={state} title={title} />;
+const Mark = memo(function Mark({ name, state, isNamed }: { name: string; state: InstanceState; isNamed: boolean }) {
+  const title = `${name}: ${useMessages(stateMessages)(state)}`;
+  if (!isNamed) return <StateIcon state={state} title={title} />;
   return (
     <span className={classes.named} role="img" aria-label={title} title={title}>
-      <StateMark state={state} />
+      <StateIcon state={state} />
       <span className="mono ellipsis">{name}</span>
     </span>
   );
 });
 
 function Side({ title, instances, size, isNew }: { title: string; instances: Instance[]; size: Size; isNew: boolean }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <div role="group" aria-label={title} className={classes.side} data-new={isNew || undefined}>
       <div className={classes.head}>
         <b>{title}</b> <span>{t("instances", { count: instances.length })}</span>{" "}
-        <States counts={countStates(instances)} />
+        <StateSummary counts={countStates(instances)} />
       </div>
       <div className={classes.marks} data-size={size}>
-        {instances.slice(0, mostMarks).map((one) => (
-          <Mark key={idOf(one)} name={nameOf(one)} state={one.state} isNamed={size === "named"} />
+        {instances.slice(0, maxMarkers).map((instance) => (
+          <Mark key={instanceId(instance)} name={instanceName(instance)} state={instance.state} isNamed={size === "named"} />
         ))}
-        {instances.length > mostMarks && <span>+{instances.length - mostMarks}</span>}
+        {instances.length > maxMarkers && <span>+{instances.length - maxMarkers}</span>}
       </div>
     </div>
   );
 }
 
-export function Picture({ gray }: { gray: Gray }) {
-  const t = useTexts(texts);
-  const { data, error, refetch } = useInstances({ config: parseKey(gray.address) }, { isQuick: true });
+export function GrayProgress({ gray }: { gray: GrayRelease }) {
+  const t = useMessages(messages);
+  const { data, error, refetch } = useInstances({ config: parseAddress(gray.address) }, { fastPolling: true });
   const all = data?.items ?? [];
-  const withIt = all.filter((one) => grayOf(one) === gray.name);
-  const others = all.filter((one) => grayOf(one) !== gray.name);
-  const size = sizeFor(all.length);
-  const isWhole = data !== undefined && !error && isComplete(data);
+  const grayInstances = all.filter((instance) => receivedGrayName(instance) === gray.name);
+  const others = all.filter((instance) => receivedGrayName(instance) !== gray.name);
+  const size = markerSize(all.length);
+  const isListComplete = data !== undefined && !error && isComplete(data);
   const tried = gray.steps?.tried ?? [];
   // In a first step of instances the leader chooses them at once.
   const isChoosing = gray.percent === 0 && Boolean(gray.steps?.instances);
   // One that is outdated gets it with its next request.
-  const reachesNone = isWhole && !isChoosing && withIt.length === 0 && !others.some(({ behind }) => behind);
+  const reachesNone = isListComplete && !isChoosing && grayInstances.length === 0 && !others.some(({ behind }) => behind);
   return (
     <Stack gap="sm" mt="md">
       <StepBar gray={gray} />
@@ -83,9 +83,9 @@ export function Picture({ gray }: { gray: Gray }) {
           </span>
         </Alert>
       )}
-      {gray.steps && !gray.watched && isWhole && (
+      {gray.steps && !gray.watched && isListComplete && (
         <Alert color="gray" py="xs" icon={<IconEyeOff />} title={t("not_watched")} role="status">
-          {t("not_watched_why")}
+          {t("not_watched_explanation")}
         </Alert>
       )}
       {reachesNone && (
@@ -93,16 +93,16 @@ export function Picture({ gray }: { gray: Gray }) {
           {t("reaches_none")}
         </Alert>
       )}
-      {error && <Failure error={error} retry={() => void refetch()} />}
+      {error && <ErrorAlert error={error} onRetry={() => void refetch()} />}
       {!data && !error && <Skeleton h={72} />}
-      {data && <Gaps instances={data} />}
+      {data && <IncompleteListAlerts instances={data} />}
       {all.length > 0 && (
         <div className={classes.sides}>
-          <Side title={t("with_it")} instances={withIt} size={size} isNew />
+          <Side title={t("with_it")} instances={grayInstances} size={size} isNew />
           <Side title={t("others")} instances={others} size={size} isNew={false} />
         </div>
       )}
-      <Harmed instances={withIt.filter(isHarmed)} />
+      <UnhealthyInstances instances={grayInstances.filter(isUnhealthy)} />
       {tried.length > 0 && (
         <Text size="sm" className={classes.problem}>
           {t("tried", { names: tried.join(", ") })}

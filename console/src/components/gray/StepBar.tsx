@@ -1,13 +1,13 @@
 import { useEffect, useState } from "react";
 import { IconCheck, IconPlayerPauseFilled } from "@tabler/icons-react";
 
-import type { Gray } from "../../api/gray";
-import { useTexts } from "../../i18n";
-import { exactTime } from "../Time";
+import type { GrayRelease } from "../../api/gray";
+import { useMessages } from "../../i18n";
+import { formatDateTime } from "../Time";
 import classes from "./Picture.module.css";
-import { clockText, stepsOf, timeLeft } from "./progress";
-import { texts } from "./texts";
-import { useGrayWords } from "./words";
+import { formatCountdown, listSteps, timeLeft } from "./progress";
+import { messages } from "./texts";
+import { useGrayFormatters } from "./words";
 
 function useNow() {
   const [now, setNow] = useState(Date.now);
@@ -19,9 +19,9 @@ function useNow() {
 }
 
 // The steps: those that are passed, the present one with its remaining time, and those to come.
-export function StepBar({ gray }: { gray: Gray }) {
-  const t = useTexts(texts);
-  const { stepName } = useGrayWords();
+export function StepBar({ gray }: { gray: GrayRelease }) {
+  const t = useMessages(messages);
+  const { formatStep } = useGrayFormatters();
   const now = useNow();
   const { steps, held } = gray;
   if (!steps) return null;
@@ -32,7 +32,7 @@ export function StepBar({ gray }: { gray: Gray }) {
       <IconPlayerPauseFilled size={12} aria-hidden /> {t("held")}
     </>
   ) : left?.seconds ? (
-    <span title={steps.due && exactTime(new Date(steps.due))}>{t("left", { time: clockText(left.seconds) })}</span>
+    <span title={steps.due && formatDateTime(new Date(steps.due))}>{t("left", { time: formatCountdown(left.seconds) })}</span>
   ) : (
     t(isLast ? "last_step" : "waits")
   );
@@ -41,15 +41,15 @@ export function StepBar({ gray }: { gray: Gray }) {
       <IconCheck size={13} aria-hidden /> {t("passed")}
     </>
   );
-  const done = { passed: 1, present: isLast ? 1 : 1 - (left?.part ?? 1), coming: 0 };
+  const done = { passed: 1, present: isLast ? 1 : 1 - (left?.fraction ?? 1), coming: 0 };
   return (
     <ol className={classes.steps} aria-label={t("steps")}>
-      {stepsOf(gray).map((step, index) => (
+      {listSteps(gray).map((step, index) => (
         <li key={index} data-phase={step.phase} aria-current={step.phase === "present" ? "step" : undefined}>
           <div className={classes.bar}>
             <div style={{ width: `${100 * done[step.phase]}%` }} />
           </div>
-          <div className={classes.step}>{stepName(step)}</div>{" "}
+          <div className={classes.step}>{formatStep(step)}</div>{" "}
           <div className={classes.phase}>{{ passed, present, coming: null }[step.phase]}</div>
         </li>
       ))}

@@ -1,13 +1,13 @@
 // The steps of a gray release, as people read them. It imports only types, so that a test needs no browser.
-import type { Gray } from "../../api/gray";
+import type { GrayRelease } from "../../api/gray";
 
-type Steps = NonNullable<Gray["steps"]>;
+type Steps = NonNullable<GrayRelease["steps"]>;
 
 export type Step = { instances: number } | { percent: number } | { promotion: true };
 export type Phase = "passed" | "present" | "coming";
 
 // All steps from the first to the promotion; none for a gray release without steps.
-export function stepsOf({ steps, percent, members = [] }: Pick<Gray, "steps" | "percent" | "members">) {
+export function listSteps({ steps, percent, members = [] }: Pick<GrayRelease, "steps" | "percent" | "members">) {
   if (!steps) return [];
   // Of members that a person has chosen, the node does not keep whether they were a step.
   const instances = steps.instances || (percent === 0 ? members.length : 0);
@@ -29,15 +29,15 @@ const parseDuration = (text: string) =>
 // What remains of the present step, in seconds and as a part of it. The browser's clock can differ from the node's, so
 // it is never more than a step.
 export function timeLeft({ due, every }: Pick<Steps, "due" | "every">, now: number) {
-  const whole = parseDuration(every);
-  if (!due || whole === 0) return undefined;
-  const left = Math.min(Math.max(Date.parse(due) - now, 0), whole);
-  return { seconds: Math.ceil(left / 1000), part: left / whole };
+  const durationMs = parseDuration(every);
+  if (!due || durationMs === 0) return undefined;
+  const remainingMs = Math.min(Math.max(Date.parse(due) - now, 0), durationMs);
+  return { seconds: Math.ceil(remainingMs / 1000), fraction: remainingMs / durationMs };
 }
 
 // "0:42", "1:05:00"
-export function clockText(seconds: number) {
+export function formatCountdown(seconds: number) {
   const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
-  const two = (number: number) => String(number).padStart(2, "0");
-  return `${hours > 0 ? `${hours}:${two(minutes)}` : minutes}:${two(seconds % 60)}`;
+  const padTwoDigits = (number: number) => String(number).padStart(2, "0");
+  return `${hours > 0 ? `${hours}:${padTwoDigits(minutes)}` : minutes}:${padTwoDigits(seconds % 60)}`;
 }

@@ -4,55 +4,55 @@ import { IconStairsUp } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 
 import type { Schemas } from "../../api/client";
-import { linkTo, parseKey } from "../../api/keys";
-import { useRules } from "../../api/rules";
-import { useTexts } from "../../i18n";
-import { notifyDone } from "../notify";
-import { texts } from "./texts";
-import { useGrayWords } from "./words";
+import { configRouteParams, parseAddress } from "../../api/keys";
+import { usePublishRules } from "../../api/rules";
+import { useMessages } from "../../i18n";
+import { notifySuccess } from "../notify";
+import { messages } from "./texts";
+import { useGrayFormatters } from "./words";
 
 // Nothing where these applications are published at once.
 export function StepsNotice({ environments, apps }: { environments: readonly string[]; apps: readonly string[] }) {
-  const t = useTexts(texts);
-  const { planOf } = useGrayWords();
-  const rulesOf = useRules();
+  const t = useMessages(messages);
+  const { formatPlan } = useGrayFormatters();
+  const getRules = usePublishRules();
   return environments.map((env) => {
-    const { steps } = rulesOf(env, ...apps);
+    const { steps } = getRules(env, ...apps);
     return (
       steps && (
         <Alert key={env} color="violet" py="xs" icon={<IconStairsUp />} role="note" flex="none">
-          {t("goes_in_steps", { env, plan: planOf(steps) })}
+          {t("rolls_out_in_steps", { env, plan: formatPlan(steps) })}
         </Alert>
       )
     );
   });
 }
 
-type Published = Pick<Schemas["PublishResult"], "address" | "rollout_skipped">;
+type PublishResult = Pick<Schemas["PublishResult"], "address" | "rollout_skipped">;
 
 // Why configs were published at once, although steps are required; "" if there are none.
-export function useAtOnce() {
-  const t = useTexts(texts);
-  return (published: readonly Published[]) =>
+export function useFormatSkippedRollouts() {
+  const t = useMessages(messages);
+  return (published: readonly PublishResult[]) =>
     (["new", "no_instances", "same_content"] as const)
-      .flatMap((why) => {
-        const names = published.filter(({ rollout_skipped }) => rollout_skipped === why).map(({ address }) => parseKey(address).name);
-        const shown = names.length > 3 ? [...names.slice(0, 3), "…"] : names;
-        return names.length > 0 ? [t(`at_once_${why}`, { names: shown.join(", ") })] : [];
+      .flatMap((reason) => {
+        const names = published.filter(({ rollout_skipped }) => rollout_skipped === reason).map(({ address }) => parseAddress(address).name);
+        const visible = names.length > 3 ? [...names.slice(0, 3), "…"] : names;
+        return names.length > 0 ? [t(`rollout_skipped_${reason}`, { names: visible.join(", ") })] : [];
       })
       .join(" ");
 }
 
 // Says what the rule has made of a change, and opens the picture of its rollout, if it has one.
-export function useFollowRollout() {
-  const t = useTexts(texts);
+export function useAnnounceRollout() {
+  const t = useMessages(messages);
   const navigate = useNavigate();
-  const atOnce = useAtOnce();
-  return ({ rollout, published }: { rollout?: Schemas["RolloutStatus"] | undefined; published: Published[] }) => {
+  const formatSkipped = useFormatSkippedRollouts();
+  return ({ rollout, published }: { rollout?: Schemas["RolloutStatus"] | undefined; published: PublishResult[] }) => {
     const first = rollout?.configs[0];
-    const message = [first && t("rolling_out", { count: rollout.configs.length }), atOnce(published)].filter(Boolean);
-    if (message.length > 0) notifyDone(message.join(" "));
+    const message = [first && t("rolling_out", { count: rollout.configs.length }), formatSkipped(published)].filter(Boolean);
+    if (message.length > 0) notifySuccess(message.join(" "));
     if (!first) return;
-    void navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(first.address)), search: { tab: "gray" } });
+    void navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(parseAddress(first.address)), search: { tab: "gray" } });
   };
 }

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("running-gray", {
+export const messages = defineMessages("running-gray", {
   en: {
     title: "Running gray releases",
     none: "No gray releases are running",
@@ -28,17 +28,17 @@ export const texts = defineTexts("running-gray", {
     others: "Others",
     decide: "Paused: resume, promote or abandon it",
     not_watched: "Not monitored",
-    not_watched_why:
+    not_watched_explanation:
       "No instances watch for changes or report their state. Steps advance on a timer, subject to the guard if there is one.",
     reaches_none: "No instances have this content, so it is untested.",
     tried: "The change was reverted on {{names}}. A single lost instance is inconclusive.",
-    goes_in_steps:
+    rolls_out_in_steps:
       "{{env}} publishes changes in steps: {{plan}}. The rollout stops if instances refuse the change or are lost.",
     rolling_out_one: "Rolling out in steps.",
     rolling_out_other: "{{count}} configs are rolling out in steps.",
-    at_once_new: "Published immediately (new config): {{names}}.",
-    at_once_no_instances: "Published immediately (no instances): {{names}}.",
-    at_once_same_content: "Published immediately (content unchanged): {{names}}.",
+    rollout_skipped_new: "Published immediately (new config): {{names}}.",
+    rollout_skipped_no_instances: "Published immediately (no instances): {{names}}.",
+    rollout_skipped_same_content: "Published immediately (content unchanged): {{names}}.",
   },
   zh: {
     title: "进行中的灰度发布",
@@ -65,13 +65,13 @@ export const texts = defineTexts("running-gray", {
     others: "其余实例",
     decide: "已暂停：请选择继续、全量发布或放弃灰度",
     not_watched: "无法监测",
-    not_watched_why: "没有实例监听变更或上报状态，各批次仅根据时间和已设置的外部检查推进。",
+    not_watched_explanation: "没有实例监听变更或上报状态，各批次仅根据时间和已设置的外部检查推进。",
     reaches_none: "没有实例使用该内容，它尚未经过验证。",
     tried: "已从 {{names}} 撤回该内容：单个实例失联不足以说明问题。",
-    goes_in_steps: "{{env}} 的变更分批发布：{{plan}}。实例拒绝新内容或失联时会自动停止。",
+    rolls_out_in_steps: "{{env}} 的变更分批发布：{{plan}}。实例拒绝新内容或失联时会自动停止。",
     rolling_out_other: "{{count}} 个配置正在分批发布。",
-    at_once_new: "新建的配置已直接发布：{{names}}。",
-    at_once_no_instances: "没有实例读取，已直接发布：{{names}}。",
-    at_once_same_content: "内容没有变化，已直接发布：{{names}}。",
+    rollout_skipped_new: "新建的配置已直接发布：{{names}}。",
+    rollout_skipped_no_instances: "没有实例读取，已直接发布：{{names}}。",
+    rollout_skipped_same_content: "内容没有变化，已直接发布：{{names}}。",
   },
 });

@@ -2,11 +2,11 @@
 import type { ReactNode } from "react";
 import { Group, Text } from "@mantine/core";
 
-import { states, type State, type StateCounts } from "../../api/instances";
-import { defineTexts, useTexts } from "../../i18n";
+import { instanceStates, type InstanceState, type StateCounts } from "../../api/instances";
+import { defineMessages, useMessages } from "../../i18n";
 import classes from "./States.module.css";
 
-export const stateTexts = defineTexts("instance-states", {
+export const stateMessages = defineMessages("instance-states", {
   en: {
     applied: "applied",
     refused: "refused",
@@ -33,7 +33,7 @@ export const stateTexts = defineTexts("instance-states", {
   },
 });
 
-const shapes: Record<State, ReactNode> = {
+const shapes: Record<InstanceState, ReactNode> = {
   applied: (
     <>
       <circle cx="8" cy="8" r="7.5" />
@@ -62,7 +62,7 @@ const shapes: Record<State, ReactNode> = {
 };
 
 // Only for the eyes: a text beside it, or a count, says the same. `title` appears on hover.
-export function StateMark({ state, title }: { state: State; title?: string }) {
+export function StateIcon({ state, title }: { state: InstanceState; title?: string }) {
   return (
     <svg viewBox="0 0 16 16" className={classes.mark} data-state={state} aria-hidden>
       {title && <title>{title}</title>}
@@ -72,25 +72,25 @@ export function StateMark({ state, title }: { state: State; title?: string }) {
 }
 
 // "applied", or with `count` "3 applied".
-export function StateName({ state, count }: { state: State; count?: number }) {
-  const t = useTexts(stateTexts);
+export function StateLabel({ state, count }: { state: InstanceState; count?: number }) {
+  const t = useMessages(stateMessages);
   return (
     <span className={classes.name} title={t(`about_${state}`)}>
-      <StateMark state={state} />
+      <StateIcon state={state} />
       {count === undefined ? t(state) : `${count} ${t(state)}`}
     </span>
   );
 }
 
 // The states that occur, with their numbers.
-export function States({ counts }: { counts: StateCounts }) {
-  const found = states.filter((state) => counts[state] > 0);
-  if (found.length === 0) return null;
+export function StateSummary({ counts }: { counts: StateCounts }) {
+  const result = instanceStates.filter((state) => counts[state] > 0);
+  if (result.length === 0) return null;
   return (
     <Group component="span" display="inline-flex" gap="0 10px" style={{ verticalAlign: "bottom" }}>
-      {found.map((state) => (
+      {result.map((state) => (
         <Text key={state} span inherit c="var(--mantine-color-text)">
-          <StateName state={state} count={counts[state]} />{" "}
+          <StateLabel state={state} count={counts[state]} />{" "}
         </Text>
       ))}
     </Group>

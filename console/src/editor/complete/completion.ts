@@ -9,24 +9,24 @@ import {
 import type { Extension } from "@codemirror/state";
 
 import type { Format } from "../types";
-import { placeAt, type Place } from "./place";
-import { keysAt, valuesAt, type Named } from "./schema";
+import { getCursorContext, type CursorContext } from "./place";
+import { getSchemaProperties, getSchemaValues, type SchemaProperty } from "./schema";
 
 // What YAML would read as something else than this text.
-const isOdd = (text: string) => text === "" || /^(true|false|null|yes|no|on|off|~|[\d.+-].*)$|[:#]|^\W/i.test(text);
+const needsYamlQuotes = (text: string) => text === "" || /^(true|false|null|yes|no|on|off|~|[\d.+-].*)$|[:#]|^\W/i.test(text);
 
 function writeValue(value: unknown, format: Format): string {
   if (typeof value !== "string") return String(value);
-  return format === "json" || format === "toml" || (format === "yaml" && isOdd(value)) ? JSON.stringify(value) : value;
+  return format === "json" || format === "toml" || (format === "yaml" && needsYamlQuotes(value)) ? JSON.stringify(value) : value;
 }
 
-const isParent = ({ type }: Named) => type === "object";
+const isParent = ({ type }: SchemaProperty) => type === "object";
 
-const writeKey: Record<string, (named: Named) => string> = {
-  yaml: (named) => (isParent(named) || named.type === "array" ? `${named.name}:` : `${named.name}: `),
+const writeKey: Record<string, (property: SchemaProperty) => string> = {
+  yaml: (property) => (isParent(property) || property.type === "array" ? `${property.name}:` : `${property.name}: `),
   json: ({ name }) => `${JSON.stringify(name)}: `,
-  properties: (named) => (isParent(named) ? `${named.name}.` : `${named.name}=`),
-  toml: (named) => (isParent(named) ? `${named.name}.` : `${named.name} = `),
+  properties: (property) => (isParent(property) ? `${property.name}.` : `${property.name}=`),
+  toml: (property) => (isParent(property) ? `${property.name}.` : `${property.name} = `),
 };
 
 // A quote that is there already is not written again.
@@ -43,33 +43,33 @@ const insert =
     });
   };
 
-function optionsAt({ path, what }: Place, schema: object, format: Format): Completion[] {
+function getCompletions({ path, kind }: CursorContext, schema: object, format: Format): Completion[] {
   const root = schema as Record<string, unknown>;
-  if (what === "value")
-    return valuesAt(root, path).map((value) => ({
+  if (kind === "value")
+    return getSchemaValues(root, path).map((value) => ({
       label: String(value),
       type: "constant",
       apply: insert(writeValue(value, format)),
     }));
-  return keysAt(root, path).map((named) => ({
-    label: named.name,
+  return getSchemaProperties(root, path).map((property) => ({
+    label: property.name,
     type: "property",
-    boost: named.isRequired ? 1 : 0,
-    ...(named.type !== undefined && { detail: named.type }),
-    ...(named.description !== undefined && { info: named.description }),
-    apply: insert((writeKey[format] ?? String)(named)),
+    boost: property.isRequired ? 1 : 0,
+    ...(property.type !== undefined && { detail: property.type }),
+    ...(property.description !== undefined && { info: property.description }),
+    apply: insert((writeKey[format] ?? String)(property)),
   }));
 }
 
-export const completionOf = (schema: object, format: Format): Extension =>
+export const schemaCompletion = (schema: object, format: Format): Extension =>
   autocompletion({
     icons: false,
     override: [
       ({ state, pos, explicit }: CompletionContext): CompletionResult | null => {
-        const place = placeAt(state.doc, pos, format);
-        if (!place || (!explicit && place.from === pos && place.what === "key")) return null;
-        const options = optionsAt(place, schema, format);
-        return options.length > 0 ? { from: place.from, options, validFor: /^[\w.-]*$/ } : null;
+        const context = getCursorContext(state.doc, pos, format);
+        if (!context || (!explicit && context.from === pos && context.kind === "key")) return null;
+        const options = getCompletions(context, schema, format);
+        return options.length > 0 ? { from: context.from, options, validFor: /^[\w.-]*$/ } : null;
       },
     ],
   });

@@ -4,9 +4,9 @@ import type { Text } from "@codemirror/state";
 import type { Format } from "../types";
 import type { Path } from "./schema";
 
-export interface Place {
+export interface CursorContext {
   path: Path; // of what holds the key, or of the value
-  what: "key" | "value";
+  kind: "key" | "value";
   from: number; // where the word begins
 }
 
@@ -44,24 +44,24 @@ function yamlParents(text: Text, number: number, indent: number, dashes: string)
   return path;
 }
 
-function yaml(text: Text, position: number): Place | null {
+function yaml(text: Text, position: number): CursorContext | null {
   const line = text.lineAt(position);
-  const typed = line.text.slice(0, position - line.from);
-  const [, spaces = "", marks = "", rest = ""] = yamlLine.exec(typed) ?? [];
+  const input = line.text.slice(0, position - line.from);
+  const [, spaces = "", marks = "", rest = ""] = yamlLine.exec(input) ?? [];
   if (rest.includes("#")) return null;
   const parents = yamlParents(text, line.number, spaces.length, marks);
-  const found = yamlKey.exec(rest);
-  if (!found) return { path: parents, what: "key", from: position - rest.length };
-  const value = rest.slice(found[0].length);
-  return { path: [...parents, unquote(found[1] ?? "")], what: "value", from: position - value.trimStart().length };
+  const result = yamlKey.exec(rest);
+  if (!result) return { path: parents, kind: "key", from: position - rest.length };
+  const value = rest.slice(result[0].length);
+  return { path: [...parents, unquote(result[1] ?? "")], kind: "value", from: position - value.trimStart().length };
 }
 
 // Reads from the beginning: strings may hold brackets.
-function json(text: Text, position: number): Place | null {
+function json(text: Text, position: number): CursorContext | null {
   const before = text.sliceString(0, position);
   const path: Path = [];
   const isList: boolean[] = [];
-  let what: Place["what"] = "value";
+  let kind: CursorContext["kind"] = "value";
   let from = position;
   const tokens = /"((?:[^"\\]|\\.)*)("?)|[{}[\],:]|[^\s{}[\],:"]+/g;
   for (let token = tokens.exec(before); token; token = tokens.exec(before)) {
@@ -69,22 +69,22 @@ function json(text: Text, position: number): Place | null {
     const isLast = token.index + all.length === position;
     from = position;
     if (string !== undefined && end === "")
-      return { path: what === "key" ? path.slice(0, -1) : path, what, from: token.index + 1 };
-    if (string !== undefined && what === "key") path[path.length - 1] = string;
+      return { path: kind === "key" ? path.slice(0, -1) : path, kind, from: token.index + 1 };
+    if (string !== undefined && kind === "key") path[path.length - 1] = string;
     else if (all === "{" || all === "[") {
       isList.push(all === "[");
       path.push(null);
-      what = all === "{" ? "key" : "value";
+      kind = all === "{" ? "key" : "value";
     } else if (all === "}" || all === "]") {
       isList.pop();
       path.pop();
-      what = "value";
-    } else if (all === ":") what = "value";
-    else if (all === ",") what = isList.at(-1) ? "value" : "key";
+      kind = "value";
+    } else if (all === ":") kind = "value";
+    else if (all === ",") kind = isList.at(-1) ? "value" : "key";
     else if (isLast && string === undefined) from = token.index;
   }
   if (isList.length === 0) return null;
-  return { path: what === "key" ? path.slice(0, -1) : path, what, from };
+  return { path: kind === "key" ? path.slice(0, -1) : path, kind, from };
 }
 
 const segments = (key: string): Path =>
@@ -94,10 +94,10 @@ const segments = (key: string): Path =>
     .flatMap((part) => [unquote(part.replace(/\[\d*\]?$/, "")), ...(/\[\d+\]$/.test(part) ? [null] : [])]);
 
 // server.port=80; in TOML below a [table].
-function dotted(text: Text, position: number, format: Format): Place | null {
+function dottedKeyContext(text: Text, position: number, format: Format): CursorContext | null {
   const line = text.lineAt(position);
-  const typed = line.text.slice(0, position - line.from);
-  if (/^\s*[#![]/.test(typed)) return null;
+  const input = line.text.slice(0, position - line.from);
+  if (/^\s*[#![]/.test(input)) return null;
   const parents: Path = [];
   for (let at = line.number - 1; format === "toml" && at >= 1; at--) {
     const table = /^\s*(\[\[?)([^\]]+)\]/.exec(text.line(at).text);
@@ -105,18 +105,18 @@ function dotted(text: Text, position: number, format: Format): Place | null {
     parents.push(...segments(table[2] ?? ""), ...(table[1] === "[[" ? [null] : []));
     break;
   }
-  const sign = typed.search(format === "toml" ? /=/ : /[=:]/);
+  const sign = input.search(format === "toml" ? /=/ : /[=:]/);
   if (sign < 0) {
-    const word = typed.slice(Math.max(typed.lastIndexOf("."), -1) + 1).trimStart();
-    const above = typed.includes(".") ? segments(typed.slice(0, typed.lastIndexOf("."))) : [];
-    return { path: [...parents, ...above], what: "key", from: position - word.length };
+    const word = input.slice(Math.max(input.lastIndexOf("."), -1) + 1).trimStart();
+    const above = input.includes(".") ? segments(input.slice(0, input.lastIndexOf("."))) : [];
+    return { path: [...parents, ...above], kind: "key", from: position - word.length };
   }
-  const value = typed.slice(sign + 1).trimStart();
-  return { path: [...parents, ...segments(typed.slice(0, sign))], what: "value", from: position - value.length };
+  const value = input.slice(sign + 1).trimStart();
+  return { path: [...parents, ...segments(input.slice(0, sign))], kind: "value", from: position - value.length };
 }
 
-export function placeAt(text: Text, position: number, format: Format): Place | null {
+export function getCursorContext(text: Text, position: number, format: Format): CursorContext | null {
   if (format === "yaml") return yaml(text, position);
   if (format === "json") return json(text, position);
-  return format === "properties" || format === "toml" ? dotted(text, position, format) : null;
+  return format === "properties" || format === "toml" ? dottedKeyContext(text, position, format) : null;
 }

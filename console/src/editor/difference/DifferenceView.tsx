@@ -4,129 +4,129 @@ import { ActionIcon, Box, Button, Group, Switch, Text, Tooltip } from "@mantine/
 import { useMediaQuery } from "@mantine/hooks";
 import { IconArrowDown, IconArrowUp, IconChevronsRight } from "@tabler/icons-react";
 
-import { language as currentLanguage, useTexts } from "../../i18n";
-import { languageOf } from "../languages";
+import { getLanguage as currentLanguage, useMessages } from "../../i18n";
+import { loadLanguage } from "../languages";
 import { splitLines } from "../lines";
 import { phrases } from "../phrases";
-import type { DifferenceProps } from "../types";
+import type { DiffProps } from "../types";
 import classes from "./DifferenceView.module.css";
-import { compareEnds } from "./ends";
-import type { Run } from "./runs";
-import { take } from "./steps";
-import { texts } from "./texts";
-import { useNotes } from "./useNotes";
-import { foldMargin, showSideBySide, showUnified, type Shown } from "./views";
+import { compareLineEndings } from "./ends";
+import type { DiffRange } from "./runs";
+import { applyRange } from "./steps";
+import { messages } from "./texts";
+import { useNotePortals } from "./useNotes";
+import { foldMargin, createSplitView, createUnifiedView, type DiffViewHandle } from "./views";
 
 // The line break at the end of the last line is not shown as a line. If it differs, a text says so.
-const withoutLast = (text: string) => text.replace(/\r?\n$/, "");
+const stripFinalNewline = (text: string) => text.replace(/\r?\n$/, "");
 
-function useLanguage(format: DifferenceProps["format"]) {
+function useLanguage(format: DiffProps["format"]) {
   const [language, setLanguage] = useState<Extension>();
   useEffect(() => {
-    let wanted = true;
-    void languageOf(format).then((loaded) => wanted && setLanguage(loaded));
+    let isActive = true;
+    void loadLanguage(format).then((loaded) => isActive && setLanguage(loaded));
     return () => {
-      wanted = false;
+      isActive = false;
     };
   }, [format]);
   return language;
 }
 
-export default function DifferenceView({
+export default function DiffView({
   before,
   after,
   format,
   beforeLabel,
   afterLabel,
-  takeOver,
-  pickLine,
+  onApply,
+  onLineClick,
   notes,
   unfoldedLines = [],
-  onShown,
+  onRendered,
   height = "70vh",
-}: DifferenceProps) {
-  const t = useTexts(texts);
-  const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
+}: DiffProps) {
+  const t = useMessages(messages);
+  const isMobile = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
   const language = useLanguage(format);
-  const place = useRef<HTMLDivElement>(null);
-  const [wantsFolded, setFolded] = useState(true);
-  const [shown, setShown] = useState<Shown>();
-  const [blocks, setBlocks] = useState<Run[]>([]);
+  const container = useRef<HTMLDivElement>(null);
+  const [preferFolded, setFolded] = useState(true);
+  const [view, setView] = useState<DiffViewHandle>();
+  const [blocks, setBlocks] = useState<DiffRange[]>([]);
   const [current, setCurrent] = useState(-1);
   const [attempt, setAttempt] = useState(0);
   const isNearChange = (line: number) =>
     blocks.some(({ fromB, toB }) => line > fromB - foldMargin && line <= toB + foldMargin);
-  const mayFold = !shown || unfoldedLines.every(isNearChange);
-  const folded = wantsFolded && mayFold;
-  const portals = useNotes(shown, notes);
-  const latest = useRef({ before, after, takeOver, pickLine, onShown });
-  const [drawn, asked] = [useRef(after), useRef<string>(undefined)];
+  const canFold = !view || unfoldedLines.every(isNearChange);
+  const folded = preferFolded && canFold;
+  const portals = useNotePortals(view, notes);
+  const latest = useRef({ before, after, onApply, onLineClick, onRendered });
+  const [renderedText, appliedText] = [useRef(after), useRef<string>(undefined)];
   useEffect(() => {
-    latest.current = { before, after, takeOver, pickLine, onShown };
+    latest.current = { before, after, onApply, onLineClick, onRendered };
   });
 
-  const takeBlock = useCallback(
-    (run: Run) => {
-      asked.current = take(latest.current.before, latest.current.after, run);
-      latest.current.takeOver?.(asked.current);
+  const applyBlock = useCallback(
+    (range: DiffRange) => {
+      appliedText.current = applyRange(latest.current.before, latest.current.after, range);
+      latest.current.onApply?.(appliedText.current);
     },
-    [asked],
+    [appliedText],
   );
 
-  const isOffered = takeOver !== undefined;
-  const isPicked = pickLine !== undefined;
+  const canApply = onApply !== undefined;
+  const hasLineClick = onLineClick !== undefined;
   useEffect(() => {
     if (!language) return;
-    const names = { block: t("take_block"), line: t("take_line"), remove: t("remove_line") };
-    drawn.current = latest.current.after;
-    const created = (isPhone ? showUnified : showSideBySide)(place.current as HTMLDivElement, {
-      before: splitLines(withoutLast(before)),
-      after: splitLines(withoutLast(drawn.current)),
+    const names = { block: t("apply_block"), line: t("apply_line"), remove: t("remove_line") };
+    renderedText.current = latest.current.after;
+    const created = (isMobile ? createUnifiedView : createSplitView)(container.current as HTMLDivElement, {
+      before: splitLines(stripFinalNewline(before)),
+      after: splitLines(stripFinalNewline(renderedText.current)),
       beforeName: beforeLabel.name,
       afterName: afterLabel.name,
       language,
       phrases: { ...phrases[currentLanguage()], "$ unchanged lines": t("unchanged"), "$ more lines": t("more") },
       folded,
-      taking: isOffered ? { take: takeBlock, names } : undefined,
-      pickLine: isPicked ? (line) => latest.current.pickLine?.(line) : undefined,
+      applyControls: canApply ? { applyRange: applyBlock, names } : undefined,
+      onLineClick: hasLineClick ? (line) => latest.current.onLineClick?.(line) : undefined,
     });
-    setShown(created);
+    setView(created);
     setBlocks(created.blocks());
     setCurrent(-1);
-    latest.current.onShown?.();
+    latest.current.onRendered?.();
     return () => created.destroy();
   }, [
     before,
     beforeLabel.name,
     afterLabel.name,
     language,
-    isPhone,
+    isMobile,
     folded,
-    isOffered,
-    isPicked,
-    takeBlock,
+    canApply,
+    hasLineClick,
+    applyBlock,
     t,
-    drawn,
+    renderedText,
     attempt,
   ]);
 
   // What was taken over changes the text in its place. Any other text is compared anew.
   useEffect(() => {
-    if (!shown || drawn.current === after) return;
-    if (asked.current !== after) return setAttempt((count) => count + 1);
-    drawn.current = after;
-    shown.replaceAfter(withoutLast(after));
-    const left = shown.blocks();
+    if (!view || renderedText.current === after) return;
+    if (appliedText.current !== after) return setAttempt((count) => count + 1);
+    renderedText.current = after;
+    view.replaceAfter(stripFinalNewline(after));
+    const left = view.blocks();
     setBlocks(left);
     setCurrent((at) => Math.min(at, left.length - 1));
-  }, [shown, after, drawn, asked]);
+  }, [view, after, renderedText, appliedText]);
 
   useEffect(() => {
     const block = blocks[current];
-    if (block) shown?.show(block);
-  }, [shown, blocks, current]);
+    if (block) view?.show(block);
+  }, [view, blocks, current]);
 
-  const ends = useMemo(() => compareEnds(before, after), [before, after]);
+  const ends = useMemo(() => compareLineEndings(before, after), [before, after]);
   const count = blocks.length;
   const state =
     before === after
@@ -141,14 +141,14 @@ export default function DifferenceView({
     <Box className={classes.frame}>
       <Group justify="space-between" gap="xs" px="sm" py={4} className={classes.bar}>
         <Text size="sm" role="status">
-          {shown && state}
+          {view && state}
         </Text>
         <Group gap={4}>
           <Switch
             size="xs"
             label={t("all_lines")}
             checked={!folded}
-            disabled={!mayFold}
+            disabled={!canFold}
             onChange={() => setFolded(!folded)}
             mr="xs"
           />
@@ -166,13 +166,13 @@ export default function DifferenceView({
               <IconArrowDown size={16} />
             </ActionIcon>
           </Tooltip>
-          {isOffered && (
+          {canApply && (
             <Button
               size="compact-sm"
               variant="light"
               leftSection={<IconChevronsRight size={16} />}
               disabled={!blocks[current]}
-              onClick={() => takeBlock(blocks[current] as Run)}
+              onClick={() => applyBlock(blocks[current] as DiffRange)}
             >
               {t("take")}
             </Button>
@@ -192,7 +192,7 @@ export default function DifferenceView({
           </Box>
         ))}
       </Box>
-      <div ref={place} className={classes.texts} style={{ maxHeight: height }} />
+      <div ref={container} className={classes.texts} style={{ maxHeight: height }} />
       {portals}
     </Box>
   );

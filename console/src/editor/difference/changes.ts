@@ -1,15 +1,15 @@
 // What differs between two texts: first by whole lines, then within the lines that belong together.
 import { Change, presentableDiff } from "@codemirror/merge";
 
-import { diffItems, type Run } from "./runs";
+import { diffItems, type DiffRange } from "./runs";
 
 // "server.port" of "server.port=8080", and "port" of "  port: 8080".
-const keyOf = (line: string) => /^\s*(?:-\s+)?["']?([^\s=:"'#<][^=:"']*?)["']?\s*[=:]/.exec(line)?.[1];
+const extractKey = (line: string) => /^\s*(?:-\s+)?["']?([^\s=:"'#<][^=:"']*?)["']?\s*[=:]/.exec(line)?.[1];
 
 // Which line replaces which: lines with the same key, and lines without a key in their order.
-export function pairLines(a: readonly string[], b: readonly string[]): readonly Run[] {
-  const pairs: Run[] = [];
-  const keys = (lines: readonly string[]) => lines.map((line) => keyOf(line) ?? "");
+export function pairLines(a: readonly string[], b: readonly string[]): readonly DiffRange[] {
+  const pairs: DiffRange[] = [];
+  const keys = (lines: readonly string[]) => lines.map((line) => extractKey(line) ?? "");
   const [keysA, keysB] = [keys(a), keys(b)];
   let [atA, atB] = [0, 0];
   const pairUpTo = (toA: number, toB: number) => {
@@ -20,57 +20,57 @@ export function pairLines(a: readonly string[], b: readonly string[]): readonly 
       pairs.push({ fromA: atA, toA: (atA += Number(takeA)), fromB: atB, toB: (atB += Number(takeB)) });
     }
   };
-  for (const run of diffItems(keysA, keysB)) {
-    pairUpTo(run.fromA, run.fromB);
-    pairUpTo(run.toA, run.toB);
+  for (const range of diffItems(keysA, keysB)) {
+    pairUpTo(range.fromA, range.fromB);
+    pairUpTo(range.toA, range.toB);
   }
   pairUpTo(a.length, b.length);
   return pairs;
 }
 
 // Where each line begins; one more for the end, as if a line break followed.
-function startsOf(lines: readonly string[]) {
+function lineOffsets(lines: readonly string[]) {
   const starts = [0];
   for (const line of lines) starts.push((starts.at(-1) as number) + line.length + 1);
   return starts;
 }
 
-const SHORT = 12;
+const MAX_WORD_LENGTH = 12;
 const wordBefore = (text: string, at: number) =>
-  /[\p{L}\p{N}]*$/u.exec(text.slice(Math.max(at - SHORT, 0), at))?.[0].length ?? 0;
-const wordAfter = (text: string, at: number) => /^[\p{L}\p{N}]*/u.exec(text.slice(at, at + SHORT))?.[0].length ?? 0;
+  /[\p{L}\p{N}]*$/u.exec(text.slice(Math.max(at - MAX_WORD_LENGTH, 0), at))?.[0].length ?? 0;
+const wordAfter = (text: string, at: number) => /^[\p{L}\p{N}]*/u.exec(text.slice(at, at + MAX_WORD_LENGTH))?.[0].length ?? 0;
 
 // "8080" became "9090", not "808" "909". Of long values only the part that differs is marked.
-function toWords(change: Change, text: string): Change {
-  const before = wordBefore(text, change.fromA) % SHORT;
-  const after = wordAfter(text, change.toA) % SHORT;
+function expandToWords(change: Change, text: string): Change {
+  const before = wordBefore(text, change.fromA) % MAX_WORD_LENGTH;
+  const after = wordAfter(text, change.toA) % MAX_WORD_LENGTH;
   return new Change(change.fromA - before, change.toA + after, change.fromB - before, change.toB + after);
 }
 
 // Two lines that have little in common are marked whole.
 function changesWithin(a: string, b: string): readonly Change[] {
-  const changes = presentableDiff(a, b, { scanLimit: 300 }).map((change) => toWords(change, a));
+  const changes = presentableDiff(a, b, { scanLimit: 300 }).map((change) => expandToWords(change, a));
   const changed = changes.reduce((sum, { fromA, toA, fromB, toB }) => sum + toA - fromA + toB - fromB, 0);
   return changed > 0.8 * (a.length + b.length) ? [new Change(0, a.length, 0, b.length)] : changes;
 }
 
-export const LONGEST_BLOCK = 2000;
+export const MAX_BLOCK_LINES = 2000;
 
 // For the merge view, in place of its own search, which knows no lines.
 export function findChanges(a: string, b: string): readonly Change[] {
   const [linesA, linesB] = [a.split("\n"), b.split("\n")];
-  const [startsA, startsB] = [startsOf(linesA), startsOf(linesB)];
+  const [startsA, startsB] = [lineOffsets(linesA), lineOffsets(linesB)];
   const changes: Change[] = [];
-  const add = (run: Run) => {
-    const [fromA, toA, fromB, toB] = [startsA[run.fromA], startsA[run.toA], startsB[run.fromB], startsB[run.toB]] as [
+  const add = (range: DiffRange) => {
+    const [fromA, toA, fromB, toB] = [startsA[range.fromA], startsA[range.toA], startsB[range.fromB], startsB[range.toB]] as [
       number,
       number,
       number,
       number,
     ];
-    if (run.toA > run.fromA && run.toB > run.fromB) {
-      for (const one of changesWithin(a.slice(fromA, toA - 1), b.slice(fromB, toB - 1)))
-        changes.push(new Change(fromA + one.fromA, fromA + one.toA, fromB + one.fromB, fromB + one.toB));
+    if (range.toA > range.fromA && range.toB > range.fromB) {
+      for (const change of changesWithin(a.slice(fromA, toA - 1), b.slice(fromB, toB - 1)))
+        changes.push(new Change(fromA + change.fromA, fromA + change.toA, fromB + change.fromB, fromB + change.toB));
     } else {
       // The last line has a break before it, not behind it.
       const before = toA > a.length || toB > b.length ? 1 : 0;
@@ -84,17 +84,17 @@ export function findChanges(a: string, b: string): readonly Change[] {
       );
     }
   };
-  for (const run of diffItems(linesA, linesB)) {
-    if (run.toA - run.fromA + run.toB - run.fromB > LONGEST_BLOCK) {
-      add(run);
+  for (const range of diffItems(linesA, linesB)) {
+    if (range.toA - range.fromA + range.toB - range.fromB > MAX_BLOCK_LINES) {
+      add(range);
       continue;
     }
-    for (const pair of pairLines(linesA.slice(run.fromA, run.toA), linesB.slice(run.fromB, run.toB)))
+    for (const pair of pairLines(linesA.slice(range.fromA, range.toA), linesB.slice(range.fromB, range.toB)))
       add({
-        fromA: run.fromA + pair.fromA,
-        toA: run.fromA + pair.toA,
-        fromB: run.fromB + pair.fromB,
-        toB: run.fromB + pair.toB,
+        fromA: range.fromA + pair.fromA,
+        toA: range.fromA + pair.toA,
+        fromB: range.fromB + pair.fromB,
+        toB: range.fromB + pair.toB,
       });
   }
   return changes;

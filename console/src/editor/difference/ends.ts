@@ -1,20 +1,20 @@
 // Differences that no line shows.
-type Ends = "windows" | "unix" | "mixed" | undefined;
+type LineEnding = "windows" | "unix" | "mixed" | undefined;
 
-function lineEnds(text: string): Ends {
+function detectLineEnding(text: string): LineEnding {
   const windows = text.includes("\r\n");
   const unix = /(^|[^\r])\n/.test(text);
   return windows && unix ? "mixed" : windows ? "windows" : unix ? "unix" : undefined;
 }
 
-export interface EndsDiffer {
-  lines?: { before: NonNullable<Ends>; after: NonNullable<Ends> };
+export interface LineEndingDiff {
+  lines?: { before: NonNullable<LineEnding>; after: NonNullable<LineEnding> };
   last?: "last_before" | "last_after";
 }
 
-export function compareEnds(before: string, after: string): EndsDiffer {
+export function compareLineEndings(before: string, after: string): LineEndingDiff {
   if (before === "" || after === "") return {};
-  const [a, b] = [lineEnds(before), lineEnds(after)];
+  const [a, b] = [detectLineEnding(before), detectLineEnding(after)];
   const [endsA, endsB] = [before.endsWith("\n"), after.endsWith("\n")];
   return {
     lines: a && b && a !== b ? { before: a, after: b } : undefined,

@@ -7,7 +7,7 @@ const reachable = ViewPlugin.define((view) => ({
   },
 }));
 
-const openByKey = EditorView.domEventHandlers({
+const unfoldOnKey = EditorView.domEventHandlers({
   keydown(event) {
     const row = event.target as HTMLElement;
     if (!row.classList.contains("cm-collapsedLines") || !["Enter", " "].includes(event.key)) return false;
@@ -16,4 +16,4 @@ const openByKey = EditorView.domEventHandlers({
   },
 });
 
-export const foldedByKeyboard = [reachable, openByKey];
+export const keyboardUnfold = [reachable, unfoldOnKey];

@@ -2,20 +2,20 @@ import { EditorView } from "@codemirror/view";
 
 import "./look.css";
 
-const removed = { background: "var(--difference-removed-text)", borderRadius: "2px" };
-const added = { background: "var(--difference-added-text)", borderRadius: "2px" };
+const removed = { background: "var(--diff-removed-text)", borderRadius: "2px" };
+const added = { background: "var(--diff-added-text)", borderRadius: "2px" };
 
-export const differenceLook = EditorView.theme({
+export const diffTheme = EditorView.theme({
   "&": { height: "auto" },
   ".cm-content": { paddingBlock: "0" },
-  "&.cm-merge-a .cm-changedLine, & .cm-deletedChunk": { backgroundColor: "var(--difference-removed)" },
-  "&.cm-merge-b .cm-changedLine": { backgroundColor: "var(--difference-added)" },
+  "&.cm-merge-a .cm-changedLine, & .cm-deletedChunk": { backgroundColor: "var(--diff-removed)" },
+  "&.cm-merge-b .cm-changedLine": { backgroundColor: "var(--diff-added)" },
   "&.cm-merge-a .cm-changedText, & .cm-deletedChunk .cm-deletedText": removed,
   "&.cm-merge-b .cm-changedText": added,
-  "&.cm-merge-a .cm-changedLineGutter, & .cm-deletedLineGutter": { background: "var(--difference-removed-edge)" },
-  "&.cm-merge-b .cm-changedLineGutter": { background: "var(--difference-added-edge)" },
+  "&.cm-merge-a .cm-changedLineGutter, & .cm-deletedLineGutter": { background: "var(--diff-removed-edge)" },
+  "&.cm-merge-b .cm-changedLineGutter": { background: "var(--diff-added-edge)" },
   ".cm-currentBlock": { boxShadow: "inset 0 0 0 9999px var(--code-line)" },
-  "&.cm-picks .cm-lineNumbers .cm-gutterElement": {
+  "&.cm-clickableLines .cm-lineNumbers .cm-gutterElement": {
     cursor: "pointer",
     "&:hover": { color: "var(--mantine-primary-color-light-color)", textDecoration: "underline" },
   },
@@ -42,7 +42,7 @@ export const differenceLook = EditorView.theme({
     strokeLinejoin: "round",
   },
   "& .cm-collapsedLines": {
-    background: "var(--difference-folded)",
+    background: "var(--diff-folded)",
     color: "var(--code-comment)",
     fontFamily: "var(--mantine-font-family)",
     fontSize: "12px",

@@ -3,7 +3,7 @@ import type { MergeView } from "@codemirror/merge";
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, WidgetType, type DecorationSet } from "@codemirror/view";
 
-import type { Run } from "./runs";
+import type { DiffRange } from "./runs";
 
 class Note extends WidgetType {
   constructor(readonly element: HTMLElement) {
@@ -21,14 +21,14 @@ const setNotes = StateEffect.define<DecorationSet>();
 
 export const notes = StateField.define<DecorationSet>({
   create: () => Decoration.none,
-  update: (before, { effects, changes }) => effects.find((one) => one.is(setNotes))?.value ?? before.map(changes),
+  update: (before, { effects, changes }) => effects.find((effect) => effect.is(setNotes))?.value ?? before.map(changes),
   provide: (field) => EditorView.decorations.from(field),
 });
 
-type Placed = readonly (readonly [line: number, element: HTMLElement])[];
+type LineWidgets = readonly (readonly [line: number, element: HTMLElement])[];
 
 // Puts each element below its line, or below the last one. Returns what stops following their heights.
-export function showNotes(view: EditorView, elements: Placed, onResize?: () => void) {
+export function showNotes(view: EditorView, elements: LineWidgets, onResize?: () => void) {
   const { doc } = view.state;
   const widgets = elements.map(([line, element]) =>
     Decoration.widget({ widget: new Note(element), block: true, side: 1 }).range(
@@ -46,7 +46,7 @@ export function showNotes(view: EditorView, elements: Placed, onResize?: () => v
 
 // The same in the right one of two texts. The left one gets gaps of the same heights, so that equal lines stay side by
 // side. The library does that for the blocks that differ.
-export function showNotesBeside(both: MergeView, blocks: Run[], elements: Placed) {
+export function showSideBySideNotes(both: MergeView, blocks: DiffRange[], elements: LineWidgets) {
   const gaps = new Map<Element, readonly [number, HTMLElement]>();
   for (const [line, element] of elements) {
     const above = blocks.findLast(({ fromB }) => fromB < line) ?? { toA: 0, toB: 0 };

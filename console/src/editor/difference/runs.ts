@@ -2,7 +2,7 @@
 import { diff } from "@codemirror/merge";
 
 // A range of `a` that corresponds to a range of `b`. One of them can be empty.
-export interface Run {
+export interface DiffRange {
   fromA: number;
   toA: number;
   fromB: number;
@@ -12,7 +12,7 @@ export interface Run {
 type Pair = readonly [number, number];
 
 // The longest row of pairs that rises on both sides. `pairs` rise in their first number.
-function longestRise(pairs: readonly Pair[]): Pair[] {
+function longestIncreasingSubsequence(pairs: readonly Pair[]): Pair[] {
   const ends: number[] = []; // by length of a row: the pair that ends the lowest such row
   const before: number[] = [];
   pairs.forEach(([, b], index) => {
@@ -30,21 +30,21 @@ function longestRise(pairs: readonly Pair[]): Pair[] {
   return row.reverse();
 }
 
-function places(items: readonly string[]) {
-  const found = new Map<string, number>();
-  items.forEach((item, index) => found.set(item, found.has(item) ? -1 : index));
-  return found;
+function uniqueIndexes(items: readonly string[]) {
+  const result = new Map<string, number>();
+  items.forEach((item, index) => result.set(item, result.has(item) ? -1 : index));
+  return result;
 }
 
 // Items that stand once in each list, and in the same order: nothing is compared across them ("patience diff").
 function anchors(a: readonly string[], b: readonly string[]): Pair[] {
-  const inB = places(b);
+  const inB = uniqueIndexes(b);
   const pairs: Pair[] = [];
-  for (const [item, index] of places(a)) {
+  for (const [item, index] of uniqueIndexes(a)) {
     const other = inB.get(item) ?? -1;
     if (index >= 0 && other >= 0) pairs.push([index, other]);
   }
-  return longestRise(pairs.sort(([one], [other]) => one - other));
+  return longestIncreasingSubsequence(pairs.sort(([item], [other]) => item - other));
 }
 
 // As the difference of two strings that have one character for each kind of item.
@@ -57,12 +57,12 @@ function diffShort(a: readonly string[], b: readonly string[]) {
           characters.get(item) ?? (characters.set(item, String.fromCharCode(characters.size)).get(item) as string),
       )
       .join("");
-  const [one, other] = [encode(a), encode(b)];
-  const isTooMuch = characters.size >= 0xd800; // from there on characters are halves of others
-  return isTooMuch ? [{ fromA: 0, toA: a.length, fromB: 0, toB: b.length }] : diff(one, other, { scanLimit: 1000 });
+  const [item, other] = [encode(a), encode(b)];
+  const exceedsAlphabet = characters.size >= 0xd800; // from there on characters are halves of others
+  return exceedsAlphabet ? [{ fromA: 0, toA: a.length, fromB: 0, toB: b.length }] : diff(item, other, { scanLimit: 1000 });
 }
 
-export function diffItems(a: readonly string[], b: readonly string[]): Run[] {
+export function diffItems(a: readonly string[], b: readonly string[]): DiffRange[] {
   const shorter = Math.min(a.length, b.length);
   let first = 0;
   while (first < shorter && a[first] === b[first]) first++;
@@ -73,14 +73,14 @@ export function diffItems(a: readonly string[], b: readonly string[]): Run[] {
     ([toA, toB]) => [first + toA, first + toB] as const,
   );
 
-  const runs: Run[] = [];
+  const ranges: DiffRange[] = [];
   let [fromA, fromB] = [first, first];
   for (const [toA, toB] of [...between, [endA, endB] as const]) {
     if (toA > fromA || toB > fromB) {
-      for (const run of diffShort(a.slice(fromA, toA), b.slice(fromB, toB)))
-        runs.push({ fromA: fromA + run.fromA, toA: fromA + run.toA, fromB: fromB + run.fromB, toB: fromB + run.toB });
+      for (const range of diffShort(a.slice(fromA, toA), b.slice(fromB, toB)))
+        ranges.push({ fromA: fromA + range.fromA, toA: fromA + range.toA, fromB: fromB + range.fromB, toB: fromB + range.toB });
     }
     [fromA, fromB] = [toA + 1, toB + 1];
   }
-  return runs;
+  return ranges;
 }

@@ -2,52 +2,52 @@
 import type { Text } from "@codemirror/state";
 import type { Chunk } from "@codemirror/merge";
 
-import { lineSeparatorOf } from "../lines";
-import { LONGEST_BLOCK, pairLines } from "./changes";
-import type { Run } from "./runs";
+import { detectLineSeparator } from "../lines";
+import { MAX_BLOCK_LINES, pairLines } from "./changes";
+import type { DiffRange } from "./runs";
 
-export interface Step {
-  block: Run;
-  line?: Run; // absent in a block that is this one line
+export interface ApplyAction {
+  block: DiffRange;
+  line?: DiffRange; // absent in a block that is this one line
   isFirst: boolean;
 }
 
 // By the line that has the arrow: on the left, or on the right where the left has none.
-export interface Steps {
-  left: Map<number, Step>;
-  right: Map<number, Step>;
+export interface ApplyActions {
+  left: Map<number, ApplyAction>;
+  right: Map<number, ApplyAction>;
 }
 
 // Lines from 0. The end of a block may lie behind the text's end.
-function linesIn(text: Text, from: number, to: number): [number, number] {
+function toLineRange(text: Text, from: number, to: number): [number, number] {
   const first = text.lineAt(Math.min(from, text.length)).number - 1;
   return from === to
     ? [from > text.length ? text.lines : first, from > text.length ? text.lines : first]
     : [first, text.lineAt(Math.max(from, to - 1)).number];
 }
 
-export function blockOf(before: Text, after: Text, chunk: Chunk): Run {
-  const [fromA, toA] = linesIn(before, chunk.fromA, chunk.toA);
-  const [fromB, toB] = linesIn(after, chunk.fromB, chunk.toB);
+export function chunkToRange(before: Text, after: Text, chunk: Chunk): DiffRange {
+  const [fromA, toA] = toLineRange(before, chunk.fromA, chunk.toA);
+  const [fromB, toB] = toLineRange(after, chunk.fromB, chunk.toB);
   return { fromA, toA, fromB, toB };
 }
 
 const slice = (text: Text, from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => text.line(from + index + 1).text);
 
-const known = new WeakMap<readonly Chunk[], Steps>();
+const cache = new WeakMap<readonly Chunk[], ApplyActions>();
 
-export function stepsOf(chunks: readonly Chunk[], before: Text, after: Text): Steps {
-  const found = known.get(chunks);
-  if (found) return found;
-  const steps: Steps = { left: new Map(), right: new Map() };
-  const add = (step: Step, { fromA, toA, fromB }: Run) =>
+export function computeApplyActions(chunks: readonly Chunk[], before: Text, after: Text): ApplyActions {
+  const result = cache.get(chunks);
+  if (result) return result;
+  const steps: ApplyActions = { left: new Map(), right: new Map() };
+  const add = (step: ApplyAction, { fromA, toA, fromB }: DiffRange) =>
     toA > fromA ? steps.left.set(fromA, step) : steps.right.set(fromB, step);
   for (const chunk of chunks) {
-    const block = blockOf(before, after, chunk);
+    const block = chunkToRange(before, after, chunk);
     const { fromA, toA, fromB, toB } = block;
     const pairs =
-      toA - fromA + toB - fromB > LONGEST_BLOCK ? [] : pairLines(slice(before, fromA, toA), slice(after, fromB, toB));
+      toA - fromA + toB - fromB > MAX_BLOCK_LINES ? [] : pairLines(slice(before, fromA, toA), slice(after, fromB, toB));
     if (pairs.length < 2) add({ block, isFirst: true }, block);
     else
       pairs.forEach((pair, index) => {
@@ -60,17 +60,17 @@ export function stepsOf(chunks: readonly Chunk[], before: Text, after: Text): St
         add({ block, line, isFirst: index === 0 }, line);
       });
   }
-  known.set(chunks, steps);
+  cache.set(chunks, steps);
   return steps;
 }
 
-const withoutLast = (text: string) => text.replace(/\r?\n$/, "");
+const stripFinalNewline = (text: string) => text.replace(/\r?\n$/, "");
 
 // The right text with the lines of the left one in it. All other bytes stay.
-export function take(before: string, after: string, { fromA, toA, fromB, toB }: Run): string {
+export function applyRange(before: string, after: string, { fromA, toA, fromB, toB }: DiffRange): string {
   const model = after === "" ? before : after;
-  const end = lineSeparatorOf(model);
-  const lines = after === "" ? [] : withoutLast(after).split(lineSeparatorOf(after));
-  lines.splice(fromB, toB - fromB, ...withoutLast(before).split(lineSeparatorOf(before)).slice(fromA, toA));
+  const end = detectLineSeparator(model);
+  const lines = after === "" ? [] : stripFinalNewline(after).split(detectLineSeparator(after));
+  lines.splice(fromB, toB - fromB, ...stripFinalNewline(before).split(detectLineSeparator(before)).slice(fromA, toA));
   return lines.join(end) + (model.endsWith("\n") && lines.length > 0 ? end : "");
 }

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("difference", {
+export const messages = defineMessages("difference", {
   en: {
     same: "No differences",
     same_lines: "All lines are the same",
@@ -16,8 +16,8 @@ export const texts = defineTexts("difference", {
     mixed: "mixed",
     last_before: "Only the left side ends with a newline.",
     last_after: "Only the right side ends with a newline.",
-    take_block: "Copy this block",
-    take_line: "Copy this line",
+    apply_block: "Copy this block",
+    apply_line: "Copy this line",
     remove_line: "Remove this line to match the left side",
     take: "Copy",
     unchanged: "$ unchanged lines",
@@ -37,8 +37,8 @@ export const texts = defineTexts("difference", {
     mixed: "混合格式",
     last_before: "仅左侧文本末尾有换行符。",
     last_after: "仅右侧文本末尾有换行符。",
-    take_block: "同步此处差异",
-    take_line: "同步此行",
+    apply_block: "同步此处差异",
+    apply_line: "同步此行",
     remove_line: "删除此行，与左侧一致",
     take: "同步",
     unchanged: "$ 行未更改",

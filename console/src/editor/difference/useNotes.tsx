@@ -1,11 +1,11 @@
 import { useLayoutEffect, useState, type ReactNode } from "react";
 import { createPortal } from "react-dom";
 
-import type { Shown } from "./views";
+import type { DiffViewHandle } from "./views";
 
 // Renders the notes into the text. Their elements outlive a view, so that what is typed in them stays.
-export function useNotes(shown: Shown | undefined, notes: ReadonlyMap<number, ReactNode> | undefined) {
-  const [elementOf] = useState(() => {
+export function useNotePortals(view: DiffViewHandle | undefined, notes: ReadonlyMap<number, ReactNode> | undefined) {
+  const [getElement] = useState(() => {
     const elements = new Map<number, HTMLElement>();
     return (line: number) => {
       const element = elements.get(line) ?? Object.assign(document.createElement("div"), { className: "cm-note" });
@@ -16,7 +16,7 @@ export function useNotes(shown: Shown | undefined, notes: ReadonlyMap<number, Re
   const lines = [...(notes?.keys() ?? [])].join(" ");
   useLayoutEffect(() => {
     const numbers = lines.split(" ").filter(Boolean).map(Number);
-    return shown?.showNotes(numbers.map((line) => [line, elementOf(line)]));
-  }, [shown, lines, elementOf]);
-  return [...(notes ?? [])].map(([line, note]) => createPortal(note, elementOf(line), line));
+    return view?.showNotes(numbers.map((line) => [line, getElement(line)]));
+  }, [view, lines, getElement]);
+  return [...(notes ?? [])].map(([line, note]) => createPortal(note, getElement(line), line));
 }

@@ -6,17 +6,17 @@ import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemir
 import { getChunks, getOriginalDoc, MergeView, unifiedMergeView } from "@codemirror/merge";
 
 import { replaceText } from "../lines";
-import { look } from "../look";
-import { arrows, blockButton, type Taking } from "./arrows";
+import { editorTheme } from "../look";
+import { applyGutter, blockButton, type ApplyControls } from "./arrows";
 import { findChanges } from "./changes";
 import { currentBlock, markBlock } from "./current";
-import { foldedByKeyboard } from "./folded";
-import { differenceLook } from "./look";
-import { notes, showNotes, showNotesBeside } from "./notes";
-import type { Run } from "./runs";
-import { blockOf } from "./steps";
+import { keyboardUnfold } from "./folded";
+import { diffTheme } from "./look";
+import { notes, showNotes, showSideBySideNotes } from "./notes";
+import type { DiffRange } from "./runs";
+import { chunkToRange } from "./steps";
 
-export interface Options {
+export interface DiffViewOptions {
   before: Text;
   after: Text;
   beforeName: string;
@@ -24,13 +24,13 @@ export interface Options {
   language: Extension;
   phrases: Record<string, string>;
   folded: boolean;
-  taking?: Taking | undefined;
-  pickLine?: ((line: number) => void) | undefined;
+  applyControls?: ApplyControls | undefined;
+  onLineClick?: ((line: number) => void) | undefined;
 }
 
-export interface Shown {
-  blocks(): Run[]; // what differs, in lines
-  show(block: Run): void;
+export interface DiffViewHandle {
+  blocks(): DiffRange[]; // what differs, in lines
+  show(block: DiffRange): void;
   replaceAfter(text: string): void; // folded lines and the scroll position stay
   showNotes(elements: [number, HTMLElement][]): () => void; // below lines of the new text; see notes.ts
   destroy(): void;
@@ -40,7 +40,7 @@ const diffConfig = { override: findChanges };
 export const foldMargin = 3; // lines around a change that stay visible
 const folding = (folded: boolean) => (folded ? { margin: foldMargin, minSize: 4 } : undefined);
 
-const common = (name: string, { language, phrases }: Options): Extension => [
+const commonExtensions = (name: string, { language, phrases }: DiffViewOptions): Extension => [
   lineNumbers(),
   highlightSpecialChars(),
   EditorView.lineWrapping,
@@ -50,44 +50,44 @@ const common = (name: string, { language, phrases }: Options): Extension => [
   EditorState.phrases.of(phrases),
   search({ top: true }),
   keymap.of([...searchKeymap, ...defaultKeymap]),
-  foldedByKeyboard,
+  keyboardUnfold,
   currentBlock,
   notes,
   language,
-  look,
-  differenceLook,
+  editorTheme,
+  diffTheme,
 ];
 
 // Of the new text: its numbers can be clicked.
-const picking = ({ pickLine }: Options): Extension =>
-  pickLine
+const lineClickExtension = ({ onLineClick }: DiffViewOptions): Extension =>
+  onLineClick
     ? [
         lineNumbers({
           domEventHandlers: {
             click: (view, line) => {
-              pickLine(view.state.doc.lineAt(line.from).number);
+              onLineClick(view.state.doc.lineAt(line.from).number);
               return true;
             },
           },
         }),
-        EditorView.editorAttributes.of({ class: "cm-picks" }),
+        EditorView.editorAttributes.of({ class: "cm-clickableLines" }),
       ]
     : [];
 
-export function showSideBySide(parent: HTMLElement, options: Options): Shown {
-  const { before, after, beforeName, afterName, taking, folded } = options;
+export function createSplitView(parent: HTMLElement, options: DiffViewOptions): DiffViewHandle {
+  const { before, after, beforeName, afterName, applyControls, folded } = options;
   const view = new MergeView({
     parent,
-    a: { doc: before, extensions: [common(beforeName, options), taking ? arrows("left", taking) : []] },
+    a: { doc: before, extensions: [commonExtensions(beforeName, options), applyControls ? applyGutter("left", applyControls) : []] },
     b: {
       doc: after,
-      extensions: [taking ? arrows("right", taking) : [], picking(options), common(afterName, options)],
+      extensions: [applyControls ? applyGutter("right", applyControls) : [], lineClickExtension(options), commonExtensions(afterName, options)],
     },
     collapseUnchanged: folding(folded),
     diffConfig,
   });
   view.a.dispatch({}); // its arrows need the other text, which was not there yet
-  const blocks = () => view.chunks.map((chunk) => blockOf(view.a.state.doc, view.b.state.doc, chunk));
+  const blocks = () => view.chunks.map((chunk) => chunkToRange(view.a.state.doc, view.b.state.doc, chunk));
   return {
     blocks,
     show({ fromA, toA, fromB, toB }) {
@@ -95,30 +95,30 @@ export function showSideBySide(parent: HTMLElement, options: Options): Shown {
       markBlock(view.b, fromB, toB, fromB < toB);
     },
     replaceAfter: (text) => replaceText(view.b, text),
-    showNotes: (elements) => showNotesBeside(view, blocks(), elements),
+    showNotes: (elements) => showSideBySideNotes(view, blocks(), elements),
     destroy: () => view.destroy(),
   };
 }
 
-export function showUnified(parent: HTMLElement, options: Options): Shown {
-  const { before, after, beforeName, afterName, taking, folded } = options;
+export function createUnifiedView(parent: HTMLElement, options: DiffViewOptions): DiffViewHandle {
+  const { before, after, beforeName, afterName, applyControls, folded } = options;
   const blocks = () =>
-    (getChunks(view.state)?.chunks ?? []).map((chunk) => blockOf(getOriginalDoc(view.state), view.state.doc, chunk));
-  const takeAt = (button: HTMLElement) => {
+    (getChunks(view.state)?.chunks ?? []).map((chunk) => chunkToRange(getOriginalDoc(view.state), view.state.doc, chunk));
+  const applyAt = (button: HTMLElement) => {
     const line = view.state.doc.lineAt(view.posAtDOM(button)).number - 1;
     const block = blocks().find(({ fromB, toB }) => fromB === line || (fromB < line && line < toB));
-    if (block) taking?.take(block);
+    if (block) applyControls?.applyRange(block);
   };
   const view = new EditorView({
     parent,
     doc: after,
     extensions: [
-      picking(options),
-      common(`${beforeName} → ${afterName}`, options),
+      lineClickExtension(options),
+      commonExtensions(`${beforeName} → ${afterName}`, options),
       unifiedMergeView({
         original: before,
-        mergeControls: taking
-          ? (type) => (type === "reject" ? blockButton(taking, takeAt) : document.createElement("span"))
+        mergeControls: applyControls
+          ? (type) => (type === "reject" ? blockButton(applyControls, applyAt) : document.createElement("span"))
           : false,
         collapseUnchanged: folding(folded),
         diffConfig,

@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../api/client";
 import { rolesQuery } from "../../api/rights";
-import { defineTexts, language, useTexts } from "../../i18n";
+import { defineMessages, getLanguage, useMessages } from "../../i18n";
 
-export const roleTexts = defineTexts("roles", {
+export const roleMessages = defineMessages("roles", {
   en: {
     viewer: "Viewer",
     developer: "Developer",
@@ -30,7 +30,7 @@ export const roleTexts = defineTexts("roles", {
   },
 });
 
-const permissionTexts = defineTexts("permissions", {
+const permissionMessages = defineMessages("permissions", {
   en: {
     read: "read configs",
     reveal: "view secret configs",
@@ -79,9 +79,9 @@ export const roles = [
 ] as const satisfies Schemas["Role"][];
 
 // "read configs, read drafts, and edit drafts"
-export function useRoleMeaning(): (role: string) => string {
-  const t = useTexts(permissionTexts);
+export function useRoleDescription(): (role: string) => string {
+  const t = useMessages(permissionMessages);
   const known = useQuery(rolesQuery).data?.items;
-  const list = new Intl.ListFormat(language(), { type: "conjunction", style: "narrow" });
-  return (role) => list.format((known?.find((one) => one.name === role)?.permissions ?? []).map((one) => t(one)));
+  const list = new Intl.ListFormat(getLanguage(), { type: "conjunction", style: "narrow" });
+  return (role) => list.format((known?.find((item) => item.name === role)?.permissions ?? []).map((permission) => t(permission)));
 }

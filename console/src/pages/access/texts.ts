@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("access", {
+export const messages = defineMessages("access", {
   en: {
     title: "Access",
     users: "Users and roles",

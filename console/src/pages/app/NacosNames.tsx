@@ -1,20 +1,20 @@
 import { Code, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../../api/client";
+import { api, unwrap } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 // The groups, and parts of groups, that mappings lead to the application.
 export default function NacosNames({ app }: { app: string }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { data } = useQuery({
     queryKey: ["mappings"],
-    queryFn: () => ask(api.GET("/v1/mappings")),
+    queryFn: () => unwrap(api.GET("/v1/mappings")),
     meta: dependsOn(["mapping"]),
   });
-  const own = data?.items.filter((one) => one.kind === "nacos-group" && one.target === app) ?? [];
+  const own = data?.items.filter((item) => item.kind === "nacos-group" && item.target === app) ?? [];
   if (own.length === 0) return null;
   return (
     <Group gap="xs" mb="md">

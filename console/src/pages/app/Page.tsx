@@ -4,61 +4,61 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
-import { applicationsQuery, useMay, useOnlyAudits } from "../../api/rights";
+import { applicationsQuery, useCan, useIsAuditOnly } from "../../api/rights";
 import { useSharedApplication } from "../../api/session";
 import { SharedBadge } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import { ConfigActions } from "./configs/ConfigActions";
-import { Configs } from "./configs/Configs";
-import { useMatrix } from "./configs/useMatrix";
-import { texts } from "./texts";
+import { ConfigsTab } from "./configs/Configs";
+import { useConfigMatrix } from "./configs/useMatrix";
+import { messages } from "./texts";
 
 const route = getRouteApi("/apps/$app");
 
 const InstanceTable = lazy(() =>
   import("../../components/InstanceTable").then((module) => ({ default: module.InstanceTable })),
 );
-const Access = lazy(() => import("./access/Access"));
-const Keys = lazy(() => import("./keys/Keys"));
-const Explain = lazy(() => import("./explain/Explain"));
-const Connect = lazy(() => import("./connect/Connect"));
+const AccessTab = lazy(() => import("./access/Access"));
+const AccessKeys = lazy(() => import("./keys/Keys"));
+const ExplainTab = lazy(() => import("./explain/Explain"));
+const ConnectTab = lazy(() => import("./connect/Connect"));
 const NacosNames = lazy(() => import("./NacosNames"));
 
-export default function App() {
-  const t = useTexts(texts);
-  const may = useMay();
+export default function ApplicationPage() {
+  const t = useMessages(messages);
+  const can = useCan();
   const navigate = useNavigate();
   const { app } = route.useParams();
-  const reads = !useOnlyAudits(app);
-  const { tab = reads ? "configs" : "access" } = route.useSearch();
-  const matrix = useMatrix(app, tab === "configs");
+  const canRead = !useIsAuditOnly(app);
+  const { tab = canRead ? "configs" : "access" } = route.useSearch();
+  const matrix = useConfigMatrix(app, tab === "configs");
   const applications = useQuery(applicationsQuery).data;
-  const about = applications?.find((one) => one.name === app);
+  const application = applications?.find((application) => application.name === app);
   const sharedName = useSharedApplication();
 
-  if (applications && !about) {
+  if (applications && !application) {
     return (
-      <Page title={app} name={app} above={[{ label: t("applications"), to: "/apps" }]}>
+      <Page title={app} documentTitle={app} breadcrumbs={[{ label: t("applications"), to: "/apps" }]}>
         <EmptyState
           mt="xl"
           icon={<IconApps size={36} />}
           title={t("not_found", { name: app })}
-          description={t("not_found_advice")}
+          description={t("not_found_help")}
         />
       </Page>
     );
   }
 
   const tabs = [
-    reads && "configs",
-    reads && "instances",
-    reads && "explain",
-    may("inspect", { application: app }) && "access",
-    (may("manage_keys", { application: app }) || may("inspect", { application: app })) && "keys",
-    reads && "connect",
-  ].filter((one) => one !== false) as (typeof tab)[];
-  const note = [about?.team && t("team", { name: about.team }), about?.description].filter(Boolean).join(" · ");
+    canRead && "configs",
+    canRead && "instances",
+    canRead && "explain",
+    can("inspect", { application: app }) && "access",
+    (can("manage_keys", { application: app }) || can("inspect", { application: app })) && "keys",
+    canRead && "connect",
+  ].filter((item) => item !== false) as (typeof tab)[];
+  const note = [application?.team && t("team", { name: application.team }), application?.description].filter(Boolean).join(" · ");
   return (
     <Page
       key={app}
@@ -68,9 +68,9 @@ export default function App() {
           <SharedBadge application={app} />
         </>
       }
-      name={app}
-      above={[{ label: t("applications"), to: "/apps" }]}
-      note={note}
+      documentTitle={app}
+      breadcrumbs={[{ label: t("applications"), to: "/apps" }]}
+      subtitle={note}
       actions={tab === "configs" && <ConfigActions app={app} matrix={matrix} />}
     >
       <Tabs
@@ -84,31 +84,31 @@ export default function App() {
         }
       >
         <Tabs.List mb="md">
-          {tabs.map((one) => (
-            <Tabs.Tab key={one} value={one}>
-              {t(one)}
+          {tabs.map((tab) => (
+            <Tabs.Tab key={tab} value={tab}>
+              {t(tab)}
             </Tabs.Tab>
           ))}
         </Tabs.List>
         <Suspense fallback={<Skeleton h={240} />}>
           <Tabs.Panel value="configs">
-            <Configs app={app} matrix={matrix} />
+            <ConfigsTab app={app} matrix={matrix} />
           </Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
           </Tabs.Panel>
           <Tabs.Panel value="explain">
-            <Explain app={app} />
+            <ExplainTab app={app} />
           </Tabs.Panel>
           <Tabs.Panel value="access">
-            <Access app={app} isShared={app === sharedName} />
+            <AccessTab app={app} isShared={app === sharedName} />
           </Tabs.Panel>
           <Tabs.Panel value="keys">
-            <Keys app={app} />
+            <AccessKeys app={app} />
           </Tabs.Panel>
           <Tabs.Panel value="connect">
             <NacosNames app={app} />
-            <Connect app={app} />
+            <ConnectTab app={app} />
           </Tabs.Panel>
         </Suspense>
       </Tabs>

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("application", {
+export const messages = defineMessages("application", {
   en: {
     applications: "Applications",
     configs: "Configs",
@@ -12,7 +12,7 @@ export const texts = defineTexts("application", {
     nacos_names: "Nacos groups and Data IDs mapped to this application:",
     team: "Team: {{name}}",
     not_found: "Application “{{name}}” does not exist, or you do not have access to it",
-    not_found_advice: "Ask an administrator for access.",
+    not_found_help: "Ask an administrator for access.",
   },
   zh: {
     applications: "应用",
@@ -25,6 +25,6 @@ export const texts = defineTexts("application", {
     nacos_names: "映射到此应用的 Nacos 分组和 Data ID：",
     team: "团队：{{name}}",
     not_found: "应用“{{name}}”不存在，或您没有查看权限",
-    not_found_advice: "请联系管理员授权。",
+    not_found_help: "请联系管理员授权。",
   },
 });

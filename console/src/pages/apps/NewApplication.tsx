@@ -3,50 +3,50 @@ import { Alert, Anchor, Button, Group, Modal, Select, Stack, TextInput } from "@
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { Link, useNavigate } from "@tanstack/react-router";
 
-import { api, ask } from "../../api/client";
-import { applicationsQuery, useMayEverywhere } from "../../api/rights";
-import { teamsQuery, useRunsTeam } from "../../api/teams";
-import { Failure } from "../../components/Failure";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { api, unwrap } from "../../api/client";
+import { applicationsQuery, useCanEverywhere } from "../../api/rights";
+import { teamsQuery, useIsTeamAdmin } from "../../api/teams";
+import { ErrorAlert } from "../../components/Failure";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 // Only the name is required. It leads to the page of the new application.
-export default function NewApplication({ close }: { close: () => void }) {
-  const t = useTexts(texts);
+export default function NewApplicationDialog({ onClose }: { onClose: () => void }) {
+  const t = useMessages(messages);
   const navigate = useNavigate();
   const client = useQueryClient();
   const [name, setName] = useState("");
-  const runs = useRunsTeam();
-  const teams = (useQuery(teamsQuery).data ?? []).map((one) => one.name).filter((one) => runs(one));
-  const needsTeam = !useMayEverywhere()("manage_applications");
-  const [chosen, setChosen] = useState<string | null>(null);
-  const team = chosen ?? (needsTeam ? teams[0] : undefined);
+  const isTeamAdmin = useIsTeamAdmin();
+  const teams = (useQuery(teamsQuery).data ?? []).map((item) => item.name).filter((item) => isTeamAdmin(item));
+  const needsTeam = !useCanEverywhere()("manage_applications");
+  const [selected, setSelected] = useState<string | null>(null);
+  const team = selected ?? (needsTeam ? teams[0] : undefined);
   const app = name.trim();
-  const exists = useQuery(applicationsQuery).data?.some((one) => one.name === app);
+  const exists = useQuery(applicationsQuery).data?.some((item) => item.name === app);
 
   const create = useMutation({
     mutationFn: () => {
       const body = { team };
-      return ask(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body }));
+      return unwrap(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body }));
     },
     onSuccess: async () => {
       await client.invalidateQueries({ queryKey: applicationsQuery.queryKey });
       await navigate({ to: "/apps/$app", params: { app } });
-      close(); // opened from the palette, it would stay over that page
+      onClose(); // opened from the palette, it would stay over that page
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (app && !exists) create.mutate();
   };
 
   return (
-    <Modal opened onClose={close} title={t("new")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("new")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           <TextInput
             label={t("name")}
-            description={t("name_advice")}
+            description={t("name_help")}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
             maxLength={128}
@@ -59,7 +59,7 @@ export default function NewApplication({ close }: { close: () => void }) {
               placeholder={t("optional")}
               data={teams}
               value={team ?? null}
-              onChange={setChosen}
+              onChange={setSelected}
               searchable
               limit={50}
             />
@@ -67,14 +67,14 @@ export default function NewApplication({ close }: { close: () => void }) {
           {exists && (
             <Alert color="yellow" role="alert" py="xs">
               {t("exists")}{" "}
-              <Anchor component={Link} to={`/apps/${encodeURIComponent(app)}`} size="sm" onClick={close}>
+              <Anchor component={Link} to={`/apps/${encodeURIComponent(app)}`} size="sm" onClick={onClose}>
                 {t("open")}
               </Anchor>
             </Alert>
           )}
-          {create.error && <Failure error={create.error} />}
+          {create.error && <ErrorAlert error={create.error} />}
           <Group justify="end" mt="xs">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={create.isPending} disabled={!app || exists}>

@@ -5,51 +5,51 @@ import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
 import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { toggleFavourite, useFavourites } from "../../api/favourites";
+import { toggleFavorite, useFavorites } from "../../api/favourites";
 import { changeTimes } from "../../api/live";
-import { applicationsQuery, useMay } from "../../api/rights";
+import { applicationsQuery, useCan } from "../../api/rights";
 import { useStore } from "../../api/store";
 import { SharedBadge } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
-import { Failure } from "../../components/Failure";
+import { ErrorAlert } from "../../components/Failure";
 import { Page } from "../../components/Page";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import { useActivityColumns } from "./activityColumns";
 import classes from "./Apps.module.css";
-import { isOfExample } from "./example/definition";
-import { useMayUseExample } from "./example/permission";
-import { FirstApplication } from "./FirstApplication";
-import { Recent } from "./Recent";
-import { texts } from "./texts";
+import { isExampleApplication } from "./example/definition";
+import { useCanUseExample } from "./example/permission";
+import { Onboarding } from "./FirstApplication";
+import { RecentConfigs } from "./Recent";
+import { messages } from "./texts";
 
 const route = getRouteApi("/apps");
 
-const NewApplication = lazy(() => import("./NewApplication"));
-const Example = lazy(() => import("./example/Example"));
-const Import = lazy(() => import("../../import/Import"));
+const NewApplicationDialog = lazy(() => import("./NewApplication"));
+const ExampleDialog = lazy(() => import("./example/Example"));
+const ImportDialog = lazy(() => import("../../import/Import"));
 
 type Application = Schemas["Application"];
 
-function useColumns(rowCount: number, favourites: ReadonlySet<string>): Column<Application>[] {
-  const t = useTexts(texts);
+function useColumns(rowCount: number, favorites: ReadonlySet<string>): Column<Application>[] {
+  const t = useMessages(messages);
   const times = useStore(changeTimes);
   const changedAt = ({ name, changed = "" }: Application) => [changed, times.get(name) ?? ""].sort()[1] ?? "";
   return [
     {
       id: "name",
       title: t("name"),
-      sort: (row) => row.name,
+      sortValue: (row) => row.name,
       cell: ({ name, description }) => (
         <Group gap={0} wrap="nowrap">
           <ActionIcon
             size={24}
             mr="xs"
-            aria-label={t(favourites.has(name) ? "remove_favourite" : "add_favourite", { name })}
-            color={favourites.has(name) ? "yellow" : "gray"}
-            onClick={() => toggleFavourite(name)}
+            aria-label={t(favorites.has(name) ? "remove_favorite" : "add_favorite", { name })}
+            color={favorites.has(name) ? "yellow" : "gray"}
+            onClick={() => toggleFavorite(name)}
           >
-            {favourites.has(name) ? <IconStarFilled size={15} /> : <IconStar size={15} />}
+            {favorites.has(name) ? <IconStarFilled size={15} /> : <IconStar size={15} />}
           </ActionIcon>
           <Link
             to="/apps/$app"
@@ -65,29 +65,29 @@ function useColumns(rowCount: number, favourites: ReadonlySet<string>): Column<A
         </Group>
       ),
     },
-    { id: "team", title: t("team"), width: "10%", wide: true, sort: (row) => row.team ?? "", cell: (row) => row.team },
+    { id: "team", title: t("team"), width: "10%", hideOnMobile: true, sortValue: (row) => row.team ?? "", cell: (row) => row.team },
     ...useActivityColumns(rowCount),
     {
       id: "changed",
       title: t("changed"),
       width: 130,
-      wide: true,
-      sort: changedAt,
-      cell: (row) => changedAt(row) && <Time at={changedAt(row)} />,
+      hideOnMobile: true,
+      sortValue: changedAt,
+      cell: (row) => changedAt(row) && <RelativeTime at={changedAt(row)} />,
     },
   ];
 }
 
-function Applications({ all, text }: { all: Application[]; text: string }) {
-  const t = useTexts(texts);
+function Applications({ applications, text }: { applications: Application[]; text: string }) {
+  const t = useMessages(messages);
   const navigate = useNavigate();
-  const favourites = useFavourites();
-  const hasTeams = all.some((one) => one.team);
+  const favorites = useFavorites();
+  const hasTeams = applications.some((application) => application.team);
   const rows = useMemo(() => {
-    const found = all.filter(({ name, team = "" }) => [name, team].some((one) => one.toLowerCase().includes(text)));
-    return [...found.filter((one) => favourites.has(one.name)), ...found.filter((one) => !favourites.has(one.name))];
-  }, [all, text, favourites]);
-  const columns = useColumns(rows.length, favourites).filter(({ id }) => hasTeams || id !== "team");
+    const result = applications.filter(({ name, team = "" }) => [name, team].some((team) => team.toLowerCase().includes(text)));
+    return [...result.filter((application) => favorites.has(application.name)), ...result.filter((application) => !favorites.has(application.name))];
+  }, [applications, text, favorites]);
+  const columns = useColumns(rows.length, favorites).filter(({ id }) => hasTeams || id !== "team");
   if (rows.length === 0) return <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none", { text })} />;
   return (
     <DataTable
@@ -96,57 +96,57 @@ function Applications({ all, text }: { all: Application[]; text: string }) {
       rows={rows}
       rowHeight={45}
       id={(row) => row.name}
-      open={({ name }) => void navigate({ to: "/apps/$app", params: { app: name } })}
+      onRowClick={({ name }) => void navigate({ to: "/apps/$app", params: { app: name } })}
     />
   );
 }
 
-export default function Apps() {
-  const t = useTexts(texts);
+export default function ApplicationsPage() {
+  const t = useMessages(messages);
   const navigate = useNavigate();
-  const may = useMay();
-  const [typed, setTyped] = useState(route.useSearch().q ?? "");
-  const text = useDeferredValue(typed.trim().toLowerCase());
+  const can = useCan();
+  const [input, setInput] = useState(route.useSearch().q ?? "");
+  const text = useDeferredValue(input.trim().toLowerCase());
   const [entered, setEntered] = useState(""); // Enter opens the best one, as soon as the list is there
   const [dialog, setDialog] = useState<"new" | "import" | "example" | "remove_example">();
   const applications = useQuery(applicationsQuery);
   const all = applications.data;
-  const mayCreate = may("manage_applications");
-  const mayRemoveExample = useMayUseExample() && all?.some(isOfExample);
+  const canCreate = can("manage_applications");
+  const canRemoveExample = useCanUseExample() && all?.some(isExampleApplication);
   const isEmpty = all?.length === 0;
   const close = () => setDialog(undefined);
 
   const filter = (q: string) => {
-    setTyped(q);
+    setInput(q);
     setEntered("");
     void navigate({ to: "/apps", search: { q: q || undefined }, replace: true });
   };
   useEffect(() => {
     if (!entered || !all) return;
     setEntered("");
-    const found = all.filter((one) => one.name.toLowerCase().includes(entered));
-    const best = found.find((one) => one.name.toLowerCase() === entered) ?? found[0];
+    const result = all.filter((item) => item.name.toLowerCase().includes(entered));
+    const best = result.find((item) => item.name.toLowerCase() === entered) ?? result[0];
     if (best) void navigate({ to: "/apps/$app", params: { app: best.name } });
   }, [entered, all, navigate]);
 
   return (
     <Page
       title={t("title")}
-      name={t("title")}
+      documentTitle={t("title")}
       actions={
         !isEmpty && (
           <>
-            {mayRemoveExample && (
+            {canRemoveExample && (
               <Button variant="subtle" onClick={() => setDialog("remove_example")}>
                 {t("remove_example")}
               </Button>
             )}
-            {may("publish") && (
+            {can("publish") && (
               <Button variant="default" leftSection={<IconUpload size={16} />} onClick={() => setDialog("import")}>
                 {t("import")}
               </Button>
             )}
-            {mayCreate && (
+            {canCreate && (
               <Button leftSection={<IconPlus size={16} />} onClick={() => setDialog("new")}>
                 {t("new")}
               </Button>
@@ -157,10 +157,10 @@ export default function Apps() {
     >
       {!isEmpty && (
         <TextInput
-          value={typed}
+          value={input}
           onChange={(event) => filter(event.currentTarget.value)}
           onKeyDown={(event) => {
-            if (event.key === "Enter" && !event.nativeEvent.isComposing) setEntered(typed.trim().toLowerCase());
+            if (event.key === "Enter" && !event.nativeEvent.isComposing) setEntered(input.trim().toLowerCase());
           }}
           placeholder={t("filter")}
           aria-label={t("filter")}
@@ -171,16 +171,16 @@ export default function Apps() {
           autoFocus
         />
       )}
-      <Recent filter={text} />
-      {applications.error && <Failure error={applications.error} retry={() => void applications.refetch()} mb="md" />}
+      <RecentConfigs filter={text} />
+      {applications.error && <ErrorAlert error={applications.error} onRetry={() => void applications.refetch()} mb="md" />}
       {!all && !applications.error && <Skeleton h={240} />}
-      {isEmpty && <FirstApplication open={setDialog} />}
-      {all && !isEmpty && <Applications all={all} text={text} />}
+      {isEmpty && <Onboarding onOpen={setDialog} />}
+      {all && !isEmpty && <Applications applications={all} text={text} />}
       <Suspense fallback={null}>
-        {dialog === "new" && <NewApplication close={close} />}
-        {dialog === "import" && <Import close={close} />}
-        {dialog === "example" && <Example action="load" close={close} />}
-        {dialog === "remove_example" && <Example action="remove" close={close} />}
+        {dialog === "new" && <NewApplicationDialog onClose={close} />}
+        {dialog === "import" && <ImportDialog onClose={close} />}
+        {dialog === "example" && <ExampleDialog action="load" onClose={close} />}
+        {dialog === "remove_example" && <ExampleDialog action="remove" onClose={close} />}
       </Suspense>
     </Page>
   );

@@ -1,18 +1,18 @@
 import { Group, Text } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
 
-import { formatKey, linkTo } from "../../api/keys";
-import { useRecent } from "../../api/recent";
+import { formatAddress, configRouteParams } from "../../api/keys";
+import { useRecentConfigs } from "../../api/recent";
 import { ApplicationName } from "../../components/ApplicationName";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import classes from "./Apps.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // One click from the start page to the editor.
-export function Recent({ filter }: { filter: string }) {
-  const t = useTexts(texts);
-  const recent = useRecent().filter((key) => formatKey(key).toLowerCase().includes(filter));
+export function RecentConfigs({ filter }: { filter: string }) {
+  const t = useMessages(messages);
+  const recent = useRecentConfigs().filter((address) => formatAddress(address).toLowerCase().includes(filter));
   if (recent.length === 0) return null;
   return (
     <nav aria-label={t("recent")}>
@@ -20,22 +20,22 @@ export function Recent({ filter }: { filter: string }) {
         {t("recent")}
       </Text>
       <Group gap="xs" mb="lg" className={classes.recent}>
-        {recent.slice(0, 8).map((key) => (
+        {recent.slice(0, 8).map((address) => (
           <Link
-            key={formatKey(key)}
+            key={formatAddress(address)}
             to="/apps/$app/$env/$cluster/$"
-            params={linkTo(key)}
+            params={configRouteParams(address)}
             className={classes.visit}
-            title={formatKey(key)}
+            title={formatAddress(address)}
           >
-            <EnvironmentBadge name={key.env} size="sm" />
+            <EnvironmentBadge name={address.env} size="sm" />
             <span className="ellipsis">
               <Text span size="sm" fw={500}>
-                {key.name}
+                {address.name}
               </Text>
               <Text span size="sm" c="dimmed" ml={6}>
-                <ApplicationName name={key.app} />
-                {key.cluster !== "default" && ` / ${key.cluster}`}
+                <ApplicationName name={address.app} />
+                {address.cluster !== "default" && ` / ${address.cluster}`}
               </Text>
             </span>
           </Link>

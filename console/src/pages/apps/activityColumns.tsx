@@ -4,19 +4,19 @@ import { Link } from "@tanstack/react-router";
 import { IconGitPullRequest, IconPencil, IconStairsUp } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { groupsOf } from "../../api/gray";
-import { countStates, isComplete, isHarmed, useInstances, type Instance } from "../../api/instances";
-import { linkTo, parseKey } from "../../api/keys";
+import { groupGrayReleases } from "../../api/gray";
+import { countStates, isComplete, isUnhealthy, useInstances, type Instance } from "../../api/instances";
+import { configRouteParams, parseAddress } from "../../api/keys";
 import type { Column } from "../../components/DataTable";
-import { States } from "../../components/instances/States";
-import { useTexts } from "../../i18n";
-import { programsIn, useActivity } from "./activity";
+import { StateSummary } from "../../components/instances/States";
+import { useMessages } from "../../i18n";
+import { uniqueProcessesByEnvironment, useActivity } from "./activity";
 import classes from "./Apps.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // On a phone the cells have no headings, so only those with content are shown.
-function Nothing({ isKnown }: { isKnown: boolean }) {
-  const t = useTexts(texts);
+function EmptyCell({ isKnown }: { isKnown: boolean }) {
+  const t = useMessages(messages);
   return (
     <Text span inherit c="dimmed" visibleFrom="sm">
       {isKnown ? "–" : t("unknown")}
@@ -25,13 +25,13 @@ function Nothing({ isKnown }: { isKnown: boolean }) {
 }
 
 function Instances({ app, items, hasAll }: { app: string; items: Instance[] | undefined; hasAll: boolean }) {
-  const t = useTexts(texts);
-  if (!items?.length) return <Nothing isKnown={items !== undefined && hasAll} />;
-  const programs = programsIn(items);
+  const t = useMessages(messages);
+  if (!items?.length) return <EmptyCell isKnown={items !== undefined && hasAll} />;
+  const processes = uniqueProcessesByEnvironment(items);
   return (
     <Link to="/apps/$app" params={{ app }} search={{ tab: "instances" }} className={classes.activity}>
-      {t(hasAll ? "instance_count" : "at_least", { count: programs.length })}{" "}
-      <States counts={countStates(programs.filter(isHarmed))} />
+      {t(hasAll ? "instance_count" : "at_least", { count: processes.length })}{" "}
+      <StateSummary counts={countStates(processes.filter(isUnhealthy))} />
     </Link>
   );
 }
@@ -41,32 +41,32 @@ function RequestedInstances({ app }: { app: string }) {
   return <Instances app={app} items={isError ? undefined : data?.items} hasAll={!!data && isComplete(data)} />;
 }
 
-const list = <T,>(items: T[] | undefined, show: (item: T) => ReactNode, most = 3) =>
+const list = <T,>(items: T[] | undefined, show: (item: T) => ReactNode, limit = 3) =>
   items?.length ? (
     <Group gap="0 4px">
-      {items.slice(0, most).map(show)}
-      {items.length > most && `+${items.length - most}`}
+      {items.slice(0, limit).map(show)}
+      {items.length > limit && `+${items.length - limit}`}
     </Group>
   ) : (
-    <Nothing isKnown={items !== undefined} />
+    <EmptyCell isKnown={items !== undefined} />
   );
 
 // If there are too many instances to load them all, a list of a few rows requests them by application.
 export function useActivityColumns(rowCount: number): Column<Schemas["Application"]>[] {
-  const t = useTexts(texts);
-  const { instancesOf, hasAllInstances, hasTooManyInstances, graysOf, requestsOf, draftsOf } = useActivity();
+  const t = useMessages(messages);
+  const { listInstances, hasAllInstances, hasTooManyInstances, listGrays, listRequests, listDrafts } = useActivity();
   return [
     {
       id: "instances",
       title: t("instances"),
       width: "17%",
       stacked: true,
-      sort: ({ name }) => programsIn(instancesOf(name) ?? []).length,
+      sortValue: ({ name }) => uniqueProcessesByEnvironment(listInstances(name) ?? []).length,
       cell: ({ name }) =>
         hasTooManyInstances && rowCount <= 5 ? (
           <RequestedInstances app={name} />
         ) : (
-          <Instances app={name} items={instancesOf(name)} hasAll={hasAllInstances} />
+          <Instances app={name} items={listInstances(name)} hasAll={hasAllInstances} />
         ),
     },
     {
@@ -74,23 +74,23 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
       title: t("grays"),
       width: "15%",
       stacked: true,
-      sort: ({ name }) => graysOf(name)?.length ?? 0,
+      sortValue: ({ name }) => listGrays(name)?.length ?? 0,
       cell: ({ name }) => {
-        const grays = graysOf(name);
-        return list(grays && groupsOf(grays), ({ address: key, name, held, percent, members = [], labels, addresses }) => {
+        const grays = listGrays(name);
+        return list(grays && groupGrayReleases(grays), ({ address, name, held, percent, members = [], labels, addresses }) => {
           const isShare = labels.length + addresses.length === 0;
           const reach = percent === 0 ? t("instance_count", { count: members.length }) : isShare ? `${percent}%` : name;
           return (
             <Link
-              key={`${key} ${name}`}
+              key={`${address} ${name}`}
               to="/apps/$app/$env/$cluster/$"
-              params={linkTo(parseKey(key))}
+              params={configRouteParams(parseAddress(address))}
               search={{ tab: "gray" }}
               className={classes.activity}
               title={name}
             >
               <Badge color="violet" leftSection={<IconStairsUp size={12} />}>
-                {parseKey(key).env} · {held ? t("paused") : reach}
+                {parseAddress(address).env} · {held ? t("paused") : reach}
               </Badge>
             </Link>
           );
@@ -102,9 +102,9 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
       title: t("requests"),
       width: "15%",
       stacked: true,
-      sort: ({ name }) => requestsOf(name)?.length ?? 0,
+      sortValue: ({ name }) => listRequests(name)?.length ?? 0,
       cell: ({ name }) =>
-        list(requestsOf(name), ({ number, title }) => (
+        list(listRequests(name), ({ number, title }) => (
           <Link
             key={number}
             to="/changes/$number"
@@ -123,10 +123,10 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
       title: t("drafts"),
       width: 84,
       stacked: true,
-      sort: ({ name }) => draftsOf(name)?.length ?? 0,
+      sortValue: ({ name }) => listDrafts(name)?.length ?? 0,
       cell: ({ name }) => {
-        const count = draftsOf(name)?.length;
-        if (!count) return <Nothing isKnown={count === 0} />;
+        const count = listDrafts(name)?.length;
+        if (!count) return <EmptyCell isKnown={count === 0} />;
         return (
           <Badge color="caution" leftSection={<IconPencil size={12} />}>
             {count}

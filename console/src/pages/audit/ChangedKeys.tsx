@@ -1,8 +1,8 @@
 import { Loader, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../../api/client";
-import { messageOf } from "../../api/errors";
+import { api, unwrap } from "../../api/client";
+import { formatError } from "../../api/errors";
 import { KeyChanges } from "../../components/KeyChanges";
 
 // What a revision has changed in one config. The audit log itself has no contents.
@@ -10,16 +10,16 @@ export function ChangedKeys({ config, revision }: { config: string; revision: nu
   const query = { left: config, left_at: String(revision - 1), right: config, right_at: String(revision) };
   const { data, error } = useQuery({
     queryKey: ["audit", "keys", config, revision],
-    queryFn: () => ask(api.GET("/v1/compare", { params: { query } })),
+    queryFn: () => unwrap(api.GET("/v1/compare", { params: { query } })),
     staleTime: Infinity,
     meta: { live: false },
   });
   if (error) {
     return (
       <Text size="sm" c="dimmed">
-        {messageOf(error)}
+        {formatError(error)}
       </Text>
     );
   }
-  return data ? <KeyChanges configs={data.configs} most={50} /> : <Loader size="sm" />;
+  return data ? <KeyChanges configs={data.configs} limit={50} /> : <Loader size="sm" />;
 }

@@ -1,37 +1,37 @@
 import { Box, Group, Table, Text } from "@mantine/core";
 
-import { parseKey } from "../../api/keys";
-import { useMay } from "../../api/rights";
-import { canBeRolledBack } from "../../api/rollback";
+import { parseAddress } from "../../api/keys";
+import { useCan } from "../../api/rights";
+import { isRevertibleAction } from "../../api/rollback";
 import { CopyButton } from "../../components/CopyButton";
 import { AnchorLink, ConfigLink } from "../../components/links";
-import { exactTime } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { RollBackButton } from "../../rollback/RollBackButton";
+import { formatDateTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { RollbackButton } from "../../rollback/RollBackButton";
 import classes from "./Audit.module.css";
 import { ChangedKeys } from "./ChangedKeys";
 import type { AuditRecord } from "./records";
-import { fieldTexts, texts } from "./texts";
+import { fieldMessages, messages } from "./texts";
 
 type Values = Record<string, unknown>;
 
-const show = (name: string, value: unknown, nothing: string): string => {
-  if (value === undefined || value === null || value === "") return nothing;
-  if (name === "expires_ms") return exactTime(new Date(Number(value)));
-  if (Array.isArray(value)) return value.map(String).join(", ") || nothing;
+const formatValue = (name: string, value: unknown, placeholder: string): string => {
+  if (value === undefined || value === null || value === "") return placeholder;
+  if (name === "expires_ms") return formatDateTime(new Date(Number(value)));
+  if (Array.isArray(value)) return value.map(String).join(", ") || placeholder;
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 };
 
 // The row and the facts beside show the first two. Checksums tell a person nothing; an export has them.
-const leftOut = ["revision", "emergency", "md5", "sha256"];
+const omitted = ["revision", "emergency", "md5", "sha256"];
 
 // Only what differs: equal members say nothing about what was done.
 function Changes({ before, after }: { before: Values; after: Values }) {
-  const t = useTexts(texts);
-  const field = useTexts(fieldTexts) as (name: string) => string;
+  const t = useMessages(messages);
+  const field = useMessages(fieldMessages) as (name: string) => string;
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].filter(
     (name) =>
-      !leftOut.includes(name) &&
+      !omitted.includes(name) &&
       JSON.stringify(before[name]) !== JSON.stringify(after[name]) &&
       (before[name] || after[name]), // what began as empty or false says nothing either
   );
@@ -54,8 +54,8 @@ function Changes({ before, after }: { before: Values; after: Values }) {
         {names.map((name) => (
           <Table.Tr key={name}>
             <Table.Td>{field(name)}</Table.Td>
-            <Table.Td className={classes.before}>{show(name, before[name], t("nothing"))}</Table.Td>
-            <Table.Td className={classes.after}>{show(name, after[name], t("nothing"))}</Table.Td>
+            <Table.Td className={classes.before}>{formatValue(name, before[name], t("nothing"))}</Table.Td>
+            <Table.Td className={classes.after}>{formatValue(name, after[name], t("nothing"))}</Table.Td>
           </Table.Tr>
         ))}
       </Table.Tbody>
@@ -63,7 +63,7 @@ function Changes({ before, after }: { before: Values; after: Values }) {
   );
 }
 
-function Fact({ name, value, copy }: { name: string; value: string; copy?: boolean }) {
+function DetailItem({ name, value, copy }: { name: string; value: string; copy?: boolean }) {
   return (
     <>
       <dt>{name}</dt>
@@ -77,14 +77,14 @@ function Fact({ name, value, copy }: { name: string; value: string; copy?: boole
 
 const isConfig = ({ action, target }: AuditRecord) => /^(config|draft)\./.test(action) && target.split("/").length >= 4;
 
-export function Details({ record }: { record: AuditRecord }) {
-  const t = useTexts(texts);
-  const may = useMay();
-  const { env: environment, app: application } = parseKey(record.target);
-  const isRelease = record.revision > 0 && canBeRolledBack(record.action) && record.target.split("/").length >= 4;
+export function RecordDetails({ record }: { record: AuditRecord }) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const { env: environment, app: application } = parseAddress(record.target);
+  const isRelease = record.revision > 0 && isRevertibleAction(record.action) && record.target.split("/").length >= 4;
   return (
     <Box className={classes.details}>
-      <Box className={classes.what}>
+      <Box className={classes.summary}>
         {record.message && (
           <Box mb="sm">
             <Text size="xs" fw={600} c="dimmed">
@@ -93,18 +93,18 @@ export function Details({ record }: { record: AuditRecord }) {
             <Text size="sm">{record.message}</Text>
           </Box>
         )}
-        {isRelease && may("read", { environment, application }) && (
+        {isRelease && can("read", { environment, application }) && (
           <Box mb="sm">
             <ChangedKeys config={record.target} revision={record.revision} />
           </Box>
         )}
         <Changes before={record.before ?? {}} after={record.after ?? {}} />
         <Group gap="md" mt="sm" fz="sm">
-          {isRelease && may("edit_draft", { environment, application }) && (
-            <RollBackButton revision={record.revision} size="xs" />
+          {isRelease && can("edit_draft", { environment, application }) && (
+            <RollbackButton revision={record.revision} size="xs" />
           )}
           {isConfig(record) && (
-            <ConfigLink to={parseKey(record.target)} tab="history">
+            <ConfigLink to={parseAddress(record.target)} tab="history">
               {t("open_config")}
             </ConfigLink>
           )}
@@ -119,12 +119,12 @@ export function Details({ record }: { record: AuditRecord }) {
         </Group>
       </Box>
       <dl className={classes.facts}>
-        <Fact name={t("target")} value={record.target || t("nothing")} copy={record.target !== ""} />
-        <Fact name={t("exact_time")} value={exactTime(new Date(record.time))} />
-        <Fact name={t("address")} value={record.address || t("nothing")} />
-        {record.node && <Fact name={t("node")} value={record.node} />}
-        <Fact name={t("request")} value={record.request_id} copy />
-        {record.revision > 0 && <Fact name={t("revision")} value={String(record.revision)} />}
+        <DetailItem name={t("target")} value={record.target || t("nothing")} copy={record.target !== ""} />
+        <DetailItem name={t("exact_time")} value={formatDateTime(new Date(record.time))} />
+        <DetailItem name={t("address")} value={record.address || t("nothing")} />
+        {record.node && <DetailItem name={t("node")} value={record.node} />}
+        <DetailItem name={t("request")} value={record.request_id} copy />
+        {record.revision > 0 && <DetailItem name={t("revision")} value={String(record.revision)} />}
       </dl>
     </Box>
   );

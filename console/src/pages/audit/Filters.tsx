@@ -2,62 +2,62 @@ import { useState } from "react";
 import { Autocomplete, Box, Button, Chip, Group, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { applicationsQuery, environmentsQuery, useMay } from "../../api/rights";
+import { applicationsQuery, environmentsQuery, useCan } from "../../api/rights";
 import { usersQuery } from "../../api/users";
 import { minutesAgo, TimeInput } from "../../components/TimeInput";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import { actions } from "./actionNames";
-import { actionName, actionTexts, outcomeName, outcomes, outcomeTexts } from "./actions";
+import { actionName, actionMessages, outcomeName, outcomes, outcomeMessages } from "./actions";
 import classes from "./Audit.module.css";
 import type { Filters as Values } from "./records";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface FieldProps {
   label: string;
   value: string | undefined;
   placeholder: string;
   data: string[];
-  set: (value: string | undefined) => void;
+  onChange: (value: string | undefined) => void;
 }
 
 // Takes effect when a name is chosen, with Enter, and when the field is left: half a name finds nothing.
-function NameField({ label, value = "", placeholder, data, set }: FieldProps) {
-  const [typed, setTyped] = useState(value);
-  const [shown, setShown] = useState(value);
-  if (shown !== value) {
-    setShown(value);
-    setTyped(value);
+function NameField({ label, value = "", placeholder, data, onChange }: FieldProps) {
+  const [input, setInput] = useState(value);
+  const [previousValue, setPreviousValue] = useState(value);
+  if (previousValue !== value) {
+    setPreviousValue(value);
+    setInput(value);
   }
-  const take = (text: string) => text.trim() !== value && set(text.trim() || undefined);
+  const commit = (text: string) => text.trim() !== value && onChange(text.trim() || undefined);
   return (
     <Autocomplete
       label={label}
       placeholder={placeholder}
       data={data}
       limit={20}
-      value={typed}
+      value={input}
       onChange={(text) => {
-        setTyped(text);
-        if (text === "") take(text);
+        setInput(text);
+        if (text === "") commit(text);
       }}
-      onOptionSubmit={take}
-      onBlur={() => take(typed)}
-      onKeyDown={(event) => event.key === "Enter" && take(typed)}
+      onOptionSubmit={commit}
+      onBlur={() => commit(input)}
+      onKeyDown={(event) => event.key === "Enter" && commit(input)}
       clearable
       spellCheck={false}
     />
   );
 }
 
-export function Filters({ values, set }: { values: Values; set: (changed: Values) => void }) {
-  const t = useTexts(texts);
-  const tAction = useTexts(actionTexts);
-  const tOutcome = useTexts(outcomeTexts);
-  const may = useMay();
-  const users = useQuery({ ...usersQuery, enabled: may("inspect") }).data ?? [];
+export function Filters({ values, onChange }: { values: Values; onChange: (changed: Values) => void }) {
+  const t = useMessages(messages);
+  const tAction = useMessages(actionMessages);
+  const tOutcome = useMessages(outcomeMessages);
+  const can = useCan();
+  const users = useQuery({ ...usersQuery, enabled: can("inspect") }).data ?? [];
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
-  const places = environments.flatMap((env) => [env.name, ...applications.map((app) => `${env.name}/${app.name}`)]);
+  const scopes = environments.flatMap((env) => [env.name, ...applications.map((app) => `${env.name}/${app.name}`)]);
   return (
     <Box className={classes.filters} role="search" aria-label={t("filters")}>
       <NameField
@@ -65,7 +65,7 @@ export function Filters({ values, set }: { values: Values; set: (changed: Values
         placeholder={t("anybody")}
         value={values.actor}
         data={[...users.map((user) => user.name), "anonymous", "system"]}
-        set={(actor) => set({ actor })}
+        onChange={(actor) => onChange({ actor })}
       />
       <Select
         label={t("action")}
@@ -75,7 +75,7 @@ export function Filters({ values, set }: { values: Values; set: (changed: Values
           value: action,
           label: actionName(tAction, action),
         }))}
-        onChange={(action) => set({ action: action ?? undefined })}
+        onChange={(action) => onChange({ action: action ?? undefined })}
         searchable
         clearable
       />
@@ -83,25 +83,25 @@ export function Filters({ values, set }: { values: Values; set: (changed: Values
         label={t("target")}
         placeholder={t("target_example")}
         value={values.target}
-        data={places}
-        set={(target) => set({ target })}
+        data={scopes}
+        onChange={(target) => onChange({ target })}
       />
       <Select
         label={t("outcome")}
         placeholder={t("any")}
         value={values.outcome ?? null}
         data={outcomes.map((outcome) => ({ value: outcome, label: outcomeName(tOutcome, outcome) }))}
-        onChange={(outcome) => set({ outcome: outcome ?? undefined })}
+        onChange={(outcome) => onChange({ outcome: outcome ?? undefined })}
         clearable
       />
-      <TimeInput label={t("from")} value={values.from} onChange={(from) => set({ from })} />
-      <TimeInput label={t("to")} value={values.to} onChange={(to) => set({ to })} />
-      <Group gap="xs" className={classes.quick}>
-        <Button variant="default" size="xs" onClick={() => set({ from: minutesAgo(60), to: undefined })}>
+      <TimeInput label={t("from")} value={values.from} onChange={(from) => onChange({ from })} />
+      <TimeInput label={t("to")} value={values.to} onChange={(to) => onChange({ to })} />
+      <Group gap="xs" className={classes.quickFilters}>
+        <Button variant="default" size="xs" onClick={() => onChange({ from: minutesAgo(60), to: undefined })}>
           {t("last_hour")}
         </Button>
         {(["config_changes", "emergency"] as const).map((only) => (
-          <Chip key={only} checked={values.only === only} onChange={(isOn) => set({ only: isOn ? only : undefined })}>
+          <Chip key={only} checked={values.only === only} onChange={(isOn) => onChange({ only: isOn ? only : undefined })}>
             {t(`only_${only}`)}
           </Chip>
         ))}

@@ -12,28 +12,28 @@ import {
 } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useMayEverywhere } from "../../api/rights";
+import { useCanEverywhere } from "../../api/rights";
 import { DataTable, type Column } from "../../components/DataTable";
-import { Failure } from "../../components/Failure";
-import { notifyFailed } from "../../components/notify";
+import { ErrorAlert } from "../../components/Failure";
+import { notifyError } from "../../components/notify";
 import { Page as Frame } from "../../components/Page";
-import { exactTime } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { actionName, actionTexts, outcomeName, outcomeTexts } from "./actions";
+import { formatDateTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { actionName, actionMessages, outcomeName, outcomeMessages } from "./actions";
 import classes from "./Audit.module.css";
-import { Details } from "./Details";
+import { RecordDetails } from "./Details";
 import { Filters } from "./Filters";
-import { Places } from "./Places";
-import { isEmergency, useRecords, whyOf, type AuditRecord, type Filters as Values } from "./records";
-import { saveRecords } from "./save";
-import { texts } from "./texts";
+import { ScopePicker } from "./Places";
+import { isEmergency, useAuditRecords, formatReason, type AuditRecord, type Filters as Values } from "./records";
+import { exportRecords } from "./save";
+import { messages } from "./texts";
 
 const route = getRouteApi("/audit");
 
 function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): Column<AuditRecord>[] {
-  const t = useTexts(texts);
-  const tAction = useTexts(actionTexts);
-  const tOutcome = useTexts(outcomeTexts);
+  const t = useMessages(messages);
+  const tAction = useMessages(actionMessages);
+  const tOutcome = useMessages(outcomeMessages);
   return [
     {
       id: "time",
@@ -41,7 +41,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
       width: "min(252px, 42vw)",
       wrap: true,
       cell: (record) => {
-        const time = exactTime(new Date(record.time));
+        const time = formatDateTime(new Date(record.time));
         const isOpen = opened.has(record.id);
         const Icon = isOpen ? IconChevronDown : IconChevronRight;
         const name = t("details", { action: actionName(tAction, record.action), actor: record.actor });
@@ -58,12 +58,12 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
         );
       },
     },
-    { id: "actor", title: t("who"), width: "max(96px, 10vw)", wide: true, cell: (record) => record.actor },
+    { id: "actor", title: t("who"), width: "max(96px, 10vw)", hideOnMobile: true, cell: (record) => record.actor },
     {
       id: "action",
       title: t("action"),
       width: 190,
-      wide: true,
+      hideOnMobile: true,
       cell: (record) => actionName(tAction, record.action),
     },
     {
@@ -80,14 +80,14 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
             {record.actor} · {actionName(tAction, record.action)}
           </Box>
           <div className={classes.target}>{record.target}</div>
-          {whyOf(record) && (
-            <Text size="sm" c="dimmed" truncate title={whyOf(record)}>
+          {formatReason(record) && (
+            <Text size="sm" c="dimmed" truncate title={formatReason(record)}>
               {isEmergency(record) && (
                 <Badge component="span" color="caution" mr={6}>
                   {t("emergency")}
                 </Badge>
               )}
-              {whyOf(record)}
+              {formatReason(record)}
             </Text>
           )}
         </>
@@ -97,7 +97,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
       id: "outcome",
       title: t("outcome"),
       width: 170,
-      wide: true,
+      hideOnMobile: true,
       cell: (record) =>
         record.outcome === "done" ? (
           <Text size="sm" c="dimmed">
@@ -113,13 +113,13 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
   ];
 }
 
-function Export({ filters }: { filters: Values }) {
-  const t = useTexts(texts);
+function ExportMenu({ filters }: { filters: Values }) {
+  const t = useMessages(messages);
   const [busy, setBusy] = useState(false);
   const save = (format: "csv" | "json") => {
     setBusy(true);
-    void saveRecords(filters, format)
-      .catch(notifyFailed)
+    void exportRecords(filters, format)
+      .catch(notifyError)
       .finally(() => setBusy(false));
   };
   return (
@@ -141,17 +141,17 @@ function Export({ filters }: { filters: Values }) {
   );
 }
 
-function Records({ filters, clear }: { filters: Values; clear: () => void }) {
-  const t = useTexts(texts);
+function RecordTable({ filters, clear }: { filters: Values; clear: () => void }) {
+  const t = useMessages(messages);
   const top = useIntersection();
   const bottom = useIntersection({ rootMargin: "800px" });
-  const { records, error, isPending, hasNextPage, isFetchingNextPage, fetchNextPage, refetch } = useRecords(
+  const { records, error, isPending, hasNextPage, isFetchingNextPage, fetchNextPage, refetch } = useAuditRecords(
     filters,
     top.entry?.isIntersecting ?? true,
   );
   const [opened, setOpened] = useState(new Set<number>());
   const open = ({ id }: AuditRecord) =>
-    setOpened((before) => new Set(before.has(id) ? [...before].filter((one) => one !== id) : [...before, id]));
+    setOpened((before) => new Set(before.has(id) ? [...before].filter((item) => item !== id) : [...before, id]));
   const columns = useColumns(opened, open);
 
   const isNearEnd = bottom.entry?.isIntersecting ?? false;
@@ -159,11 +159,11 @@ function Records({ filters, clear }: { filters: Values; clear: () => void }) {
     if (isNearEnd && hasNextPage && !isFetchingNextPage) void fetchNextPage();
   }, [isNearEnd, hasNextPage, isFetchingNextPage, fetchNextPage]);
 
-  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  if (error) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (isPending) return <Loader m="xl" />;
   if (records.length === 0) {
     return (
-      <EmptyState mt="xl" icon={<IconHistory size={40} />} title={t("none")} description={t("none_so")}>
+      <EmptyState mt="xl" icon={<IconHistory size={40} />} title={t("none")} description={t("no_matches")}>
         <Button variant="default" mt="md" onClick={clear}>
           {t("clear")}
         </Button>
@@ -178,8 +178,8 @@ function Records({ filters, clear }: { filters: Values; clear: () => void }) {
         columns={columns}
         rows={records}
         id={(record) => String(record.id)}
-        open={open}
-        details={(record) => opened.has(record.id) && <Details record={record} />}
+        onRowClick={open}
+        renderDetails={(record) => opened.has(record.id) && <RecordDetails record={record} />}
       />
       <Text ref={bottom.ref} size="xs" c="dimmed" ta="center" p="md" role="status">
         {t(hasNextPage ? "more" : "end")}
@@ -189,18 +189,18 @@ function Records({ filters, clear }: { filters: Values; clear: () => void }) {
 }
 
 export default function Page() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const filters = route.useSearch();
   const navigate = route.useNavigate();
-  const everywhere = useMayEverywhere();
+  const canEverywhere = useCanEverywhere();
   const isFiltered = Object.keys(filters).length > 0;
   const clear = () => void navigate({ search: {} });
-  const mayAsk = everywhere("read_audit") || filters.target?.includes("/");
+  const canQuery = canEverywhere("read_audit") || filters.target?.includes("/");
   return (
     <Frame
-      name={t("title")}
+      documentTitle={t("title")}
       title={t("title")}
-      note={t("note")}
+      subtitle={t("note")}
       actions={
         <>
           {isFiltered && (
@@ -208,15 +208,15 @@ export default function Page() {
               {t("clear")}
             </Button>
           )}
-          {mayAsk && <Export filters={filters} />}
+          {canQuery && <ExportMenu filters={filters} />}
         </>
       }
     >
       <Filters
         values={filters}
-        set={(changed) => void navigate({ search: (before) => ({ ...before, ...changed }), replace: true })}
+        onChange={(changed) => void navigate({ search: (before) => ({ ...before, ...changed }), replace: true })}
       />
-      {mayAsk ? <Records filters={filters} clear={clear} /> : <Places />}
+      {canQuery ? <RecordTable filters={filters} clear={clear} /> : <ScopePicker />}
     </Frame>
   );
 }

@@ -1,8 +1,8 @@
 // Names for `action` and `outcome` of audit records.
-import { defineTexts, type Translate } from "../../i18n";
+import { defineMessages, type Translate } from "../../i18n";
 import { en, zh } from "./actionNames";
 
-export const actionTexts = defineTexts("audit.actions", { en, zh });
+export const actionMessages = defineMessages("audit.actions", { en, zh });
 
 export const actionName = (t: Translate<keyof typeof en>, action: string) =>
   action in en ? t(action as keyof typeof en) : action;
@@ -20,7 +20,7 @@ export const outcomes = [
   "timeout",
 ] as const;
 
-export const outcomeTexts = defineTexts("audit.outcomes", {
+export const outcomeMessages = defineMessages("audit.outcomes", {
   en: {
     done: "Done",
     permission_denied: "Permission denied",
@@ -48,6 +48,6 @@ export const outcomeTexts = defineTexts("audit.outcomes", {
 });
 
 export const outcomeName = (t: Translate<(typeof outcomes)[number]>, outcome: string) => {
-  const known = outcomes.find((one) => one === outcome);
+  const known = outcomes.find((candidate) => candidate === outcome);
   return known ? t(known) : outcome;
 };

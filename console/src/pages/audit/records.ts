@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { useInfiniteQuery, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../api/client";
+import { api, unwrap, type Schemas } from "../../api/client";
 import { dependsOnAnyCommit } from "../../api/dependencies";
 
 export interface Filters {
@@ -14,7 +14,7 @@ export interface Filters {
   only?: "config_changes" | "emergency";
 }
 
-export const queryOf = <T extends Filters>({ only, ...rest }: T) => ({ ...rest, ...(only && { [only]: true }) });
+export const toAuditQuery = <T extends Filters>({ only, ...rest }: T) => ({ ...rest, ...(only && { [only]: true }) });
 
 export type AuditRecord = Schemas["AuditRecord"];
 
@@ -22,22 +22,22 @@ export const isEmergency = ({ after }: AuditRecord) =>
   (after as Record<string, unknown> | undefined)?.["emergency"] === true;
 
 // The reason of an emergency, and the comment.
-export function whyOf({ after, comment }: AuditRecord): string {
+export function formatReason({ after, comment }: AuditRecord): string {
   const { reason } = (after ?? {}) as Record<string, unknown>;
-  return [reason, comment].filter((one) => typeof one === "string" && one !== "").join(" · ");
+  return [reason, comment].filter((comment) => typeof comment === "string" && comment !== "").join(" · ");
 }
 
 // The answer may also be lines of text, where one asks for that: see save.ts.
-const askRecords = (query: Filters & { limit: number; cursor?: string }, signal: AbortSignal) =>
-  ask(api.GET("/v1/audit", { params: { query: queryOf(query) }, signal })) as Promise<Schemas["AuditPage"]>;
+const fetchRecords = (query: Filters & { limit: number; cursor?: string }, signal: AbortSignal) =>
+  unwrap(api.GET("/v1/audit", { params: { query: toAuditQuery(query) }, signal })) as Promise<Schemas["AuditPage"]>;
 
-// Newest first, a page at a time. What comes in meanwhile is put before the first while `follows`: a table in whose
+// Newest first, a page at a time. What comes in meanwhile is put before the first while `isLive`: a table in whose
 // middle one reads stays as it is.
-export function useRecords(filters: Filters, follows: boolean) {
+export function useAuditRecords(filters: Filters, isLive: boolean) {
   const client = useQueryClient();
   const pages = useInfiniteQuery({
     queryKey: ["audit", filters],
-    queryFn: ({ pageParam, signal }) => askRecords({ ...filters, limit: 100, cursor: pageParam }, signal),
+    queryFn: ({ pageParam, signal }) => fetchRecords({ ...filters, limit: 100, cursor: pageParam }, signal),
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.next,
     meta: { live: false },
@@ -45,8 +45,8 @@ export function useRecords(filters: Filters, follows: boolean) {
   const known = pages.data?.pages.flatMap((page) => page.items) ?? [];
   const { data: latest } = useQuery({
     queryKey: ["audit", "first page", filters],
-    queryFn: ({ signal }) => askRecords({ ...filters, limit: 100 }, signal),
-    enabled: follows && pages.isSuccess && !filters.to,
+    queryFn: ({ signal }) => fetchRecords({ ...filters, limit: 100 }, signal),
+    enabled: isLive && pages.isSuccess && !filters.to,
     meta: dependsOnAnyCommit,
   });
   const added = latest?.items.filter((record) => record.id > (known[0]?.id ?? -1)) ?? [];

@@ -1,6 +1,6 @@
-import { api, ask } from "../../api/client";
-import { csvText, saveFile } from "../../components/saveFile";
-import { queryOf, type AuditRecord, type Filters } from "./records";
+import { api, unwrap } from "../../api/client";
+import { toCsv, saveFile } from "../../components/saveFile";
+import { toAuditQuery, type AuditRecord, type Filters } from "./records";
 
 const columns = [
   "time",
@@ -20,16 +20,16 @@ const columns = [
 ] as const;
 
 const csv = (records: AuditRecord[]) =>
-  csvText([columns, ...records.map((record) => columns.map((column) => record[column]))]);
+  toCsv([columns, ...records.map((record) => columns.map((column) => record[column]))]);
 
 // All records that match, not only those that are shown.
-export async function saveRecords(filters: Filters, format: "csv" | "json") {
+export async function exportRecords(filters: Filters, format: "csv" | "json") {
   const query = api.GET("/v1/audit", {
-    params: { query: queryOf(filters) },
+    params: { query: toAuditQuery(filters) },
     headers: { Accept: "application/x-ndjson" },
     parseAs: "text",
   });
-  const lines = ((await ask<unknown>(query)) as string).split("\n").filter(Boolean);
+  const lines = ((await unwrap<unknown>(query)) as string).split("\n").filter(Boolean);
   const name = `audit-${new Date().toISOString().slice(0, 10)}.${format}`;
   if (format === "json") saveFile(name, "application/json", `[\n${lines.join(",\n")}\n]\n`);
   else saveFile(name, "text/csv;charset=utf-8", csv(lines.map((line) => JSON.parse(line) as AuditRecord)));

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("audit", {
+export const messages = defineMessages("audit", {
   en: {
     title: "Audit log",
     note: "All changes, logins and refused requests",
@@ -24,7 +24,7 @@ export const texts = defineTexts("audit", {
     as_csv: "As CSV, for a spreadsheet",
     as_json: "As JSON",
     none: "No records",
-    none_so:
+    no_matches:
       "No records match these filters. For a target, enter the environment and application, such as prod/order-service.",
     more: "Loading older records",
     end: "No older records",
@@ -45,9 +45,9 @@ export const texts = defineTexts("audit", {
     open_config: "Open config",
     by_same: "All records for {{actor}}",
     on_same: "All records for this target",
-    no_right: "To view the audit log, ask an administrator for the Auditor role.",
+    access_denied: "To view the audit log, ask an administrator for the Auditor role.",
     choose: "Select a scope",
-    choose_why: "You can view records in these scopes:",
+    choose_explanation: "You can view records in these scopes:",
   },
   zh: {
     title: "审计日志",
@@ -72,7 +72,7 @@ export const texts = defineTexts("audit", {
     as_csv: "CSV（可用表格软件打开）",
     as_json: "JSON",
     none: "没有记录",
-    none_so: "没有符合筛选条件的记录。对象请填写环境和应用，例如 prod/order-service。",
+    no_matches: "没有符合筛选条件的记录。对象请填写环境和应用，例如 prod/order-service。",
     more: "正在加载更早的记录",
     end: "已显示全部记录",
     archived: "更早的记录来自归档。",
@@ -91,14 +91,14 @@ export const texts = defineTexts("audit", {
     open_config: "打开配置",
     by_same: "{{actor}} 的全部记录",
     on_same: "该对象的全部记录",
-    no_right: "如需查看审计日志，请向管理员申请审计角色。",
+    access_denied: "如需查看审计日志，请向管理员申请审计角色。",
     choose: "请选择查看范围",
-    choose_why: "您可以查看以下范围的记录：",
+    choose_explanation: "您可以查看以下范围的记录：",
   },
 });
 
 // Members of `before` and `after`. Others are shown by their own names.
-export const fieldTexts = defineTexts("audit.fields", {
+export const fieldMessages = defineMessages("audit.fields", {
   en: {
     version: "Release",
     revision: "Revision",

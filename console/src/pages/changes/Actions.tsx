@@ -3,50 +3,50 @@ import { ActionIcon, Button, Menu } from "@mantine/core";
 import { IconDots, IconPencil, IconTrash } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, type OpenedRequest, type RequestRights } from "../../api/changeRequests";
+import { reviewChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
-import { notifyFailed } from "../../components/notify";
-import { useTexts } from "../../i18n";
-import { RollBackButton } from "../../rollback/RollBackButton";
-import { mayEditContent, variantOf, type Step } from "./nextStep";
-import { texts } from "./texts";
+import { notifyError } from "../../components/notify";
+import { useMessages } from "../../i18n";
+import { RollbackButton } from "../../rollback/RollBackButton";
+import { canEditContent, buttonVariant, type NextStep } from "./nextStep";
+import { messages } from "./texts";
 
 interface Props {
-  request: OpenedRequest;
-  rights: RequestRights;
-  next: Step;
-  edit: () => void;
+  request: ChangeRequestDetail;
+  permissions: RequestPermissions;
+  next: NextStep;
+  onEdit: () => void;
 }
 
-export function Actions({ request, rights, next, edit }: Props) {
-  const t = useTexts(texts);
+export function RequestActions({ request, permissions, next, onEdit }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const [isAsked, setAsked] = useState(false);
-  const show = () => client.invalidateQueries({ queryKey: ["change-requests"] });
+  const [isConfirming, setConfirming] = useState(false);
+  const refresh = () => client.invalidateQueries({ queryKey: ["change-requests"] });
   const withdraw = useMutation({
-    mutationFn: () => reviewRequest(request, { verdict: "withdraw" }),
-    onError: notifyFailed,
+    mutationFn: () => reviewChangeRequest(request, { verdict: "withdraw" }),
+    onError: notifyError,
     onSettled: () => {
-      setAsked(false);
-      return show();
+      setConfirming(false);
+      return refresh();
     },
   });
   return (
     <>
-      {mayEditContent(request, rights) && (
-        <Button variant={variantOf("edit", next)} leftSection={<IconPencil size={16} />} onClick={edit}>
+      {canEditContent(request, permissions) && (
+        <Button variant={buttonVariant("edit", next)} leftSection={<IconPencil size={16} />} onClick={onEdit}>
           {t("edit")}
         </Button>
       )}
-      {request.published_revision && rights.mayRollBack && <RollBackButton revision={request.published_revision} />}
-      {rights.mayWithdraw && (
+      {request.published_revision && permissions.canRollBack && <RollbackButton revision={request.published_revision} />}
+      {permissions.canWithdraw && (
         <ConfirmPopover
-          opened={isAsked}
-          close={() => setAsked(false)}
-          question={t("withdraw_question")}
-          action={t("withdraw")}
-          act={() => withdraw.mutate()}
-          isBusy={withdraw.isPending}
+          opened={isConfirming}
+          onClose={() => setConfirming(false)}
+          message={t("withdraw_question")}
+          confirmLabel={t("withdraw")}
+          onConfirm={() => withdraw.mutate()}
+          isLoading={withdraw.isPending}
         >
           <span>
             <Menu position="bottom-end">
@@ -56,7 +56,7 @@ export function Actions({ request, rights, next, edit }: Props) {
                 </ActionIcon>
               </Menu.Target>
               <Menu.Dropdown>
-                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setConfirming(true)}>
                   {t("withdraw")}
                 </Menu.Item>
               </Menu.Dropdown>

@@ -2,30 +2,30 @@ import { useEffect, useRef, useState, type ReactNode } from "react";
 import { Button, Group, Textarea } from "@mantine/core";
 import { getHotkeyHandler } from "@mantine/hooks";
 
-import type { OpenedRequest } from "../../api/changeRequests";
+import type { ChangeRequestDetail } from "../../api/changeRequests";
 import type { Schemas } from "../../api/client";
-import { Failure } from "../../components/Failure";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../components/Failure";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 import { useReview } from "./useReview";
 
 interface Props {
-  request: OpenedRequest;
-  about: Pick<Schemas["Review"], "address" | "line" | "thread">;
+  request: ChangeRequestDetail;
+  target: Pick<Schemas["Review"], "address" | "line" | "thread">;
   label: string;
-  close: () => void;
+  onClose: () => void;
   children?: ReactNode; // further fields
 }
 
 // A new comment on a config, or a reply.
-export function CommentForm({ request, about, label, close, children }: Props) {
-  const t = useTexts(texts);
+export function CommentForm({ request, target, label, onClose, children }: Props) {
+  const t = useMessages(messages);
   const [text, setText] = useState("");
   const review = useReview(request);
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []); // autoFocus is too early inside a difference
   const isReady = text.trim() !== "" && !review.isPending;
-  const send = () => isReady && review.mutate({ verdict: "comment", text, ...about }, { onSuccess: close });
+  const send = () => isReady && review.mutate({ verdict: "comment", text, ...target }, { onSuccess: onClose });
   return (
     <div>
       <Textarea
@@ -38,10 +38,10 @@ export function CommentForm({ request, about, label, close, children }: Props) {
         autosize
         minRows={2}
       />
-      {review.error && <Failure error={review.error} />}
+      {review.error && <ErrorAlert error={review.error} />}
       <Group gap="xs" mt={6} justify="flex-end">
         {children}
-        <Button size="xs" variant="default" onClick={close}>
+        <Button size="xs" variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
         <Button size="xs" variant="light" onClick={send} loading={review.isPending} disabled={!text.trim()}>

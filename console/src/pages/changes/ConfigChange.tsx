@@ -3,56 +3,56 @@ import { Alert, Badge, Box, Button, Group, NumberInput, Skeleton, Stack, Text } 
 import { useQuery } from "@tanstack/react-query";
 
 import {
-  applicationsOf,
+  getRequestApplications,
   isClosed,
-  useMayComment,
-  type OpenedRequest,
-  type Proposed,
+  useCanComment,
+  type ChangeRequestDetail,
+  type ProposedConfig,
   type ReviewEvent,
 } from "../../api/changeRequests";
-import { parseKey } from "../../api/keys";
+import { parseAddress } from "../../api/keys";
 import { ApplicationName } from "../../components/ApplicationName";
-import { Failure } from "../../components/Failure";
+import { ErrorAlert } from "../../components/Failure";
 import { ConfigLink } from "../../components/links";
-import { Difference } from "../../editor/Difference";
-import type { DifferenceProps } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { Diff } from "../../editor/Difference";
+import type { DiffProps } from "../../editor/types";
+import { useMessages } from "../../i18n";
 import { releaseQuery } from "../config/data";
 import { CommentForm } from "./CommentForm";
-import { texts } from "./texts";
-import { beginsThread, Thread } from "./Thread";
+import { messages } from "./texts";
+import { startsThread, CommentThread } from "./Thread";
 
 interface Props {
-  request: OpenedRequest;
-  config: Proposed;
+  request: ChangeRequestDetail;
+  config: ProposedConfig;
 }
 
 // The texts to compare, if there are any. Of a published request: what it has changed then.
 function useSides({ request, config }: Props): { sides?: { before: string; after: string }; error?: Error | null } {
-  const { address: key, base_release: base } = config;
-  const version = config.delete ? 0 : (config.release ?? 0);
-  const isWanted = request.status === "published" && !config.masked;
-  const before = useQuery({ ...releaseQuery(parseKey(key), base), enabled: isWanted && base > 0 });
-  const after = useQuery({ ...releaseQuery(parseKey(key), version), enabled: isWanted && version > 0 });
+  const { address, base_release: base } = config;
+  const release = config.delete ? 0 : (config.release ?? 0);
+  const isEnabled = request.status === "published" && !config.masked;
+  const before = useQuery({ ...releaseQuery(parseAddress(address), base), enabled: isEnabled && base > 0 });
+  const after = useQuery({ ...releaseQuery(parseAddress(address), release), enabled: isEnabled && release > 0 });
   if (config.masked || (request.status === "withdrawn" && config.content === undefined)) return {};
-  if (!isWanted) return { sides: { before: config.published_content ?? "", after: config.content ?? "" } };
-  const isThere = (base === 0 || before.data) && (version === 0 || after.data);
-  if (!isThere) return { error: before.error ?? after.error };
+  if (!isEnabled) return { sides: { before: config.published_content ?? "", after: config.content ?? "" } };
+  const isLoaded = (base === 0 || before.data) && (release === 0 || after.data);
+  if (!isLoaded) return { error: before.error ?? after.error };
   return { sides: { before: before.data?.content ?? "", after: after.data?.content ?? "" } };
 }
 
 type ChangedProps = Props &
   ReturnType<typeof useSides> &
-  Pick<DifferenceProps, "pickLine" | "notes" | "unfoldedLines" | "onShown">;
+  Pick<DiffProps, "onLineClick" | "notes" | "unfoldedLines" | "onRendered">;
 
-function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
-  const t = useTexts(texts);
+function ConfigDiff({ request, config, sides, error, ...comments }: ChangedProps) {
+  const t = useMessages(messages);
   if (config.masked) return <Alert py="xs">{t("masked")}</Alert>;
   if (request.status === "withdrawn" && !sides) return <Text size="sm">{t("not_kept")}</Text>;
-  if (!sides) return error ? <Failure error={error} /> : <Skeleton h={80} />;
+  if (!sides) return error ? <ErrorAlert error={error} /> : <Skeleton h={80} />;
   const live = isClosed(request) ? config.base_release : config.published_release;
   return (
-    <Difference
+    <Diff
       {...sides}
       {...comments}
       format={config.format ?? "text"}
@@ -65,10 +65,10 @@ function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
 }
 
 // Only in a request over several applications, whose parts get their approvals from different users.
-function ApprovalsOfConfig({ request, config }: Pick<Props, "request" | "config">) {
-  const t = useTexts(texts);
+function ConfigApprovals({ request, config }: Pick<Props, "request" | "config">) {
+  const t = useMessages(messages);
   const { approvals = [], approvals_needed: needed = 0 } = config;
-  const hasParts = Boolean(request.other_configs) || applicationsOf(request).length > 1;
+  const hasParts = Boolean(request.other_configs) || getRequestApplications(request).length > 1;
   if (request.status !== "open" || !hasParts || needed === 0) return null;
   return (
     <Badge color={approvals.length >= needed ? "teal" : "caution"} title={approvals.join(", ")}>
@@ -79,7 +79,7 @@ function ApprovalsOfConfig({ request, config }: Pick<Props, "request" | "config"
 
 // What the publish changes besides the text.
 function OtherChanges({ config }: Pick<Props, "config">) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { format: after, published_format: before, secret, published_secret: wasSecret } = config;
   const notes: string[] = [];
   if (before && after && before !== after) notes.push(t("format_changes", { before, after }));
@@ -99,7 +99,7 @@ function OtherChanges({ config }: Pick<Props, "config">) {
 
 // For a comment on the whole config, and for users who do not click a line.
 function NewComment({ request, config }: Props) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const [line, setLine] = useState<number | "" | null>(null); // "": the whole config; null: the form is closed
   if (line === null) {
     return (
@@ -111,9 +111,9 @@ function NewComment({ request, config }: Props) {
   return (
     <CommentForm
       request={request}
-      about={{ address: config.address, ...(line !== "" && { line }) }}
-      label={t("comment_on", { name: parseKey(config.address).name })}
-      close={() => setLine(null)}
+      target={{ address: config.address, ...(line !== "" && { line }) }}
+      label={t("comment_on", { name: parseAddress(config.address).name })}
+      onClose={() => setLine(null)}
     >
       <NumberInput
         aria-label={t("line_field")}
@@ -131,32 +131,32 @@ function NewComment({ request, config }: Props) {
 }
 
 // One config of a request: what changes, and what is said about its lines.
-export function ConfigChange({ request, config, onShown }: Props & { onShown: () => void }) {
-  const t = useTexts(texts);
-  const key = parseKey(config.address);
+export function ConfigChange({ request, config, onRendered }: Props & { onRendered: () => void }) {
+  const t = useMessages(messages);
+  const address = parseAddress(config.address);
   const { sides, error } = useSides({ request, config });
   // The lines with a new comment, and the request as it was then: the contents may change while the user types.
-  const [picked, setPicked] = useState<ReadonlyMap<number, OpenedRequest>>(new Map());
-  const threads = request.events.filter((event) => beginsThread(event) && event.address === config.address);
-  const lineOf = (first: ReviewEvent) => (sides && !config.delete ? first.current_line : undefined);
-  const lines = threads.flatMap((first) => lineOf(first) ?? []);
-  const mayComment = useMayComment(request);
+  const [picked, setPicked] = useState<ReadonlyMap<number, ChangeRequestDetail>>(new Map());
+  const threads = request.events.filter((event) => startsThread(event) && event.address === config.address);
+  const getLine = (first: ReviewEvent) => (sides && !config.delete ? first.current_line : undefined);
+  const lines = threads.flatMap((first) => getLine(first) ?? []);
+  const canComment = useCanComment(request);
   const noteAt = (line: number): ReactNode => {
     const seen = picked.get(line);
-    const close = () => setPicked((all) => new Map([...all].filter(([each]) => each !== line)));
+    const close = () => setPicked((all) => new Map([...all].filter(([item]) => item !== line)));
     return (
       <Stack gap={6}>
         {threads
-          .filter((first) => lineOf(first) === line)
+          .filter((first) => getLine(first) === line)
           .map((first) => (
-            <Thread key={first.id} request={request} first={first} isAtLine />
+            <CommentThread key={first.id} request={request} first={first} isAtLine />
           ))}
         {seen && (
           <CommentForm
             request={seen}
-            about={{ address: config.address, line }}
-            label={t("comment_on", { name: key.name })}
-            close={close}
+            target={{ address: config.address, line }}
+            label={t("comment_on", { name: address.name })}
+            onClose={close}
           />
         )}
       </Stack>
@@ -166,8 +166,8 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
     <Box component="section" aria-label={config.address} id={config.address} style={{ scrollMarginTop: 72 }}>
       <Group gap="xs" mb={6}>
         <Text size="sm" fw={600} component="h2">
-          <ApplicationName name={key.app} /> / {key.cluster !== "default" && `${key.cluster} / `}
-          <ConfigLink to={key} />
+          <ApplicationName name={address.app} /> / {address.cluster !== "default" && `${address.cluster} / `}
+          <ConfigLink to={address} />
         </Text>
         {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
         {!config.delete && config.base_release === 0 && <Badge color="teal">{t("is_new")}</Badge>}
@@ -175,28 +175,28 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
           <Badge color="gray">{t("new_format", { after: config.format })}</Badge>
         )}
         {config.outdated && <Badge color="caution">{t("outdated")}</Badge>}
-        <ApprovalsOfConfig request={request} config={config} />
+        <ConfigApprovals request={request} config={config} />
       </Group>
       <OtherChanges config={config} />
-      <Changed
+      <ConfigDiff
         request={request}
         config={config}
         sides={sides}
         error={error}
-        pickLine={
-          mayComment && !config.delete ? (line) => setPicked((all) => new Map([[line, request], ...all])) : undefined
+        onLineClick={
+          canComment && !config.delete ? (line) => setPicked((all) => new Map([[line, request], ...all])) : undefined
         }
         notes={new Map([...lines, ...picked.keys()].map((line) => [line, noteAt(line)]))}
         unfoldedLines={lines}
-        onShown={onShown}
+        onRendered={onRendered}
       />
       <Stack gap="xs" mt="xs">
         {threads
-          .filter((first) => !lineOf(first))
+          .filter((first) => !getLine(first))
           .map((first) => (
-            <Thread key={first.id} request={request} first={first} />
+            <CommentThread key={first.id} request={request} first={first} />
           ))}
-        {mayComment && <NewComment request={request} config={config} />}
+        {canComment && <NewComment request={request} config={config} />}
       </Stack>
     </Box>
   );

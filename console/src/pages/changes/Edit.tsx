@@ -2,38 +2,38 @@ import { useRef, useState } from "react";
 import { Alert, Badge, Box, Button, Group, Loader, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { updateRequest, type NewItem, type OpenedRequest, type Proposed } from "../../api/changeRequests";
-import { parseKey } from "../../api/keys";
-import { Failure } from "../../components/Failure";
+import { updateChangeRequest, type ProposedConfigInput, type ChangeRequestDetail, type ProposedConfig } from "../../api/changeRequests";
+import { parseAddress } from "../../api/keys";
+import { ErrorAlert } from "../../components/Failure";
 import { Editor } from "../../editor/Editor";
-import { useTexts } from "../../i18n";
-import { newestQuery, releaseQuery } from "../config/data";
-import { texts } from "./texts";
+import { useMessages } from "../../i18n";
+import { latestReleaseQuery, releaseQuery } from "../config/data";
+import { messages } from "./texts";
 
-interface Started {
-  config: Proposed;
+interface EditState {
+  config: ProposedConfig;
   text: string;
   live: number; // the revision that it replaces; 0: nothing is published
-  joined: number; // the version that was published since, and is joined with the text
+  mergedRelease: number; // the version that was published since, and is joined with the text
 }
 
 // The initial texts. If one of the configs was published in the meantime, both changes are merged.
-function useStarted(request: OpenedRequest) {
+function useInitialEdits(request: ChangeRequestDetail) {
   return useQuery({
     queryKey: ["change-requests", request.number, "edit", request.revision],
-    queryFn: async ({ client }): Promise<Started[]> => {
-      const { join } = await import("../../editor/merge");
+    queryFn: async ({ client }): Promise<EditState[]> => {
+      const { mergeKeepingBoth } = await import("../../editor/merge");
       return Promise.all(
         request.configs.map(async (config) => {
-          const key = parseKey(config.address);
-          const newest = await client.fetchQuery(newestQuery(key));
-          const there = newest && !newest.deleted ? newest : null;
-          const start = { config, text: config.content ?? "", live: there?.revision ?? 0, joined: 0 };
-          if (!config.outdated || !there || config.delete) return start;
-          const contentOf = async (version: number) =>
-            version > 0 ? (await client.ensureQueryData(releaseQuery(key, version))).content : "";
-          const [base, theirs] = await Promise.all([contentOf(config.base_release), contentOf(there.release)]);
-          return { ...start, text: join(base, theirs, start.text), joined: there.release };
+          const address = parseAddress(config.address);
+          const latest = await client.fetchQuery(latestReleaseQuery(address));
+          const existing = latest && !latest.deleted ? latest : null;
+          const start = { config, text: config.content ?? "", live: existing?.revision ?? 0, mergedRelease: 0 };
+          if (!config.outdated || !existing || config.delete) return start;
+          const getContent = async (release: number) =>
+            release > 0 ? (await client.ensureQueryData(releaseQuery(address, release))).content : "";
+          const [base, theirs] = await Promise.all([getContent(config.base_release), getContent(existing.release)]);
+          return { ...start, text: mergeKeepingBoth(base, theirs, start.text), mergedRelease: existing.release };
         }),
       );
     },
@@ -43,19 +43,19 @@ function useStarted(request: OpenedRequest) {
   });
 }
 
-export function Edit({ request, close }: { request: OpenedRequest; close: () => void }) {
-  const t = useTexts(texts);
+export function EditForm({ request, onClose }: { request: ChangeRequestDetail; onClose: () => void }) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const [title, setTitle] = useState(request.title);
   const [description, setDescription] = useState(request.description);
-  const typed = useRef(new Map<string, () => string>());
-  const started = useStarted(request);
+  const input = useRef(new Map<string, () => string>());
+  const started = useInitialEdits(request);
 
   const save = useMutation({
     mutationFn: () => {
-      const items = (started.data ?? []).map(({ config, text, live }): NewItem => {
+      const items = (started.data ?? []).map(({ config, text, live }): ProposedConfigInput => {
         if (config.delete) return { address: config.address, delete: true, if_match: live };
-        const content = typed.current.get(config.address)?.() ?? text;
+        const content = input.current.get(config.address)?.() ?? text;
         const { address, format, secret } = config;
         return { address, content, format, secret, if_match: live, empty: content.trim() === "" || undefined };
       });
@@ -63,11 +63,11 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
         const config = request.configs[index];
         return config?.delete || (item.content === config?.content && !config?.outdated);
       });
-      return updateRequest(request, { title, description, ...(!isSame && { configs: items }) });
+      return updateChangeRequest(request, { title, description, ...(!isSame && { configs: items }) });
     },
     onSuccess: async () => {
       await client.invalidateQueries({ queryKey: ["change-requests"] });
-      close();
+      onClose();
     },
   });
 
@@ -87,9 +87,9 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
         autosize
         minRows={2}
       />
-      {started.error && <Failure error={started.error} retry={() => void started.refetch()} />}
+      {started.error && <ErrorAlert error={started.error} onRetry={() => void started.refetch()} />}
       {!started.data && !started.error && <Loader />}
-      {started.data?.map(({ config, text, joined }) => (
+      {started.data?.map(({ config, text, mergedRelease }) => (
         <section key={config.address} aria-label={config.address}>
           <Group gap="xs" mb={6}>
             <Text size="sm" fw={600} className="mono">
@@ -97,9 +97,9 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
             </Text>
             {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
           </Group>
-          {joined > 0 && (
+          {mergedRelease > 0 && (
             <Alert color="yellow" py="xs" mb="xs">
-              {t("joined", { version: joined })}
+              {t("joined", { version: mergedRelease })}
             </Alert>
           )}
           {!config.delete && (
@@ -110,19 +110,19 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
                 text={text}
                 format={config.format ?? "text"}
                 label={t("text_of", { key: config.address })}
-                onChange={(now) => typed.current.set(config.address, now)}
+                onChange={(now) => input.current.set(config.address, now)}
                 {...(text.split("\n").length > 24 && { height: "26rem" })}
               />
             </Box>
           )}
         </section>
       ))}
-      {save.error && <Failure error={save.error} />}
+      {save.error && <ErrorAlert error={save.error} />}
       <Group justify="flex-end">
         <Text size="sm" c="dimmed" mr="auto">
-          {t("edit_advice")}
+          {t("edit_help")}
         </Text>
-        <Button variant="default" onClick={close}>
+        <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
         <Button onClick={() => save.mutate()} loading={save.isPending} disabled={!started.data || !title.trim()}>

@@ -1,16 +1,16 @@
 import { Box, Text, Title } from "@mantine/core";
 
-import type { OpenedRequest, ReviewEvent } from "../../api/changeRequests";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
-import { beginsThread, Said, Thread } from "./Thread";
+import type { ChangeRequestDetail, ReviewEvent } from "../../api/changeRequests";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
+import { startsThread, CommentText, CommentThread } from "./Thread";
 
 // All that has happened to a request. Comments on its configs stand at these.
-export function History({ request }: { request: OpenedRequest }) {
-  const t = useTexts(texts);
+export function EventTimeline({ request }: { request: ChangeRequestDetail }) {
+  const t = useMessages(messages);
   const isHere = (event: ReviewEvent) =>
-    event.what !== "comment" || (beginsThread(event) && !request.configs.some(({ address }) => address === event.address));
+    event.what !== "comment" || (startsThread(event) && !request.configs.some(({ address }) => address === event.address));
   return (
     <section>
       <Title order={2} mb="xs">
@@ -24,19 +24,19 @@ export function History({ request }: { request: OpenedRequest }) {
                 {event.address}
               </Text>
             )}
-            {beginsThread(event) ? (
-              <Thread request={request} first={event} />
+            {startsThread(event) ? (
+              <CommentThread request={request} first={event} />
             ) : (
               <>
                 <Text size="sm">
                   <b>{event.user}</b> {t(`event_${event.what}`)}{" "}
                   <Text span size="xs" c="dimmed">
-                    <Time at={event.time} />
+                    <RelativeTime at={event.time} />
                   </Text>
                 </Text>
                 {event.text && (
                   <Box ml="md">
-                    <Said event={event} />
+                    <CommentText event={event} />
                   </Box>
                 )}
               </>

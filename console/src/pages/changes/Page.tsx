@@ -9,26 +9,26 @@ import {
   useWaitingRequests,
   type ChangeRequest,
 } from "../../api/changeRequests";
-import { parseKey } from "../../api/keys";
+import { parseAddress } from "../../api/keys";
 import { useUser } from "../../api/session";
 import { useApplicationLabel } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { Failure } from "../../components/Failure";
+import { ErrorAlert } from "../../components/Failure";
 import { AnchorLink, ButtonLink } from "../../components/links";
-import { ShowMore } from "../../components/More";
+import { LoadMoreButton } from "../../components/More";
 import { Page as Frame } from "../../components/Page";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { Approvals, Status } from "./Status";
-import { texts } from "./texts";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { ApprovalsBadge, StatusBadge } from "./Status";
+import { messages } from "./texts";
 
 const route = getRouteApi("/changes");
 
-const linkOf = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params: { number: String(number) } }) as const;
+const requestLink = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params: { number: String(number) } }) as const;
 
 export default function Page() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const applicationLabel = useApplicationLabel();
   const { name: user } = useUser();
   const { show } = route.useSearch();
@@ -40,27 +40,27 @@ export default function Page() {
   const hasMore = show === "closed" && closed.hasNextPage;
 
   const toReview = useWaitingRequests();
-  const mine = (open.data ?? []).filter((one) => one.author === user);
+  const mine = (open.data ?? []).filter((item) => item.author === user);
   const rows = show === "review" ? toReview : show === "mine" ? mine : data;
   const columns: Column<ChangeRequest>[] = [
-    { id: "number", title: t("number"), width: 70, wide: true, sort: (one) => one.number, cell: (one) => one.number },
+    { id: "number", title: t("number"), width: 70, hideOnMobile: true, sortValue: (request) => request.number, cell: (request) => request.number },
     {
       id: "title",
       title: t("request"),
-      sort: (one) => one.title,
-      cell: (one) => (
-        <AnchorLink {...linkOf(one)} inherit title={one.title}>
-          {one.title}
+      sortValue: (request) => request.title,
+      cell: (request) => (
+        <AnchorLink {...requestLink(request)} inherit title={request.title}>
+          {request.title}
         </AnchorLink>
       ),
     },
     {
       id: "configs",
       title: t("configs"),
-      wide: true,
+      hideOnMobile: true,
       cell: ({ configs }) => {
         const names = configs
-          .map(({ address }) => parseKey(address))
+          .map(({ address }) => parseAddress(address))
           .map(({ app, name }) => `${applicationLabel(app)} / ${name}`);
         return (
           <span title={names.join("\n")}>
@@ -73,23 +73,23 @@ export default function Page() {
       id: "environment",
       title: t("environment"),
       width: 110,
-      sort: (one) => one.environment,
-      cell: (one) => <EnvironmentBadge name={one.environment} />,
+      sortValue: (request) => request.environment,
+      cell: (request) => <EnvironmentBadge name={request.environment} />,
     },
-    { id: "author", title: t("author"), width: 120, wide: true, sort: (one) => one.author, cell: (one) => one.author },
+    { id: "author", title: t("author"), width: 120, hideOnMobile: true, sortValue: (request) => request.author, cell: (request) => request.author },
     {
       id: "state",
       title: t("approvals"),
       width: 150,
-      cell: (one) => (one.status === "open" ? <Approvals request={one} /> : <Status request={one} />),
+      cell: (request) => (request.status === "open" ? <ApprovalsBadge request={request} /> : <StatusBadge request={request} />),
     },
     {
       id: "updated",
       title: t("updated"),
       width: 140,
-      wide: true,
-      sort: (one) => one.updated,
-      cell: (one) => <Time at={one.updated} />,
+      hideOnMobile: true,
+      sortValue: (request) => request.updated,
+      cell: (request) => <RelativeTime at={request.updated} />,
     },
   ];
   const options = [
@@ -99,7 +99,7 @@ export default function Page() {
     { value: "closed", label: t("closed") },
   ];
   return (
-    <Frame title={t("title")} name={t("title")} note={t("note")}>
+    <Frame title={t("title")} documentTitle={t("title")} subtitle={t("note")}>
       <SegmentedControl
         size="xs"
         mb="md"
@@ -110,14 +110,14 @@ export default function Page() {
           void navigate({ search: value === "all" ? {} : { show: value as typeof show }, replace: true })
         }
       />
-      {error && (!rows || closed.isFetchNextPageError) && <Failure error={error} retry={() => void refetch()} />}
+      {error && (!rows || closed.isFetchNextPageError) && <ErrorAlert error={error} onRetry={() => void refetch()} />}
       {!rows && !error && <Loader display="block" />}
       {rows?.length === 0 && !hasMore && (
         <EmptyState
           mt="xl"
           icon={<IconGitPullRequest size={36} stroke={1.5} />}
           title={t("none")}
-          description={<Text size="sm">{t("none_advice")}</Text>}
+          description={<Text size="sm">{t("none_help")}</Text>}
         >
           <ButtonLink mt="md" variant="light" to="/apps">
             {t("applications")}
@@ -129,11 +129,11 @@ export default function Page() {
           label={t("title")}
           columns={columns}
           rows={rows}
-          id={(one) => String(one.number)}
-          open={(one) => void navigate(linkOf(one))}
+          id={(request) => String(request.number)}
+          onRowClick={(request) => void navigate(requestLink(request))}
         />
       )}
-      {hasMore && <ShowMore of={closed} />}
+      {hasMore && <LoadMoreButton query={closed} />}
     </Frame>
   );
 }

@@ -3,73 +3,73 @@ import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput }
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
-import { configsOf, publishRequest, type OpenedRequest } from "../../api/changeRequests";
-import { useRules } from "../../api/rules";
-import { Failure } from "../../components/Failure";
-import { StepsNotice, useFollowRollout } from "../../components/gray/rollouts";
-import { useTexts } from "../../i18n";
-import { ruleOf, toChange, withoutSteps } from "../config/gray/rule";
+import { getRequestConfigNames, publishChangeRequest, type ChangeRequestDetail } from "../../api/changeRequests";
+import { usePublishRules } from "../../api/rules";
+import { ErrorAlert } from "../../components/Failure";
+import { StepsNotice, useAnnounceRollout } from "../../components/gray/rollouts";
+import { useMessages } from "../../i18n";
+import { toRuleForm, toChange, withoutSteps } from "../config/gray/rule";
 import { RuleFields } from "../config/gray/RuleFields";
 import { StepFields } from "../config/gray/StepFields";
-import { texts as grayTexts } from "../config/gray/texts";
-import { useObstacles } from "./obstacles";
-import { texts } from "./texts";
+import { messages as grayMessages } from "../config/gray/texts";
+import { usePublishBlockers } from "./obstacles";
+import { messages } from "./texts";
 
 interface Props {
-  request: OpenedRequest;
-  mayEmergency: boolean;
-  close: () => void;
+  request: ChangeRequestDetail;
+  canPublishEmergency: boolean;
+  onClose: () => void;
 }
 
 type When = "now" | "later" | "gray";
 
 // Now, at a time, or for some instances first; or in an emergency: then what is missing is skipped.
-export function Publish({ request, mayEmergency, close }: Props) {
-  const t = useTexts(texts);
-  const ofGray = useTexts(grayTexts);
+export function PublishDialog({ request, canPublishEmergency, onClose }: Props) {
+  const t = useMessages(messages);
+  const tGray = useMessages(grayMessages);
   const client = useQueryClient();
-  const obstacles = useObstacles(request);
+  const blockers = usePublishBlockers(request);
   const isOutdated = request.configs.some((config) => config.outdated);
   const [when, setWhen] = useState<When>("now");
   const isLater = when === "later";
   const [at, setAt] = useState("");
-  const followRollout = useFollowRollout();
-  const apps = configsOf(request);
-  const { steps } = useRules()(request.environment, ...apps);
-  const [typed, setRule] = useState(ruleOf(undefined, steps ?? defaultSteps));
-  const lacksApprovals = Boolean(request.approvals_missing); // automatic steps need them
-  const rule = lacksApprovals ? withoutSteps(typed) : typed;
+  const announceRollout = useAnnounceRollout();
+  const apps = getRequestConfigNames(request);
+  const { steps } = usePublishRules()(request.environment, ...apps);
+  const [input, setRule] = useState(toRuleForm(undefined, steps ?? defaultSteps));
+  const needsApprovals = Boolean(request.approvals_missing); // automatic steps need them
+  const rule = needsApprovals ? withoutSteps(input) : input;
   // The other instances keep what is published.
-  const mayBeGray = request.configs.every((config) => !config.delete && config.published_release > 0);
+  const canBeGray = request.configs.every((config) => !config.delete && config.published_release > 0);
   const [reason, setReason] = useState("");
-  const isBlocked = !isLater && obstacles.length > 0;
-  const isEmergency = isBlocked && mayEmergency && !isOutdated;
+  const isBlocked = !isLater && blockers.length > 0;
+  const isEmergency = isBlocked && canPublishEmergency && !isOutdated;
 
   const publish = useMutation({
     mutationFn: () => {
-      const how = {
+      const options = {
         now: () => ({}),
         later: () => ({ at: new Date(at).toISOString() }),
         gray: () => ({
           gray: { name: rule.name.trim(), ...toChange(rule) },
         }),
       }[when]();
-      return publishRequest(request, how, isEmergency ? reason : undefined);
+      return publishChangeRequest(request, options, isEmergency ? reason : undefined);
     },
     onSuccess: (done) => {
       // The page of the request shows the picture of its rollout itself.
-      if ("published" in done && Array.isArray(done.published)) followRollout({ published: done.published });
-      close();
+      if ("published" in done && Array.isArray(done.published)) announceRollout({ published: done.published });
+      onClose();
     },
     onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     publish.mutate();
   };
   return (
-    <Modal opened onClose={close} title={t("publish")} size={when === "gray" ? "lg" : "md"}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("publish")} size={when === "gray" ? "lg" : "md"}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="md">
           <SegmentedControl
             aria-label={t("when")}
@@ -78,7 +78,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
             data={[
               { value: "now", label: t("publish_now") },
               { value: "later", label: t("publish_at") },
-              ...(mayBeGray ? [{ value: "gray", label: t("publish_gray") }] : []),
+              ...(canBeGray ? [{ value: "gray", label: t("publish_gray") }] : []),
             ]}
           />
           {isLater && (
@@ -94,21 +94,21 @@ export function Publish({ request, mayEmergency, close }: Props) {
             <>
               <RuleFields
                 rule={rule}
-                change={setRule}
-                keys={request.configs.map(({ address }) => address)}
+                onChange={setRule}
+                configs={request.configs.map(({ address }) => address)}
                 group={request.number}
               />
-              {!lacksApprovals && <StepFields rule={rule} change={setRule} />}
+              {!needsApprovals && <StepFields rule={rule} onChange={setRule} />}
               <Text size="sm" c="dimmed">
-                {ofGray("request_advice")}
+                {tGray("request_help")}
               </Text>
             </>
           )}
           {when !== "gray" && !isEmergency && <StepsNotice environments={[request.environment]} apps={apps} />}
-          {obstacles.length > 0 && (
+          {blockers.length > 0 && (
             <Alert color="yellow" py="xs">
-              {obstacles.map((one) => (
-                <div key={one}>{one}</div>
+              {blockers.map((item) => (
+                <div key={item}>{item}</div>
               ))}
             </Alert>
           )}
@@ -122,13 +122,13 @@ export function Publish({ request, mayEmergency, close }: Props) {
                 required
               />
               <Text size="sm" c="dimmed">
-                {t("emergency_advice")}
+                {t("emergency_help")}
               </Text>
             </>
           )}
-          {publish.error && <Failure error={publish.error} />}
+          {publish.error && <ErrorAlert error={publish.error} />}
           <Group justify="end">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button

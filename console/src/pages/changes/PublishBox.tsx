@@ -2,33 +2,33 @@ import { useState } from "react";
 import { Button, Group, Text, ThemeIcon } from "@mantine/core";
 import { IconCheck, IconClock } from "@tabler/icons-react";
 
-import { unscheduleRequest, type OpenedRequest, type RequestRights } from "../../api/changeRequests";
+import { unscheduleChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
 import { isRollout } from "../../api/gray";
-import { notifyFailed } from "../../components/notify";
-import { exactTime } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { variantOf, type Step } from "./nextStep";
-import { useObstacles } from "./obstacles";
-import { Publish } from "./Publish";
-import { texts } from "./texts";
+import { notifyError } from "../../components/notify";
+import { formatDateTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { buttonVariant, type NextStep } from "./nextStep";
+import { usePublishBlockers } from "./obstacles";
+import { PublishDialog } from "./Publish";
+import { messages } from "./texts";
 
 interface Props {
-  request: OpenedRequest; // open
-  rights: RequestRights;
-  next: Step;
+  request: ChangeRequestDetail; // open
+  permissions: RequestPermissions;
+  next: NextStep;
 }
 
 // What the request still needs, and the button that publishes it.
-export function PublishBox({ request, rights, next }: Props) {
-  const t = useTexts(texts);
-  const obstacles = useObstacles(request);
+export function PublishBox({ request, permissions, next }: Props) {
+  const t = useMessages(messages);
+  const blockers = usePublishBlockers(request);
   const [isPublishing, setPublishing] = useState(false);
   const { publish_at: at, gray, environment, ignored_approvals: ignored } = request;
   const isRollingOut = gray?.some((name) => isRollout({ name }));
   const stuck = request.configs.find((config) => config.lacks_approvers);
   const pending = [
-    ...obstacles,
-    at && t("scheduled", { time: exactTime(new Date(at)), name: request.scheduled_by ?? "" }),
+    ...blockers,
+    at && t("scheduled", { time: formatDateTime(new Date(at)), name: request.scheduled_by ?? "" }),
     gray && t(isRollingOut ? "rolling_out" : "in_gray"),
   ].filter(Boolean);
   const isReady = pending.length === 0;
@@ -46,18 +46,18 @@ export function PublishBox({ request, rights, next }: Props) {
         {stuck && <div>{t("too_few_approvers", { key: stuck.address })}</div>}
         {ignored && <div>{t("ignored", { names: ignored.join(", ") })}</div>}
       </Text>
-      {rights.mayPublish && at && (
-        <Button variant="default" onClick={() => void unscheduleRequest(request).catch(notifyFailed)}>
+      {permissions.canPublish && at && (
+        <Button variant="default" onClick={() => void unscheduleChangeRequest(request).catch(notifyError)}>
           {t("unschedule")}
         </Button>
       )}
-      {rights.mayPublish && !isRollingOut && (
-        <Button variant={variantOf("publish", next)} ml="auto" onClick={() => setPublishing(true)}>
+      {permissions.canPublish && !isRollingOut && (
+        <Button variant={buttonVariant("publish", next)} ml="auto" onClick={() => setPublishing(true)}>
           {t(gray ? "publish_all" : "publish")}
         </Button>
       )}
       {isPublishing && (
-        <Publish request={request} mayEmergency={rights.mayEmergency} close={() => setPublishing(false)} />
+        <PublishDialog request={request} canPublishEmergency={permissions.canPublishEmergency} onClose={() => setPublishing(false)} />
       )}
     </Group>
   );

@@ -1,24 +1,24 @@
 import { Alert, Group, Paper } from "@mantine/core";
 
-import { isClosed, type OpenedRequest } from "../../api/changeRequests";
+import { isClosed, type ChangeRequestDetail } from "../../api/changeRequests";
 import { isRollout } from "../../api/gray";
-import { linkTo, parseKey, placeOfConfig } from "../../api/keys";
-import { useMay } from "../../api/rights";
-import { Failure } from "../../components/Failure";
-import { Picture } from "../../components/gray/Picture";
+import { configRouteParams, parseAddress, configScope } from "../../api/keys";
+import { useCan } from "../../api/rights";
+import { ErrorAlert } from "../../components/Failure";
+import { GrayProgress } from "../../components/gray/Picture";
 import { ButtonLink } from "../../components/links";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import { GrayActions } from "../config/gray/GrayActions";
 import { GraySummary } from "../config/gray/GraySummary";
-import { texts } from "../config/gray/texts";
+import { messages } from "../config/gray/texts";
 import { useGrays } from "./useGrays";
 
 // The gray releases with the contents of a request, or why the latest one was abandoned.
-export function RequestGray({ request }: { request: OpenedRequest }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function RequestGray({ request }: { request: ChangeRequestDetail }) {
+  const t = useMessages(messages);
+  const can = useCan();
   // Also after the request was sent back: its gray releases go on.
-  const mayChange = request.configs.every(({ address }) => may("publish", placeOfConfig(parseKey(address))));
+  const canChange = request.configs.every(({ address }) => can("publish", configScope(parseAddress(address))));
   const { grays, error, refetch } = useGrays(request);
   if (!request.gray) {
     const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);
@@ -29,19 +29,19 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
       </Alert>
     );
   }
-  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  if (error) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   return grays.map((gray) => (
     <Paper key={gray.name} withBorder p="md" component="section" aria-label={t("of_request", { name: gray.name })}>
       <Group justify="space-between" align="start">
         <GraySummary gray={gray} title={t("of_request", { name: gray.name })} />
-        {mayChange && (
+        {canChange && (
           <Group gap="xs">
             {!isRollout(gray) && (
               <ButtonLink
                 size="xs"
                 variant="default"
                 to="/apps/$app/$env/$cluster/$"
-                params={linkTo(parseKey(gray.address))}
+                params={configRouteParams(parseAddress(gray.address))}
                 search={{ tab: "gray" }}
               >
                 {t("change")}
@@ -52,7 +52,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
           </Group>
         )}
       </Group>
-      <Picture gray={gray} />
+      <GrayProgress gray={gray} />
     </Paper>
   ));
 }

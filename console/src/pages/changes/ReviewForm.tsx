@@ -3,15 +3,15 @@ import { Alert, Button, Group, Text, Textarea } from "@mantine/core";
 import { getHotkeyHandler } from "@mantine/hooks";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, updateRequest, type OpenedRequest, type RequestRights } from "../../api/changeRequests";
+import { reviewChangeRequest, updateChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
-import { Failure } from "../../components/Failure";
-import { useTexts } from "../../i18n";
-import { variantOf, type Step } from "./nextStep";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../components/Failure";
+import { useMessages } from "../../i18n";
+import { buttonVariant, type NextStep } from "./nextStep";
+import { messages } from "./texts";
 
 // The user who created an access key counts as an author of what the key writes.
-function isAuthorByKey({ author, authors, configs, events }: OpenedRequest, user: string) {
+function isAuthorByKey({ author, authors, configs, events }: ChangeRequestDetail, user: string) {
   const editors = events.filter(({ what }) => what === "update").map((event) => event.user);
   const writers = [author, ...configs.map((config) => config.author), ...editors];
   return !writers.includes(user) && authors.some((name) => name.startsWith("key:"));
@@ -20,17 +20,17 @@ function isAuthorByKey({ author, authors, configs, events }: OpenedRequest, user
 interface ApproveProps {
   revision: number;
   isReady: boolean;
-  next: Step;
-  approve: () => void;
+  next: NextStep;
+  onApprove: () => void;
 }
 
 // The page follows the request: an approval is of contents that the user has had time to read.
-function Approve({ revision, isReady, next, approve }: ApproveProps) {
-  const t = useTexts(texts);
+function ApproveButton({ revision, isReady, next, onApprove }: ApproveProps) {
+  const t = useMessages(messages);
   const [seen, setSeen] = useState(revision);
   return (
     <>
-      <Button variant={variantOf("approve", next)} disabled={revision !== seen || !isReady} onClick={approve}>
+      <Button variant={buttonVariant("approve", next)} disabled={revision !== seen || !isReady} onClick={onApprove}>
         {t("approve")}
       </Button>
       {revision !== seen && (
@@ -48,32 +48,32 @@ function Approve({ revision, isReady, next, approve }: ApproveProps) {
 }
 
 interface Props {
-  request: OpenedRequest; // not closed
-  rights: RequestRights;
-  next: Step;
+  request: ChangeRequestDetail; // not closed
+  permissions: RequestPermissions;
+  next: NextStep;
   isShown: boolean; // all differences are on the page
 }
 
-export function ReviewForm({ request, rights, next, isShown }: Props) {
-  const t = useTexts(texts);
+export function ReviewForm({ request, permissions, next, isShown }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const { name: user } = useUser();
   const [text, setText] = useState("");
   const isEmpty = text.trim() === "";
   const send = useMutation({
-    mutationFn: async (action: "comment" | "approve" | "send_back" | "ask_again") => {
+    mutationFn: async (action: "comment" | "approve" | "send_back" | "request_review_again") => {
       const configs = request.configs.filter((config) => !config.masked || config.delete).map(({ address }) => address);
-      if (action === "approve") await reviewRequest(request, { verdict: action, text, configs });
-      else if (action !== "ask_again") await reviewRequest(request, { verdict: action, text });
-      else if (!isEmpty) await reviewRequest(request, { verdict: "comment", text });
+      if (action === "approve") await reviewChangeRequest(request, { verdict: action, text, configs });
+      else if (action !== "request_review_again") await reviewChangeRequest(request, { verdict: action, text });
+      else if (!isEmpty) await reviewChangeRequest(request, { verdict: "comment", text });
       setText("");
-      if (action === "ask_again") await updateRequest(request, {});
+      if (action === "request_review_again") await updateChangeRequest(request, {});
     },
     onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
   });
   const isSentBack = request.status === "sent_back";
   const needsOthers = request.authors.includes(user) && Boolean(request.approvals_missing);
-  const mayComment = !isEmpty && !send.isPending;
+  const canComment = !isEmpty && !send.isPending;
   return (
     <section>
       <Textarea
@@ -81,41 +81,41 @@ export function ReviewForm({ request, rights, next, isShown }: Props) {
         placeholder={t(isSentBack ? "answer_hint" : "review_hint")}
         value={text}
         onChange={(event) => setText(event.currentTarget.value)}
-        onKeyDown={getHotkeyHandler([["mod+Enter", () => mayComment && send.mutate("comment")]])}
+        onKeyDown={getHotkeyHandler([["mod+Enter", () => canComment && send.mutate("comment")]])}
         maxLength={10_000}
         autosize
         minRows={2}
       />
-      {send.error && <Failure error={send.error} />}
+      {send.error && <ErrorAlert error={send.error} />}
       <Group justify="flex-end" mt="xs" gap="xs">
-        {!isSentBack && (needsOthers || rights.lacksReveal) && (
+        {!isSentBack && (needsOthers || permissions.needsRevealPermission) && (
           <Text size="sm" c="dimmed" flex="1 1 200px">
-            {t(rights.lacksReveal ? "lacks_reveal" : isAuthorByKey(request, user) ? "own_key" : "own")}
+            {t(permissions.needsRevealPermission ? "needs_reveal" : isAuthorByKey(request, user) ? "own_key" : "own")}
           </Text>
         )}
-        <Button variant={variantOf("comment", next)} disabled={!mayComment} onClick={() => send.mutate("comment")}>
+        <Button variant={buttonVariant("comment", next)} disabled={!canComment} onClick={() => send.mutate("comment")}>
           {t("comment")}
         </Button>
-        {isSentBack && rights.mayEdit && (
+        {isSentBack && permissions.canEdit && (
           <Button
-            variant={variantOf("ask_again", next)}
+            variant={buttonVariant("request_review_again", next)}
             disabled={send.isPending}
-            onClick={() => send.mutate("ask_again")}
+            onClick={() => send.mutate("request_review_again")}
           >
-            {t("ask_again")}
+            {t("request_review_again")}
           </Button>
         )}
-        {rights.maySendBack && (
-          <Button variant="default" disabled={!mayComment} onClick={() => send.mutate("send_back")}>
+        {permissions.canSendBack && (
+          <Button variant="default" disabled={!canComment} onClick={() => send.mutate("send_back")}>
             {t("send_back")}
           </Button>
         )}
-        {rights.mayApprove && (
-          <Approve
+        {permissions.canApprove && (
+          <ApproveButton
             revision={request.revision}
             next={next}
             isReady={isShown && !send.isPending}
-            approve={() => send.mutate("approve")}
+            onApprove={() => send.mutate("approve")}
           />
         )}
       </Group>

@@ -3,29 +3,29 @@ import { Badge, Button, Group, Stack, TagsInput, Text, Title } from "@mantine/co
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { IconCheck } from "@tabler/icons-react";
 
-import { isClosed, updateRequest, type OpenedRequest } from "../../api/changeRequests";
-import { Failure } from "../../components/Failure";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { isClosed, updateChangeRequest, type ChangeRequestDetail } from "../../api/changeRequests";
+import { ErrorAlert } from "../../components/Failure";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
-const mostNamed = 12; // of the users who could approve; the field offers the others
+const maxNames = 12; // of the users who could approve; the field offers the others
 
-function Choose({ request, close }: { request: OpenedRequest; close: () => void }) {
-  const t = useTexts(texts);
+function ReviewerPicker({ request, onClose }: { request: ChangeRequestDetail; onClose: () => void }) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const [reviewers, setReviewers] = useState(request.reviewers ?? []);
   const save = useMutation({
-    mutationFn: () => updateRequest(request, { reviewers }),
-    onSuccess: () => client.invalidateQueries({ queryKey: ["change-requests"] }).then(close),
+    mutationFn: () => updateChangeRequest(request, { reviewers }),
+    onSuccess: () => client.invalidateQueries({ queryKey: ["change-requests"] }).then(onClose),
   });
   return (
     <>
       <Group gap="xs" justify="flex-end">
-        <Button size="xs" variant="default" onClick={close}>
+        <Button size="xs" variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
         <Button size="xs" variant="light" onClick={() => save.mutate()} loading={save.isPending}>
-          {t("ask_reviewers")}
+          {t("request_reviewers")}
         </Button>
       </Group>
       <TagsInput
@@ -36,19 +36,19 @@ function Choose({ request, close }: { request: OpenedRequest; close: () => void 
         maxTags={20}
         autoFocus
       />
-      {save.error && <Failure error={save.error} />}
+      {save.error && <ErrorAlert error={save.error} />}
     </>
   );
 }
 
 // Who is asked, who has approved, and who else could.
-export function Reviewers({ request, mayEdit }: { request: OpenedRequest; mayEdit: boolean }) {
-  const t = useTexts(texts);
+export function Reviewers({ request, canEdit }: { request: ChangeRequestDetail; canEdit: boolean }) {
+  const t = useMessages(messages);
   const [isChoosing, setChoosing] = useState(false);
   const { approvals, reviewers = [], possible_approvers: possible = [] } = request;
   const named = [...new Set([...approvals, ...reviewers])];
   const others = possible.filter((name) => !named.includes(name));
-  const names = others.slice(0, mostNamed).join(", ") + (others.length > mostNamed ? ", …" : "");
+  const names = others.slice(0, maxNames).join(", ") + (others.length > maxNames ? ", …" : "");
   if (isClosed(request) && named.length === 0) return null;
   return (
     <Stack component="section" aria-label={t("reviewers")} gap="xs">
@@ -56,13 +56,13 @@ export function Reviewers({ request, mayEdit }: { request: OpenedRequest; mayEdi
         <Title order={2} fz="sm">
           {t("reviewers")}
         </Title>
-        {mayEdit && request.status === "open" && possible.length > 0 && !isChoosing && (
+        {canEdit && request.status === "open" && possible.length > 0 && !isChoosing && (
           <Button size="compact-sm" variant="default" onClick={() => setChoosing(true)}>
             {t("choose_reviewers")}
           </Button>
         )}
       </Group>
-      {isChoosing && <Choose request={request} close={() => setChoosing(false)} />}
+      {isChoosing && <ReviewerPicker request={request} onClose={() => setChoosing(false)} />}
       {named.map((name) => (
         <Group key={name} gap="xs">
           <Text size="sm" fw={600}>
@@ -73,7 +73,7 @@ export function Reviewers({ request, mayEdit }: { request: OpenedRequest; mayEdi
               {t("has_approved")}
             </Badge>
           ) : (
-            <Badge color="gray">{t("is_asked")}</Badge>
+            <Badge color="gray">{t("review_requested")}</Badge>
           )}
         </Group>
       ))}

@@ -1,21 +1,21 @@
 import { Badge } from "@mantine/core";
 
-import { approvalsGiven, type ChangeRequest } from "../../api/changeRequests";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { countApprovals, type ChangeRequest } from "../../api/changeRequests";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 const colors = { open: "blue", sent_back: "caution", published: "teal", withdrawn: "gray" } as const;
 
-export function Status({ request: { status } }: { request: ChangeRequest }) {
-  const t = useTexts(texts);
+export function StatusBadge({ request: { status } }: { request: ChangeRequest }) {
+  const t = useMessages(messages);
   return <Badge color={colors[status]}>{t(status)}</Badge>;
 }
 
 // "1 of 2 approvals"
-export function Approvals({ request }: { request: ChangeRequest }) {
-  const t = useTexts(texts);
+export function ApprovalsBadge({ request }: { request: ChangeRequest }) {
+  const t = useMessages(messages);
   const { approvals, approvals_needed: needed } = request;
-  const given = approvalsGiven(request);
+  const given = countApprovals(request);
   if (needed === 0 && approvals.length === 0) return <Badge color="gray">{t("optional_review")}</Badge>;
   return (
     <Badge

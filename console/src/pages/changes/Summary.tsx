@@ -1,20 +1,20 @@
 import { Anchor, Badge, Box, Code, Group, Spoiler, Stack, Text, Title } from "@mantine/core";
 
-import type { OpenedRequest } from "../../api/changeRequests";
-import { parseKey } from "../../api/keys";
+import type { ChangeRequestDetail } from "../../api/changeRequests";
+import { parseAddress } from "../../api/keys";
 import { ApplicationName } from "../../components/ApplicationName";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
-import { beginsThread } from "./Thread";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
+import { startsThread } from "./Thread";
 
 function Value({ text }: { text: string | undefined }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return text === undefined ? t("no_value") : <Code>{text || '""'}</Code>;
 }
 
 // Scrolls to the diff of a config.
-function Jump({ to }: { to: string }) {
-  const { app, cluster, name } = parseKey(to);
+function ConfigAnchor({ to }: { to: string }) {
+  const { app, cluster, name } = parseAddress(to);
   return (
     <Anchor component="button" size="sm" onClick={() => document.getElementById(to)?.scrollIntoView()}>
       <ApplicationName name={app} /> / {cluster !== "default" && `${cluster} / `}
@@ -27,9 +27,9 @@ function Jump({ to }: { to: string }) {
 const isMove = (key: string, after: string | undefined) => after === key && /\d[\])]$/.test(key);
 
 // What changes in all configs together, and links to each of them.
-export function Summary({ request: { summary, configs, events } }: { request: OpenedRequest }) {
-  const t = useTexts(texts);
-  const unresolved = events.filter((event) => beginsThread(event) && event.address && !event.resolved_by);
+export function ChangeSummary({ request: { summary, configs, events } }: { request: ChangeRequestDetail }) {
+  const t = useMessages(messages);
+  const unresolved = events.filter((event) => startsThread(event) && event.address && !event.resolved_by);
   const hasMany = configs.length > 1;
   const folding = {
     showLabel: t("show_all"),
@@ -58,7 +58,7 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
                 {hasMany &&
                   (config ? (
                     <>
-                      {t("in_config")} <Jump to={config} />
+                      {t("in_config")} <ConfigAnchor to={config} />
                     </>
                   ) : (
                     t("in_configs", { count })
@@ -81,7 +81,7 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
               const count = unresolved.filter(({ address }) => address === config.address).length;
               return (
                 <Box component="li" key={config.address} mih={24} lh="22px">
-                  <Jump to={config.address} /> {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
+                  <ConfigAnchor to={config.address} /> {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
                   {count > 0 && <Badge color="caution">{t("unresolved", { count })}</Badge>}
                 </Box>
               );

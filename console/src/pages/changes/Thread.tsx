@@ -1,18 +1,18 @@
 import { useState } from "react";
 import { Badge, Button, Code, Group, Paper, Stack, Text } from "@mantine/core";
 
-import { useMayComment, type OpenedRequest, type ReviewEvent } from "../../api/changeRequests";
-import { notifyFailed } from "../../components/notify";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import { useCanComment, type ChangeRequestDetail, type ReviewEvent } from "../../api/changeRequests";
+import { notifyError } from "../../components/notify";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import { CommentForm } from "./CommentForm";
-import { texts } from "./texts";
+import { messages } from "./texts";
 import { useReview } from "./useReview";
 
-export const beginsThread = (event: ReviewEvent) => event.what === "comment" && !event.thread;
+export const startsThread = (event: ReviewEvent) => event.what === "comment" && !event.thread;
 
-export function Said({ event }: { event: ReviewEvent }) {
-  const t = useTexts(texts);
+export function CommentText({ event }: { event: ReviewEvent }) {
+  const t = useMessages(messages);
   return (
     <Text
       size="sm"
@@ -25,15 +25,15 @@ export function Said({ event }: { event: ReviewEvent }) {
 }
 
 interface Props {
-  request: OpenedRequest;
+  request: ChangeRequestDetail;
   first: ReviewEvent;
   isAtLine?: boolean; // it stands below its line, so it need not quote it
 }
 
 // A comment with its replies. A resolved one is folded.
-export function Thread({ request, first, isAtLine }: Props) {
-  const t = useTexts(texts);
-  const mayComment = useMayComment(request);
+export function CommentThread({ request, first, isAtLine }: Props) {
+  const t = useMessages(messages);
+  const canComment = useCanComment(request);
   const review = useReview(request);
   const [isReplying, setReplying] = useState(false);
   const [isUnfolded, setUnfolded] = useState(false);
@@ -42,7 +42,7 @@ export function Thread({ request, first, isAtLine }: Props) {
   const isShown = !resolver || isUnfolded || isReplying;
   const line = isAtLine ? undefined : (first.current_line ?? first.line);
   const resolve = () =>
-    review.mutate({ verdict: resolver ? "unresolve" : "resolve", thread }, { onError: notifyFailed });
+    review.mutate({ verdict: resolver ? "unresolve" : "resolve", thread }, { onError: notifyError });
   return (
     <Paper component="article" aria-label={t("thread", { name: first.user })} withBorder p="xs">
       <Stack gap={6}>
@@ -70,16 +70,16 @@ export function Thread({ request, first, isAtLine }: Props) {
               <Text size="sm">
                 <b>{event.user}</b>{" "}
                 <Text span size="xs" c="dimmed">
-                  <Time at={event.time} />
+                  <RelativeTime at={event.time} />
                 </Text>
               </Text>
-              <Said event={event} />
+              <CommentText event={event} />
             </div>
           ))}
         {isReplying && (
-          <CommentForm request={request} about={{ thread }} label={t("reply")} close={() => setReplying(false)} />
+          <CommentForm request={request} target={{ thread }} label={t("reply")} onClose={() => setReplying(false)} />
         )}
-        {isShown && !isReplying && mayComment && (
+        {isShown && !isReplying && canComment && (
           <Group gap="xs">
             <Button size="compact-sm" variant="default" onClick={() => setReplying(true)}>
               {t("reply")}

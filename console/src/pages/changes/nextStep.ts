@@ -1,23 +1,23 @@
-import type { OpenedRequest, RequestRights } from "../../api/changeRequests";
+import type { ChangeRequestDetail, RequestPermissions } from "../../api/changeRequests";
 import { awaitsPromotion } from "../../api/gray";
-import { useObstacles } from "./obstacles";
+import { usePublishBlockers } from "./obstacles";
 import { useGrays } from "./useGrays";
 
-export type Step = "ask_again" | "edit" | "publish" | "approve" | "comment";
+export type NextStep = "request_review_again" | "edit" | "publish" | "approve" | "comment";
 
 // What moves the request forward for this user. Its button is the only filled one on the page.
-export function useNextStep(request: OpenedRequest, rights: RequestRights): Step {
-  const isReady = useObstacles(request).length === 0 && !request.publish_at;
+export function useNextStep(request: ChangeRequestDetail, permissions: RequestPermissions): NextStep {
+  const isReady = usePublishBlockers(request).length === 0 && !request.publish_at;
   const { grays } = useGrays(request);
   const isProven = !request.gray || (grays.length > 0 && grays.every(awaitsPromotion));
-  if (mayEditContent(request, rights) && request.configs.some(({ outdated }) => outdated)) return "edit";
-  if (rights.mayEdit && request.status === "sent_back") return "ask_again";
-  if (rights.mayApprove && request.approvals.length === 0 && !request.gray) return "approve";
-  if (rights.mayPublish && isReady && isProven) return "publish";
-  return rights.mayApprove ? "approve" : "comment";
+  if (canEditContent(request, permissions) && request.configs.some(({ outdated }) => outdated)) return "edit";
+  if (permissions.canEdit && request.status === "sent_back") return "request_review_again";
+  if (permissions.canApprove && request.approvals.length === 0 && !request.gray) return "approve";
+  if (permissions.canPublish && isReady && isProven) return "publish";
+  return permissions.canApprove ? "approve" : "comment";
 }
 
-export const mayEditContent = ({ configs }: OpenedRequest, rights: RequestRights) =>
-  rights.mayEdit && !configs.some(({ masked }) => masked);
+export const canEditContent = ({ configs }: ChangeRequestDetail, permissions: RequestPermissions) =>
+  permissions.canEdit && !configs.some(({ masked }) => masked);
 
-export const variantOf = (step: Step, next: Step) => (step === next ? "filled" : "default");
+export const buttonVariant = (step: NextStep, next: NextStep) => (step === next ? "filled" : "default");

@@ -1,17 +1,17 @@
-import { configsOf, type OpenedRequest } from "../../api/changeRequests";
-import { useRules } from "../../api/rules";
-import { exactTime } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { getRequestConfigNames, type ChangeRequestDetail } from "../../api/changeRequests";
+import { usePublishRules } from "../../api/rules";
+import { formatDateTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 // Why it cannot be published now; none: it can.
-export function useObstacles(request: OpenedRequest): string[] {
-  const t = useTexts(texts);
-  const { frozenUntil } = useRules()(request.environment, ...configsOf(request));
+export function usePublishBlockers(request: ChangeRequestDetail): string[] {
+  const t = useMessages(messages);
+  const { frozenUntil } = usePublishRules()(request.environment, ...getRequestConfigNames(request));
   const { environment, approvals, approvals_missing: count = 0 } = request;
   return [
-    count > 0 && t(approvals.length > 0 ? "lacks_more_approvals" : "lacks_approvals", { count }),
-    frozenUntil && t("is_frozen", { environment, time: exactTime(new Date(frozenUntil)) }),
+    count > 0 && t(approvals.length > 0 ? "missing_more_approvals" : "missing_approvals", { count }),
+    frozenUntil && t("is_frozen", { environment, time: formatDateTime(new Date(frozenUntil)) }),
     request.configs.some((config) => config.outdated) && t("is_outdated"),
-  ].filter((one) => typeof one === "string");
+  ].filter((item) => typeof item === "string");
 }

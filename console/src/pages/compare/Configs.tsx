@@ -3,33 +3,33 @@ import { Badge, Button, Group, Stack, Text, UnstyledButton } from "@mantine/core
 import { IconChevronDown, IconChevronRight, IconPencil } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { formatKey } from "../../api/keys";
+import { formatAddress } from "../../api/keys";
 import { DataTable, type Column } from "../../components/DataTable";
 import { KeyChanges } from "../../components/KeyChanges";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import classes from "./Compare.module.css";
-import { Pair } from "./Pair";
-import { formatPlace, keyIn, type Place } from "./places";
-import { isSame, type Row } from "./rows";
-import { texts } from "./texts";
+import { ConfigPairDiff } from "./Pair";
+import { formatScope, resolveAddress, type Scope } from "./places";
+import { isSame, type ComparisonRow } from "./rows";
+import { messages } from "./texts";
 
 interface Props {
-  from: Place;
-  to: Place;
-  rows: readonly Row[];
+  from: Scope;
+  to: Scope;
+  rows: readonly ComparisonRow[];
   drafts: readonly Schemas["Draft"][];
   opened: string | undefined;
-  open: (name: string | undefined) => void;
+  onOpen: (name: string | undefined) => void;
 }
 
 // The shortest names that tell the two sides apart.
-const shortNames = (from: Place, to: Place): [string, string] =>
+const shortNames = (from: Scope, to: Scope): [string, string] =>
   from.env !== to.env
     ? [from.env, to.env]
     : from.app !== to.app
       ? [from.app ?? "", to.app ?? ""]
-      : [formatPlace(from), formatPlace(to)];
+      : [formatScope(from), formatScope(to)];
 
 const colors = {
   differs: "brand",
@@ -41,23 +41,23 @@ const colors = {
   same: "gray",
 } as const;
 
-export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props) {
-  const t = useTexts(texts);
-  const [showsSame, setShowsSame] = useState(false);
+export function ComparisonTable({ from, to, rows, drafts, opened: selected, onOpen }: Props) {
+  const t = useMessages(messages);
+  const [showEqual, setShowEqual] = useState(false);
   const [left, right] = shortNames(from, to);
   const different = rows.filter((row) => !isSame(row));
   const same = rows.length - different.length;
   // A single result opens by itself.
   const [closed, setClosed] = useState<string>();
   const single = different.length === 1 ? different[0]?.name : undefined;
-  const opened = rows.some(({ name }) => name === chosen) ? chosen : single === closed ? undefined : single;
-  const shown = useMemo(
-    () => rows.filter((row) => showsSame || !isSame(row) || row.name === opened),
-    [rows, showsSame, opened],
+  const opened = rows.some(({ name }) => name === selected) ? selected : single === closed ? undefined : single;
+  const visibleRows = useMemo(
+    () => rows.filter((row) => showEqual || !isSame(row) || row.name === opened),
+    [rows, showEqual, opened],
   );
-  const draftOf = useMemo(() => new Map(drafts.map((draft) => [draft.address, draft])), [drafts]);
+  const draftsByAddress = useMemo(() => new Map(drafts.map((draft) => [draft.address, draft])), [drafts]);
 
-  const stateOf = ({ state, from: there, keys = [] }: Row) =>
+  const getState = ({ state, from: existing, keys = [] }: ComparisonRow) =>
     keys.length > 0
       ? t("keys", { count: keys.length })
       : state === "only_from"
@@ -65,27 +65,27 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
         : state === "only_to"
           ? t("only", { place: right })
           : state === "unreadable"
-            ? t("unreadable", { place: there ? right : left })
+            ? t("unreadable", { place: existing ? right : left })
             : t(state);
-  const toggle = (row: Row) => {
+  const toggle = (row: ComparisonRow) => {
     setClosed(single);
-    open(row.name === opened ? undefined : row.name);
+    onOpen(row.name === opened ? undefined : row.name);
   };
   const released = (config: Schemas["Config"] | undefined) =>
     config && (
       <>
-        {t("version", { version: config.release })} · <Time at={config.time} />
+        {t("version", { version: config.release })} · <RelativeTime at={config.time} />
       </>
     );
 
-  const columns: Column<Row>[] = [
+  const columns: Column<ComparisonRow>[] = [
     {
       id: "name",
       title: t("config"),
-      sort: (row) => row.name,
+      sortValue: (row) => row.name,
       cell: (row) => {
         const Icon = row.name === opened ? IconChevronDown : IconChevronRight;
-        const draft = draftOf.get(formatKey(keyIn(to, row.name)));
+        const draft = draftsByAddress.get(formatAddress(resolveAddress(to, row.name)));
         return (
           <Group gap="xs" wrap="nowrap">
             <UnstyledButton className={classes.name} onClick={() => toggle(row)} aria-expanded={row.name === opened}>
@@ -113,31 +113,31 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
       id: "state",
       title: t("difference"),
       width: 170,
-      cell: (row) => <Badge color={colors[row.state]}>{stateOf(row)}</Badge>,
+      cell: (row) => <Badge color={colors[row.state]}>{getState(row)}</Badge>,
     },
-    { id: "from", title: left, width: 225, wide: true, cell: (row) => released(row.from) },
-    { id: "to", title: right, width: 225, wide: true, cell: (row) => released(row.to) },
+    { id: "from", title: left, width: 225, hideOnMobile: true, cell: (row) => released(row.from) },
+    { id: "to", title: right, width: 225, hideOnMobile: true, cell: (row) => released(row.to) },
   ];
 
   return (
     <>
-      {shown.length > 0 && (
+      {visibleRows.length > 0 && (
         <DataTable
           label={t("title")}
           columns={columns}
-          rows={shown}
+          rows={visibleRows}
           id={(row) => row.name}
-          open={toggle}
-          mark={(row) => row.name === opened}
-          fade={isSame}
-          details={(row) =>
+          onRowClick={toggle}
+          isHighlighted={(row) => row.name === opened}
+          isDimmed={isSame}
+          renderDetails={(row) =>
             row.name === opened && row.state !== "unreadable" ? (
               <Stack gap="xs">
-                {!!row.keys?.length && <KeyChanges configs={[{ difference: "keys", keys: row.keys }]} most={50} />}
-                <Pair
-                  key={`${formatPlace(from)} ${formatPlace(to)}`} // "Undo" is about the draft of this side only
-                  fromKey={keyIn(from, row.name)}
-                  toKey={keyIn(to, row.name)}
+                {!!row.keys?.length && <KeyChanges configs={[{ difference: "keys", keys: row.keys }]} limit={50} />}
+                <ConfigPairDiff
+                  key={`${formatScope(from)} ${formatScope(to)}`} // "Undo" is about the draft of this side only
+                  fromAddress={resolveAddress(from, row.name)}
+                  toAddress={resolveAddress(to, row.name)}
                   from={row.from}
                   to={row.to}
                 />
@@ -149,8 +149,8 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
       {same > 0 && (
         <Group gap="xs" mt="sm">
           <Text size="sm">{t("same_count", { count: same })}</Text>
-          <Button size="compact-sm" variant="subtle" onClick={() => setShowsSame(!showsSame)} aria-expanded={showsSame}>
-            {t(showsSame ? "hide_same" : "show_same")}
+          <Button size="compact-sm" variant="subtle" onClick={() => setShowEqual(!showEqual)} aria-expanded={showEqual}>
+            {t(showEqual ? "hide_same" : "show_same")}
           </Button>
         </Group>
       )}

@@ -4,33 +4,33 @@ import { useQuery, useQueryClient, type QueryClient } from "@tanstack/react-quer
 import { getRouteApi } from "@tanstack/react-router";
 import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
-import { comparisonQuery, longComparisonQuery } from "../../api/comparison";
-import { rolesQuery, useMay } from "../../api/rights";
-import { Failure } from "../../components/Failure";
+import { comparisonQuery, environmentComparisonQuery } from "../../api/comparison";
+import { rolesQuery, useCan } from "../../api/rights";
+import { ErrorAlert } from "../../components/Failure";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink } from "../../components/links";
-import { Progress } from "../../components/More";
+import { ScanProgress } from "../../components/More";
 import { Page as Frame } from "../../components/Page";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { Configs } from "./Configs";
-import { Pair } from "./Pair";
-import { complete, formatPlace, keyIn, parsePlace, type Place } from "./places";
-import { Places } from "./Places";
-import { configsQuery, draftsQuery, isSame, match } from "./rows";
-import { texts } from "./texts";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { ComparisonTable } from "./Configs";
+import { ConfigPairDiff } from "./Pair";
+import { completeScope, formatScope, resolveAddress, parseScope, type Scope } from "./places";
+import { ScopePickers } from "./Places";
+import { configsQuery, draftsQuery, isSame, buildRows } from "./rows";
+import { messages } from "./texts";
 
-const Promote = lazy(() => import("../../promote/Promote"));
+const PromoteDialog = lazy(() => import("../../promote/Promote"));
 
 const route = getRouteApi("/compare");
 
 // A comparison of whole environments does not follow commits.
-const compareAgain = (client: QueryClient) =>
+const resetComparison = (client: QueryClient) =>
   client.resetQueries({ predicate: ({ queryKey: [name] }) => name === "compare" || name === "comparison" });
 
-function Comparison({ from, to }: { from: Place; to: Place }) {
-  const t = useTexts(texts);
-  const may = useMay();
+function Comparison({ from, to }: { from: Scope; to: Scope }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const client = useQueryClient();
   const hasRoles = useQuery(rolesQuery).data !== undefined;
   const { open: opened, all: allKeys, q = "" } = route.useSearch();
@@ -39,36 +39,36 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
   const left = useQuery(configsQuery(from));
   const right = useQuery(configsQuery(to));
   const drafts = useQuery(draftsQuery(to)).data ?? [];
-  const [typed, setTyped] = useState(q);
+  const [input, setInput] = useState(q);
   const comparison = useQuery({
-    ...(from.app ? comparisonQuery : longComparisonQuery)(
-      formatPlace(from),
-      formatPlace(to),
+    ...(from.app ? comparisonQuery : environmentComparisonQuery)(
+      formatScope(from),
+      formatScope(to),
       all || from.env === to.env,
     ),
     enabled: !from.name,
     retry: false,
   });
   const show = (search: { open?: string; all?: "keys"; q?: string }) =>
-    void navigate({ search: (now) => ({ ...now, ...search }), replace: true, resetScroll: false });
+    void navigate({ search: (previous) => ({ ...previous, ...search }), replace: true, resetScroll: false });
 
-  for (const [place, query] of [
+  for (const [scope, query] of [
     [from, left],
     [to, right],
   ] as const)
     if (query.error && !query.data)
       return (
         <>
-          <Text mb="xs">{t("failed_side", { place: formatPlace(place) })}</Text>
-          <Failure error={query.error} retry={() => void query.refetch()} />
+          <Text mb="xs">{t("failed_side", { place: formatScope(scope) })}</Text>
+          <ErrorAlert error={query.error} onRetry={() => void query.refetch()} />
         </>
       );
   const isPartial = comparison.data?.next !== undefined;
-  const progress = <Progress remaining={comparison.data?.remaining} />;
+  const progress = <ScanProgress remaining={comparison.data?.remaining} />;
   if (!left.data || !right.data || !hasRoles || comparison.isLoading) return from.app ? <Loader m="xl" /> : progress;
 
   if (from.name && to.name) {
-    const [one, other] = [
+    const [item, other] = [
       { ...from, name: undefined },
       { ...to, name: undefined },
     ];
@@ -76,56 +76,56 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
       <>
         <AnchorLink
           to="/compare"
-          search={{ from: formatPlace(one), to: formatPlace(other) }}
+          search={{ from: formatScope(item), to: formatScope(other) }}
           size="sm"
           mb="sm"
           display="inline-block"
         >
           {t("all_configs", { place: from.app ?? from.env })}
         </AnchorLink>
-        <Pair
-          key={formatPlace(from) + formatPlace(to)}
-          fromKey={keyIn(one, from.name)}
-          toKey={keyIn(other, to.name)}
+        <ConfigPairDiff
+          key={formatScope(from) + formatScope(to)}
+          fromAddress={resolveAddress(item, from.name)}
+          toAddress={resolveAddress(other, to.name)}
           from={left.data[0]}
           to={right.data[0]}
         />
       </>
     );
   }
-  const rows = match([from, to], [left.data, right.data], comparison.data, (environment, application) =>
-    may("read", { environment, application }),
+  const rows = buildRows([from, to], [left.data, right.data], comparison.data, (environment, application) =>
+    can("read", { environment, application }),
   );
   if (rows.length === 0 && !isPartial)
     return <EmptyState mt="xl" icon={<IconArrowsDiff size={36} stroke={1.5} />} title={t("no_configs")} />;
   const different = rows.filter((row) => !isSame(row) && row.state !== "hidden" && row.state !== "unreadable");
-  const text = typed.trim().toLowerCase();
-  const found = rows.filter(({ name, keys = [] }) =>
-    [name, ...keys.map(({ key }) => key)].some((one) => one.toLowerCase().includes(text)),
+  const text = input.trim().toLowerCase();
+  const result = rows.filter(({ name, keys = [] }) =>
+    [name, ...keys.map(({ key }) => key)].some((item) => item.toLowerCase().includes(text)),
   );
   const specific = comparison.data?.environment_specific ?? [];
   const ignored = specific.reduce((sum, { keys }) => sum + keys.length, 0);
   return (
     <>
-      {isPartial && comparison.error && <Failure error={comparison.error} mb="sm" />}
+      {isPartial && comparison.error && <ErrorAlert error={comparison.error} mb="sm" />}
       {!from.app &&
         (comparison.isFetching ? (
           progress
         ) : (
           <Group gap="xs" mb="sm">
             <Text size="sm" c="dimmed">
-              {t("compared_at")} <Time at={new Date(left.dataUpdatedAt).toISOString()} />
+              {t("compared_at")} <RelativeTime at={new Date(left.dataUpdatedAt).toISOString()} />
             </Text>
-            <Button size="compact-sm" variant="subtle" onClick={() => void compareAgain(client)}>
+            <Button size="compact-sm" variant="subtle" onClick={() => void resetComparison(client)}>
               {t("again")}
             </Button>
           </Group>
         ))}
       <Group mb="sm" gap="sm">
         <TextInput
-          value={typed}
+          value={input}
           onChange={({ currentTarget: { value } }) => {
-            setTyped(value);
+            setInput(value);
             show({ q: value || undefined });
           }}
           placeholder={t("filter")}
@@ -149,7 +149,7 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           />
         )}
       </Group>
-      {found.length === 0 && !isPartial && <Text size="sm">{t("nothing_found")}</Text>}
+      {result.length === 0 && !isPartial && <Text size="sm">{t("nothing_found")}</Text>}
       {rows.every(isSame) && !isPartial && (
         <EmptyState
           my="xl"
@@ -158,13 +158,13 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           description={t("compared", { count: rows.length })}
         />
       )}
-      <Configs from={from} to={to} rows={found} drafts={drafts} opened={opened} open={(open) => show({ open })} />
+      <ComparisonTable from={from} to={to} rows={result} drafts={drafts} opened={opened} onOpen={(open) => show({ open })} />
       {specific.map((config) => (
         <section key={config.name} aria-label={t("specific", { name: config.name })}>
           <Text size="sm" fw={500} mt="md">
             {t("specific", { name: config.name })}
           </Text>
-          <KeyChanges configs={[config]} most={50} />
+          <KeyChanges configs={[config]} limit={50} />
         </section>
       ))}
     </>
@@ -172,28 +172,28 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
 }
 
 export default function Page() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const search = route.useSearch();
   const navigate = route.useNavigate();
-  const [from, to] = useMemo(() => [parsePlace(search.from), parsePlace(search.to)], [search.from, search.to]);
-  const change = (nextFrom: Place | undefined, nextTo: Place | undefined) =>
+  const [from, to] = useMemo(() => [parseScope(search.from), parseScope(search.to)], [search.from, search.to]);
+  const change = (nextFrom: Scope | undefined, nextTo: Scope | undefined) =>
     void navigate({
-      search: { ...search, from: nextFrom && formatPlace(nextFrom), to: nextTo && formatPlace(nextTo) },
+      search: { ...search, from: nextFrom && formatScope(nextFrom), to: nextTo && formatScope(nextTo) },
       replace: true,
     });
-  const sides = from && to && ([complete(from, to), complete(to, from)] as const);
+  const sides = from && to && ([completeScope(from, to), completeScope(to, from)] as const);
   const title = from?.name ?? t("title");
-  const may = useMay();
+  const can = useCan();
   const [isPromoting, setPromoting] = useState(false);
   const [left, right] = sides ?? [];
   const app = left?.app === right?.app && left?.env !== right?.env ? (left?.app ?? "") : undefined;
-  const mayPromote = app !== undefined && may("edit_draft", { environment: right?.env ?? "", application: app });
+  const canPromote = app !== undefined && can("edit_draft", { environment: right?.env ?? "", application: app });
   return (
     <Frame
       title={title}
-      name={title}
+      documentTitle={title}
       actions={
-        mayPromote && (
+        canPromote && (
           <Button variant="default" leftSection={<IconArrowUpRight size={16} />} onClick={() => setPromoting(true)}>
             {t("promote", { env: right?.env ?? "" })}
           </Button>
@@ -202,26 +202,26 @@ export default function Page() {
     >
       {app !== undefined && isPromoting && (
         <Suspense fallback={null}>
-          <Promote
+          <PromoteDialog
             app={app}
             cluster={left?.cluster}
             configs={left?.name ? [left.name] : undefined}
             from={left?.env}
             to={right?.env}
-            close={() => setPromoting(false)}
+            onClose={() => setPromoting(false)}
           />
         </Suspense>
       )}
-      <Places from={from} to={to} change={change} />
+      <ScopePickers from={from} to={to} onChange={change} />
       {!sides ? (
         <EmptyState
           mt="xl"
           icon={<IconArrowsDiff size={36} stroke={1.5} />}
           title={t("choose")}
-          description={t("choose_advice")}
+          description={t("choose_help")}
         />
-      ) : formatPlace(sides[0]) === formatPlace(sides[1]) ? (
-        <Text>{t("same_place")}</Text>
+      ) : formatScope(sides[0]) === formatScope(sides[1]) ? (
+        <Text>{t("same_scope")}</Text>
       ) : (
         <Comparison from={sides[0]} to={sides[1]} />
       )}

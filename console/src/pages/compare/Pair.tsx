@@ -4,39 +4,39 @@ import { useQuery } from "@tanstack/react-query";
 import { IconArrowUpRight, IconChevronsRight } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
+import { formatAddress, configRouteParams, type ConfigAddress } from "../../api/keys";
 import { useRevealed } from "../../api/revealed";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { Failure } from "../../components/Failure";
+import { ErrorAlert } from "../../components/Failure";
 import { ButtonLink } from "../../components/links";
-import { Time } from "../../components/Time";
-import { Difference } from "../../editor/Difference";
-import type { Side } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { RelativeTime } from "../../components/Time";
+import { Diff } from "../../editor/Difference";
+import type { DiffLabel } from "../../editor/types";
+import { useMessages } from "../../i18n";
 import { usePromote } from "../../promote/usePromote";
 import { releaseQuery } from "../config/data";
-import { Masked } from "../config/Masked";
-import { texts } from "./texts";
-import { useTarget } from "./useTarget";
+import { SecretPlaceholder } from "../config/Masked";
+import { messages } from "./texts";
+import { useTargetDraft } from "./useTarget";
 
 type Config = Schemas["Config"];
 
-function useContent(key: ConfigKey, config: Config | undefined, isWanted: boolean) {
-  const query = useQuery({ ...releaseQuery(key, config?.release ?? 0), enabled: config !== undefined && isWanted });
+function useContent(address: ConfigAddress, config: Config | undefined, isEnabled: boolean) {
+  const query = useQuery({ ...releaseQuery(address, config?.release ?? 0), enabled: config !== undefined && isEnabled });
   return { ...query, content: config ? query.data?.content : "" };
 }
 
-const side = (env: string, what: string, by?: { author: string; time: string }): Side => ({
-  name: `${env} · ${what}`,
+const side = (env: string, label: string, by?: { author: string; time: string }): DiffLabel => ({
+  name: `${env} · ${label}`,
   title: (
     <Group gap={8}>
       <EnvironmentBadge name={env} size="sm" />
       <Text span size="sm" fw={600}>
-        {what}
+        {label}
       </Text>
       {by && (
         <Text span size="xs">
-          {by.author} · <Time at={by.time} />
+          {by.author} · <RelativeTime at={by.time} />
         </Text>
       )}
     </Group>
@@ -44,47 +44,47 @@ const side = (env: string, what: string, by?: { author: string; time: string }):
 });
 
 interface Props {
-  fromKey: ConfigKey;
-  toKey: ConfigKey;
+  fromAddress: ConfigAddress;
+  toAddress: ConfigAddress;
   from: Config | undefined;
   to: Config | undefined;
 }
 
 // The lines of one config on both sides, and what takes them over into the draft of the right one.
-export function Pair({ fromKey, toKey, from, to }: Props) {
-  const t = useTexts(texts);
-  const [isFromRevealed, revealFrom] = useRevealed(formatKey(fromKey));
-  const [isToRevealed, revealTo] = useRevealed(formatKey(toKey));
+export function ConfigPairDiff({ fromAddress, toAddress, from, to }: Props) {
+  const t = useMessages(messages);
+  const [isFromRevealed, revealFrom] = useRevealed(formatAddress(fromAddress));
+  const [isToRevealed, revealTo] = useRevealed(formatAddress(toAddress));
   const isMasked = (from?.secret && !isFromRevealed) || (to?.secret && !isToRevealed) || false;
-  const left = useContent(fromKey, from, !isMasked);
-  const right = useContent(toKey, to, !isMasked);
-  const target = useTarget(toKey, to);
-  const { draft, shown } = target;
-  const promote = usePromote(fromKey);
+  const left = useContent(fromAddress, from, !isMasked);
+  const right = useContent(toAddress, to, !isMasked);
+  const target = useTargetDraft(toAddress, to);
+  const { draft, shownDraft } = target;
+  const promote = usePromote(fromAddress);
   // Between environments, a whole config is promoted: a copy would have the addresses of the source.
-  const isPromotion = formatKey({ ...fromKey, env: toKey.env }) === formatKey(toKey);
+  const isPromotion = formatAddress({ ...fromAddress, env: toAddress.env }) === formatAddress(toAddress);
 
   if (isMasked) {
     const reveal = () => {
       revealFrom();
       revealTo();
     };
-    return <Masked configKeys={[fromKey, toKey]} reveal={reveal} />;
+    return <SecretPlaceholder addresses={[fromAddress, toAddress]} onReveal={reveal} />;
   }
   const failed = [left, right, target.text].find((query) => query.error && !query.data);
-  if (failed) return <Failure error={failed.error} retry={() => void failed.refetch()} />;
-  const after = shown ? target.text.data?.text : right.content;
+  if (failed) return <ErrorAlert error={failed.error} onRetry={() => void failed.refetch()} />;
+  const after = shownDraft ? target.text.data?.text : right.content;
   if (left.content === undefined || after === undefined) return <Loader m="md" />;
 
   const before = left.content;
   const format = from?.format ?? to?.format ?? "text";
   const wouldLeak = from?.secret === true && to?.secret !== true;
-  const canTake = from !== undefined && !wouldLeak && target.mayEdit && (!draft || shown !== undefined);
-  const version = (config: Config | undefined) => (config ? t("version", { version: config.release }) : t("not_there"));
+  const canApply = from !== undefined && !wouldLeak && target.canEdit && (!draft || shownDraft !== undefined);
+  const formatRelease = (config: Config | undefined) => (config ? t("version", { version: config.release }) : t("not_present"));
   const notes: ReactNode[] = [
-    wouldLeak && !isPromotion && target.mayEdit && t("secret_advice", { env: toKey.env }),
-    draft && !shown && target.mayEdit && t("has_draft", { author: draft.author, env: toKey.env }),
-    shown && to && shown.base_release < to.release && t("outdated", { author: to.author, version: to.release }),
+    wouldLeak && !isPromotion && target.canEdit && t("secret_help", { env: toAddress.env }),
+    draft && !shownDraft && target.canEdit && t("has_draft", { author: draft.author, env: toAddress.env }),
+    shownDraft && to && shownDraft.base_release < to.release && t("outdated", { author: to.author, version: to.release }),
   ].filter(Boolean);
   return (
     <Stack gap="xs">
@@ -93,9 +93,9 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
           <SegmentedControl
             size="xs"
             mr="auto"
-            aria-label={t("shown", { place: toKey.env })}
-            value={shown ? "draft" : "live"}
-            onChange={(value) => target.setWanted(value === "draft")}
+            aria-label={t("shown", { place: toAddress.env })}
+            value={shownDraft ? "draft" : "live"}
+            onChange={(value) => target.setShowDraft(value === "draft")}
             data={[
               { value: "live", label: t("live") },
               { value: "draft", label: t("draft_by", { author: draft.author }) },
@@ -103,39 +103,39 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
           />
         )}
         {target.undo && (
-          <Button size="xs" variant="default" onClick={() => void target.undo?.()} disabled={target.isBusy}>
+          <Button size="xs" variant="default" onClick={() => void target.undo?.()} disabled={target.isLoading}>
             {t("undo")}
           </Button>
         )}
-        {isPromotion && from && target.mayEdit && before !== after && (
+        {isPromotion && from && target.canEdit && before !== after && (
           <Button
             size="xs"
             variant="default"
             leftSection={<IconArrowUpRight size={15} />}
-            onClick={() => promote.open(toKey.env)}
+            onClick={() => promote.open(toAddress.env)}
           >
             {t("promote_config")}
           </Button>
         )}
         {promote.dialog}
-        {!isPromotion && canTake && before !== after && (
+        {!isPromotion && canApply && before !== after && (
           <Button
             size="xs"
             variant="default"
             leftSection={<IconChevronsRight size={15} />}
             onClick={() => void target.save(before, format)}
-            disabled={target.isBusy}
+            disabled={target.isLoading}
           >
-            {to || shown ? t("take_all") : t("create", { env: toKey.env })}
+            {to || shownDraft ? t("apply_all") : t("create", { env: toAddress.env })}
           </Button>
         )}
         <ButtonLink
           size="xs"
-          variant={shown ? "filled" : "default"}
+          variant={shownDraft ? "filled" : "default"}
           to="/apps/$app/$env/$cluster/$"
-          params={linkTo(to || draft ? toKey : fromKey)}
+          params={configRouteParams(to || draft ? toAddress : fromAddress)}
         >
-          {shown ? t(target.mayPublish ? "publish" : "open_draft") : t("open_config")}
+          {shownDraft ? t(target.canPublish ? "publish" : "open_draft") : t("open_config")}
         </ButtonLink>
       </Group>
       {target.isConflict && (
@@ -143,23 +143,23 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
           {draft ? t("conflict", { author: draft.author }) : t("conflict_gone")}
         </Alert>
       )}
-      {target.error !== undefined && <Failure error={target.error} />}
+      {target.error !== undefined && <ErrorAlert error={target.error} />}
       {notes.map((note, index) => (
         <Text key={index} size="sm">
           {note}
         </Text>
       ))}
-      <Difference
+      <Diff
         before={before}
         after={after}
         format={format}
-        beforeLabel={side(fromKey.env, version(from), from)}
-        afterLabel={shown ? side(toKey.env, t("draft"), shown) : side(toKey.env, version(to), to)}
-        takeOver={canTake ? (text) => void target.save(text, to?.format ?? format) : undefined}
+        beforeLabel={side(fromAddress.env, formatRelease(from), from)}
+        afterLabel={shownDraft ? side(toAddress.env, t("draft"), shownDraft) : side(toAddress.env, formatRelease(to), to)}
+        onApply={canApply ? (text) => void target.save(text, to?.format ?? format) : undefined}
       />
-      {shown && (
+      {shownDraft && (
         <Text size="sm" role="status">
-          {t("taken", { env: toKey.env })}
+          {t("taken", { env: toAddress.env })}
         </Text>
       )}
     </Stack>

@@ -1,61 +1,61 @@
 // What there is on each side, found from two lists without contents and from the comparison of the node.
 import { queryOptions } from "@tanstack/react-query";
 
-import { api, askAll, type Schemas } from "../../api/client";
+import { api, fetchAllPages, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
-import { longQuery } from "../../api/longQuery";
-import { formatPlace, nameIn, type Place } from "./places";
+import { progressiveQuery } from "../../api/longQuery";
+import { formatScope, relativeName, type Scope } from "./places";
 
 type Config = Schemas["Config"];
 
-export interface Row {
-  name: string; // as of nameIn()
+export interface ComparisonRow {
+  name: string; // as of relativeName()
   from?: Config | undefined;
   to?: Config | undefined;
   // "equivalent": only comments, the order or environment-specific keys differ
   state: "differs" | "only_from" | "only_to" | "unreadable" | "hidden" | "equivalent" | "same";
-  keys?: Compared["keys"]; // those that differ
+  keys?: ConfigComparison["keys"]; // those that differ
 }
 
-async function listConfigs(place: Place, signal: AbortSignal) {
+async function listConfigs(scope: Scope, signal: AbortSignal) {
   const query = {
-    environment: place.env,
-    application: place.app,
-    cluster: place.cluster,
-    prefix: place.name,
+    environment: scope.env,
+    application: scope.app,
+    cluster: scope.cluster,
+    prefix: scope.name,
     limit: 1000,
   };
-  const configs = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
-  return place.name ? configs.filter((config) => config.name === place.name) : configs;
+  const configs = await fetchAllPages((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
+  return scope.name ? configs.filter((config) => config.name === scope.name) : configs;
 }
 
-export function configsQuery(place: Place) {
-  const queryKey = ["compare", formatPlace(place)];
-  return place.app
+export function configsQuery(scope: Scope) {
+  const queryKey = ["compare", formatScope(scope)];
+  return scope.app
     ? queryOptions<Config[]>({
         queryKey,
-        queryFn: ({ signal }) => listConfigs(place, signal),
-        meta: dependsOn(["config"], place),
+        queryFn: ({ signal }) => listConfigs(scope, signal),
+        meta: dependsOn(["config"], scope),
       })
-    : longQuery(queryKey, (signal) => listConfigs(place, signal));
+    : progressiveQuery(queryKey, (signal) => listConfigs(scope, signal));
 }
 
-export const draftsQuery = (place: Place) => ({
-  queryKey: ["compare", formatPlace(place), "drafts"],
+export const draftsQuery = (scope: Scope) => ({
+  queryKey: ["compare", formatScope(scope), "drafts"],
   queryFn: () => {
-    const query = { environment: place.env, application: place.app, cluster: place.cluster, limit: 1000 };
-    return askAll((cursor) => api.GET("/v1/drafts", { params: { query: { ...query, cursor } } }));
+    const query = { environment: scope.env, application: scope.app, cluster: scope.cluster, limit: 1000 };
+    return fetchAllPages((cursor) => api.GET("/v1/drafts", { params: { query: { ...query, cursor } } }));
   },
-  meta: dependsOn(["config"], place),
+  meta: dependsOn(["config"], scope),
 });
 
 const order = ["differs", "unreadable", "only_from", "only_to", "hidden", "equivalent", "same"];
 
-export const isSame = ({ state }: Row) => state === "same" || state === "equivalent";
+export const isSame = ({ state }: ComparisonRow) => state === "same" || state === "equivalent";
 
-type Compared = Schemas["Comparison"]["configs"][number];
+type ConfigComparison = Schemas["Comparison"]["configs"][number];
 
-function stateOf(from: Config, to: Config, compared: Compared | undefined): Row["state"] {
+function getState(from: Config, to: Config, compared: ConfigComparison | undefined): ComparisonRow["state"] {
   if (compared?.difference === "hidden") return "hidden";
   if (compared && compared.difference !== "text") return "differs";
   // Lists have no checksums of secrets.
@@ -63,16 +63,16 @@ function stateOf(from: Config, to: Config, compared: Compared | undefined): Row[
 }
 
 // A config that one side lacks may only be hidden from the user: that is no difference.
-export function match(
-  [from, to]: readonly [Place, Place],
+export function buildRows(
+  [from, to]: readonly [Scope, Scope],
   [listFrom, listTo]: readonly [readonly Config[], readonly Config[]],
   comparison: Schemas["Comparison"] | undefined, // absent: only the checksums are compared
-  mayRead: (environment: string, application: string) => boolean,
-): Row[] {
-  const others = new Map(listTo.map((config) => [nameIn(to, config), config]));
-  const compared = new Map(comparison?.configs.map((one) => [one.name, one]));
-  const rows = listFrom.map((config): Row => {
-    const name = nameIn(from, config);
+  canRead: (environment: string, application: string) => boolean,
+): ComparisonRow[] {
+  const others = new Map(listTo.map((config) => [relativeName(to, config), config]));
+  const compared = new Map(comparison?.configs.map((config) => [config.name, config]));
+  const rows = listFrom.map((config): ComparisonRow => {
+    const name = relativeName(from, config);
     const other = others.get(name);
     others.delete(name);
     if (other && !comparison) {
@@ -80,22 +80,22 @@ export function match(
       return { name, from: config, to: other, state };
     }
     if (other) {
-      const found = compared.get(name);
+      const result = compared.get(name);
       return {
         name,
         from: config,
         to: other,
-        state: stateOf(config, other, found),
-        keys: found?.keys,
+        state: getState(config, other, result),
+        keys: result?.keys,
       };
     }
-    return { name, from: config, state: mayRead(to.env, to.app ?? config.application) ? "only_from" : "unreadable" };
+    return { name, from: config, state: canRead(to.env, to.app ?? config.application) ? "only_from" : "unreadable" };
   });
   for (const [name, config] of others)
     rows.push({
       name,
       to: config,
-      state: mayRead(from.env, from.app ?? config.application) ? "only_to" : "unreadable",
+      state: canRead(from.env, from.app ?? config.application) ? "only_to" : "unreadable",
     });
   // While the comparison is not complete, only the differences that it has found are known.
   const known = comparison?.next ? rows.filter(({ name }) => compared.has(name)) : rows;

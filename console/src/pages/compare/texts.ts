@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("compare", {
+export const messages = defineMessages("compare", {
   en: {
     title: "Compare",
     left: "From",
@@ -13,8 +13,8 @@ export const texts = defineTexts("compare", {
     nothing_found: "Nothing found",
     exchange: "Swap sides",
     choose: "Choose two environments",
-    choose_advice: "See which configs differ, and copy individual lines from one environment to the other.",
-    same_place: "Both sides are the same. Select another environment, application or cluster on one side.",
+    choose_help: "See which configs differ, and copy individual lines from one environment to the other.",
+    same_scope: "Both sides are the same. Select another environment, application or cluster on one side.",
     no_configs: "Neither side has any configs",
     no_differences: "No differences",
     only_specific: "Only environment-specific values differ",
@@ -50,10 +50,10 @@ export const texts = defineTexts("compare", {
     version: "release {{version}}",
     draft: "draft",
     draft_by: "Draft by {{author}}",
-    not_there: "missing",
+    not_present: "missing",
     live: "Live",
     shown: "Text shown for {{place}}",
-    take_all: "Copy the whole config",
+    apply_all: "Copy the whole config",
     create: "Create it in {{env}}",
     publish: "Publish the draft",
     open_draft: "Open the draft",
@@ -67,7 +67,7 @@ export const texts = defineTexts("compare", {
     taken: "Saved as a draft in {{env}}. It is not live yet.",
     promote: "Promote to {{env}}",
     undo: "Undo",
-    secret_advice: "Secret content can only be copied to another secret config. Create one in {{env}} first.",
+    secret_help: "Secret content can only be copied to another secret config. Create one in {{env}} first.",
   },
   zh: {
     title: "比较",
@@ -81,8 +81,8 @@ export const texts = defineTexts("compare", {
     nothing_found: "没有匹配项",
     exchange: "交换两侧",
     choose: "请选择两个环境",
-    choose_advice: "可以查看哪些配置存在差异，并将差异逐行同步到另一侧。",
-    same_place: "两侧相同。请在其中一侧选择其他环境、应用或集群。",
+    choose_help: "可以查看哪些配置存在差异，并将差异逐行同步到另一侧。",
+    same_scope: "两侧相同。请在其中一侧选择其他环境、应用或集群。",
     no_configs: "两侧都没有配置",
     no_differences: "没有差异",
     only_specific: "仅环境专属的值不同",
@@ -113,10 +113,10 @@ export const texts = defineTexts("compare", {
     version: "版本 {{version}}",
     draft: "草稿",
     draft_by: "{{author}} 的草稿",
-    not_there: "不存在",
+    not_present: "不存在",
     live: "当前生效",
     shown: "{{place}} 显示的内容",
-    take_all: "同步整个配置",
+    apply_all: "同步整个配置",
     create: "在 {{env}} 创建",
     publish: "发布草稿",
     open_draft: "打开草稿",
@@ -128,6 +128,6 @@ export const texts = defineTexts("compare", {
     taken: "已保存为 {{env}} 的草稿，尚未生效。",
     promote: "同步到 {{env}}",
     undo: "撤销",
-    secret_advice: "机密配置不会同步到非机密配置。请先在 {{env}} 将其创建为机密配置。",
+    secret_help: "机密配置不会同步到非机密配置。请先在 {{env}} 将其创建为机密配置。",
   },
 });

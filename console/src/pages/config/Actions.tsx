@@ -12,55 +12,55 @@ import {
 } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 
-import { formatKey, inApplication, placeOfConfig, type ConfigKey } from "../../api/keys";
-import { useMay } from "../../api/rights";
-import { useRules } from "../../api/rules";
+import { formatAddress, qualifiedConfigName, configScope, type ConfigAddress } from "../../api/keys";
+import { useCan } from "../../api/rights";
+import { usePublishRules } from "../../api/rules";
 import { copyText } from "../../components/copy";
-import { notifyDone, notifyFailed } from "../../components/notify";
-import { useTexts } from "../../i18n";
+import { notifySuccess, notifyError } from "../../components/notify";
+import { useMessages } from "../../i18n";
 import { usePromote } from "../../promote/usePromote";
 import type { Release } from "./data";
 import { download } from "./download";
-import { texts } from "./texts";
+import { messages } from "./texts";
 import { useRollout } from "./useHiddenByGray";
 import type { usePanel } from "./usePanel";
-import type { Sheet } from "./useSheet";
+import type { EditorBuffer } from "./useSheet";
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release | null;
-  sheet: Sheet;
-  mayEdit: boolean;
-  mayPublish: boolean;
+  address: ConfigAddress;
+  latest: Release | null;
+  buffer: EditorBuffer;
+  canEdit: boolean;
+  canPublish: boolean;
   panels: ReturnType<typeof usePanel>;
   setSecret: (secret: boolean) => Promise<void>;
 }
 
 // In the order of Apollo's portal.
-export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels, setSecret }: Props) {
-  const t = useTexts(texts);
-  const rollout = useRollout(configKey);
-  const may = useMay();
+export function ConfigActions({ address, latest, buffer, canEdit, canPublish, panels, setSecret }: Props) {
+  const t = useMessages(messages);
+  const rollout = useRollout(address);
+  const can = useCan();
   const navigate = useNavigate();
-  const { env, app, cluster, name } = configKey;
-  const isLive = newest !== null && !newest.deleted;
-  const { isBlocked } = useRules()(env, inApplication(configKey));
-  const isSame = isLive ? !sheet.isUnsaved && !sheet.draft : sheet.text.trim() === "";
-  const promote = usePromote(configKey);
+  const { env, app, cluster, name } = address;
+  const isLive = latest !== null && !latest.deleted;
+  const { isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
+  const isSame = isLive ? !buffer.isUnsaved && !buffer.draft : buffer.text.trim() === "";
+  const promote = usePromote(address);
 
   return (
     <>
-      {(mayPublish || mayEdit) && (
+      {(canPublish || canEdit) && (
         <Button
           onClick={panels.openPublish}
           variant={panels.panel ? "default" : "filled"}
           disabled={isSame}
           title="Ctrl-Enter"
         >
-          {t(mayPublish && !isBlocked ? "publish" : "request")}
+          {t(canPublish && !isBlocked ? "publish" : "request")}
         </Button>
       )}
-      {mayPublish && newest && (newest.release > 1 || newest.deleted || rollout) && (
+      {canPublish && latest && (latest.release > 1 || latest.deleted || rollout) && (
         <Button
           variant="default"
           leftSection={<IconArrowBackUp size={16} />}
@@ -78,11 +78,11 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
         <Menu.Dropdown>
           <Menu.Item
             leftSection={<IconLink size={15} />}
-            onClick={() => void copyText(window.location.href).then(() => notifyDone(t("link_copied")))}
+            onClick={() => void copyText(window.location.href).then(() => notifySuccess(t("link_copied")))}
           >
             {t("copy_link")}
           </Menu.Item>
-          <Menu.Item leftSection={<IconDownload size={15} />} onClick={() => download(name, sheet.current())}>
+          <Menu.Item leftSection={<IconDownload size={15} />} onClick={() => download(name, buffer.getText())}>
             {t("download")}
           </Menu.Item>
           {isLive && (
@@ -98,21 +98,21 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
               {t("promote")}
             </Menu.Item>
           )}
-          {isLive && mayPublish && (!newest.secret || may("reveal", { environment: env, application: app })) && (
+          {isLive && canPublish && (!latest.secret || can("reveal", { environment: env, application: app })) && (
             <Menu.Item
-              leftSection={newest.secret ? <IconLockOpen size={15} /> : <IconLock size={15} />}
-              onClick={() => void setSecret(!newest.secret).catch(notifyFailed)}
+              leftSection={latest.secret ? <IconLockOpen size={15} /> : <IconLock size={15} />}
+              onClick={() => void setSecret(!latest.secret).catch(notifyError)}
             >
-              {newest.secret ? t("make_plain") : t("make_secret")}
+              {latest.secret ? t("make_plain") : t("make_secret")}
             </Menu.Item>
           )}
-          {isLive && may("remove", placeOfConfig(configKey)) && (
+          {isLive && can("remove", configScope(address)) && (
             <>
               <Menu.Divider />
               <Menu.Item
                 leftSection={<IconTrash size={15} />}
                 onClick={() => panels.setPanel({ name: "delete" })}
-                aria-label={`${t("delete")}: ${formatKey(configKey)}`}
+                aria-label={`${t("delete")}: ${formatAddress(address)}`}
               >
                 {t("delete")}
               </Menu.Item>

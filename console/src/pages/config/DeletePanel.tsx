@@ -3,50 +3,50 @@ import { Alert, Button, Group, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { openRequest } from "../../api/changeRequests";
-import { formatKey, inApplication, type ConfigKey } from "../../api/keys";
-import { useRules } from "../../api/rules";
+import { createChangeRequest } from "../../api/changeRequests";
+import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/keys";
+import { usePublishRules } from "../../api/rules";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { Failure } from "../../components/Failure";
-import { useTexts } from "../../i18n";
+import { ErrorAlert } from "../../components/Failure";
+import { useMessages } from "../../i18n";
 import { deleteConfig } from "./changes";
 import type { Release } from "./data";
 import { PanelFrame } from "./PanelFrame";
-import { ReadBy } from "./Readers";
-import { texts } from "./texts";
+import { InstanceCount } from "./Readers";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release;
-  close: () => void;
+  address: ConfigAddress;
+  latest: Release;
+  onClose: () => void;
 }
 
-export function DeletePanel({ configKey, newest, close }: Props) {
-  const t = useTexts(texts);
+export function DeletePanel({ address, latest, onClose }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
   const [comment, setComment] = useState("");
   const [error, setError] = useState<unknown>();
-  const { env, name } = configKey;
-  const { approvals, isBlocked } = useRules()(env, inApplication(configKey));
+  const { env, name } = address;
+  const { approvals, isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
 
   const remove = async () => {
-    await deleteConfig(configKey, comment, { revision: newest.revision, exists: true });
+    await deleteConfig(address, comment, { revision: latest.revision, exists: true });
     void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
-    close();
+    onClose();
   };
   const propose = async () => {
-    const item = { address: formatKey(configKey), delete: true, if_match: newest.revision };
-    const { number } = await openRequest(comment, "", [item]);
+    const item = { address: formatAddress(address), delete: true, if_match: latest.revision };
+    const { number } = await createChangeRequest(comment, "", [item]);
     await navigate({ to: "/changes/$number", params: { number: String(number) } });
   };
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     void (isBlocked ? propose() : remove()).catch(setError);
   };
 
   return (
-    <PanelFrame title={t("delete_from", { env })} close={close}>
+    <PanelFrame title={t("delete_from", { env })} onClose={onClose}>
       <Group gap="xs">
         <EnvironmentBadge name={env} />
         <Text size="sm" className="mono">
@@ -54,14 +54,14 @@ export function DeletePanel({ configKey, newest, close }: Props) {
         </Text>
       </Group>
       <Text size="sm">
-        <ReadBy configKey={configKey} /> {t("delete_advice")}
+        <InstanceCount address={address} /> {t("delete_help")}
       </Text>
       {approvals > 0 && (
         <Alert color="blue" py="xs">
           {t("needs_approvals", { env, count: approvals })}
         </Alert>
       )}
-      <form onSubmit={submit}>
+      <form onSubmit={handleSubmit}>
         <TextInput
           label={t(isBlocked ? "request_title" : "comment")}
           value={comment}
@@ -69,7 +69,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
           required={isBlocked}
           maxLength={isBlocked ? 200 : 1000}
         />
-        {error !== undefined && <Failure error={error} />}
+        {error !== undefined && <ErrorAlert error={error} />}
         <Group justify="flex-end" mt="sm">
           <Button type="submit" color={isBlocked ? undefined : "caution"} autoFocus>
             {isBlocked ? t("open_request") : t("delete_from", { env })}

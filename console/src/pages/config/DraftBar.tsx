@@ -1,28 +1,28 @@
 import { Button, Group, NativeSelect, Text } from "@mantine/core";
 
-import { notifyFailed } from "../../components/notify";
-import { Time } from "../../components/Time";
+import { notifyError } from "../../components/notify";
+import { RelativeTime } from "../../components/Time";
 import type { Format } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import type { Draft } from "./data";
 import { formatNames } from "./formats";
-import { texts } from "./texts";
-import type { Sheet } from "./useSheet";
+import { messages } from "./texts";
+import type { EditorBuffer } from "./useSheet";
 import classes from "./DraftBar.module.css";
 
 interface Props {
-  sheet: Sheet;
+  buffer: EditorBuffer;
   saved: Draft | null | undefined;
   format: Format;
-  setFormat: ((format: Format) => void) | undefined;
-  save: (() => void) | undefined;
-  discard: () => Promise<void>;
+  onFormatChange: ((format: Format) => void) | undefined;
+  onSave: (() => void) | undefined;
+  onDiscard: () => Promise<void>;
 }
 
 // Whether the text is stored, and where. Below the text.
-export function DraftBar({ sheet, saved, format, setFormat, save, discard }: Props) {
-  const t = useTexts(texts);
-  const { draft, isUnsaved, origin } = sheet;
+export function DraftBar({ buffer, saved, format, onFormatChange, onSave, onDiscard }: Props) {
+  const t = useMessages(messages);
+  const { draft, isUnsaved, origin } = buffer;
   return (
     <Group gap="xs" className={classes.bar}>
       <NativeSelect
@@ -30,8 +30,8 @@ export function DraftBar({ sheet, saved, format, setFormat, save, discard }: Pro
         variant="unstyled"
         aria-label={t("format")}
         value={format}
-        disabled={!setFormat}
-        onChange={(event) => setFormat?.(event.currentTarget.value as Format)}
+        disabled={!onFormatChange}
+        onChange={(event) => onFormatChange?.(event.currentTarget.value as Format)}
         data={Object.entries({ ...formatNames, text: t("plain_text") }).map(([value, label]) => ({ value, label }))}
         className={classes.format}
       />
@@ -40,18 +40,18 @@ export function DraftBar({ sheet, saved, format, setFormat, save, discard }: Pro
           t("not_saved")
         ) : draft && saved ? (
           <>
-            {t(origin.version === 0 ? "new_draft_of" : "draft_of", { author: saved.author, version: origin.version })} ·{" "}
-            <Time at={saved.time} />
+            {t(origin.releaseNumber === 0 ? "new_draft_of" : "draft_of", { author: saved.author, version: origin.releaseNumber })} ·{" "}
+            <RelativeTime at={saved.time} />
           </>
         ) : null}
       </Text>
-      {save && (isUnsaved || draft) && (
-        <Button size="compact-sm" variant="subtle" color="gray" onClick={() => void discard().catch(notifyFailed)}>
+      {onSave && (isUnsaved || draft) && (
+        <Button size="compact-sm" variant="subtle" color="gray" onClick={() => void onDiscard().catch(notifyError)}>
           {isUnsaved ? t("discard") : t("discard_draft")}
         </Button>
       )}
-      {save && isUnsaved && (
-        <Button size="compact-sm" variant="default" onClick={save} title="Ctrl-S">
+      {onSave && isUnsaved && (
+        <Button size="compact-sm" variant="default" onClick={onSave} title="Ctrl-S">
           {t("save_draft")}
         </Button>
       )}

@@ -2,48 +2,48 @@ import { Group, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 
-import { formatKey, inApplication, linkTo, type ConfigKey } from "../../api/keys";
-import { environmentsQuery, useMay } from "../../api/rights";
+import { formatAddress, qualifiedConfigName, configRouteParams, type ConfigAddress } from "../../api/keys";
+import { environmentsQuery, useCan } from "../../api/rights";
 import { environmentColor } from "../../components/environmentColor";
-import { FreezeMark } from "../../components/FreezeMark";
-import { useTexts } from "../../i18n";
+import { FreezeIndicator } from "../../components/FreezeMark";
+import { useMessages } from "../../i18n";
 import { siblingsQuery } from "./data";
 import classes from "./EnvironmentTabs.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // The same config in the other environments. "≠": its text differs from this one's; "–": it is not there.
-export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function EnvironmentTabs({ address }: { address: ConfigAddress }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const environments = useQuery(environmentsQuery).data ?? [];
-  const siblings = useQuery(siblingsQuery(configKey)).data;
-  const here = siblings?.find((one) => one.environment === configKey.env);
-  const shown = environments.filter(
-    ({ name }) => name === configKey.env || may("read", { environment: name, application: configKey.app }),
+  const siblings = useQuery(siblingsQuery(address)).data;
+  const local = siblings?.find((sibling) => sibling.environment === address.env);
+  const visible = environments.filter(
+    ({ name }) => name === address.env || can("read", { environment: name, application: address.app }),
   );
 
   const compare = (environment: string) => {
-    const there = siblings?.find((one) => one.environment === environment);
-    if (!siblings || environment === configKey.env || (!there && !here)) return null;
-    if (!there) return { mark: "–", hint: t("missing_there", { environment }) };
-    if (here && there.md5 !== here.md5) return { mark: "≠", hint: t("differs_there", { environment }) };
+    const existing = siblings?.find((sibling) => sibling.environment === environment);
+    if (!siblings || environment === address.env || (!existing && !local)) return null;
+    if (!existing) return { mark: "–", hint: t("missing_in", { environment }) };
+    if (local && existing.md5 !== local.md5) return { mark: "≠", hint: t("differs_in", { environment }) };
     return null;
   };
 
   return (
     <Group component="nav" gap={4} aria-label={t("environments")} className={classes.tabs}>
-      {shown.map(({ name, color, production }) => {
+      {visible.map(({ name, color, production }) => {
         const difference = compare(name);
-        const key = { ...configKey, env: name };
+        const key = { ...address, env: name };
         return (
           <Tooltip key={name} label={difference?.hint} disabled={!difference}>
             <Link
               to="/apps/$app/$env/$cluster/$"
-              params={linkTo(key)}
+              params={configRouteParams(key)}
               search={({ tab }) => ({ tab: tab as "text" | undefined })}
               className={classes.tab}
               data-production={production || undefined}
-              aria-current={formatKey(key) === formatKey(configKey) ? "page" : undefined}
+              aria-current={formatAddress(key) === formatAddress(address) ? "page" : undefined}
               style={
                 {
                   "--environment": `var(--mantine-color-${environmentColor(color)}-5)`,
@@ -52,7 +52,7 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               }
             >
               {name}
-              <FreezeMark environment={name} of={inApplication(configKey)} />
+              <FreezeIndicator environment={name} subject={qualifiedConfigName(address)} />
               {difference && (
                 <span aria-label={difference.hint} role="img">
                   {difference.mark}

@@ -2,61 +2,61 @@ import type { ReactNode } from "react";
 import { Badge, Group, Text } from "@mantine/core";
 import { IconLock } from "@tabler/icons-react";
 
-import type { ConfigKey } from "../../api/keys";
+import type { ConfigAddress } from "../../api/keys";
 import { useSharedApplication } from "../../api/session";
 import { useApplicationLabel } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
-import { Source } from "../../components/Source";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import { ReleaseSource } from "../../components/Source";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import type { Release } from "./data";
 import { EnvironmentTabs } from "./EnvironmentTabs";
-import { Owner } from "./Owner";
-import { Readers } from "./Readers";
-import { texts } from "./texts";
+import { OwnerSelect } from "./Owner";
+import { InstanceStatus } from "./Readers";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release | null;
+  address: ConfigAddress;
+  latest: Release | null;
   actions?: ReactNode;
   children: ReactNode;
 }
 
-function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | null }) {
-  const t = useTexts(texts);
-  if (!newest) return <span>{t("never_published")}</span>;
-  const why = [newest.emergency, newest.comment].filter(Boolean).join(" · ");
+function ReleaseMeta({ address, latest }: { address: ConfigAddress; latest: Release | null }) {
+  const t = useMessages(messages);
+  if (!latest) return <span>{t("never_published")}</span>;
+  const reason = [latest.emergency, latest.comment].filter(Boolean).join(" · ");
   return (
     <>
       <span>
-        {newest.deleted ? t("deleted") : t("version", { version: newest.release })} · {newest.author} ·{" "}
-        <Time at={newest.time} />
+        {latest.deleted ? t("deleted") : t("version", { version: latest.release })} · {latest.author} ·{" "}
+        <RelativeTime at={latest.time} />
       </span>
-      {newest.source && <Source source={newest.source} />}
-      {newest.emergency !== undefined && <Badge color="caution">{t("was_emergency")}</Badge>}
-      {newest.rolled_back_from !== undefined && (
-        <Badge color="gray">{t("was_rollback", { version: newest.rolled_back_from })}</Badge>
+      {latest.source && <ReleaseSource source={latest.source} />}
+      {latest.emergency !== undefined && <Badge color="caution">{t("was_emergency")}</Badge>}
+      {latest.rolled_back_from !== undefined && (
+        <Badge color="gray">{t("was_rollback", { version: latest.rolled_back_from })}</Badge>
       )}
-      {why && (
-        <Text span size="sm" maw={280} truncate title={why}>
-          “{why}”
+      {reason && (
+        <Text span size="sm" maw={280} truncate title={reason}>
+          “{reason}”
         </Text>
       )}
-      {!newest.deleted && <Readers configKey={configKey} version={newest.release} />}
+      {!latest.deleted && <InstanceStatus address={address} releaseNumber={latest.release} />}
     </>
   );
 }
 
-export function Frame({ configKey, newest, actions, children }: Props) {
-  const t = useTexts(texts);
+export function ConfigLayout({ address, latest, actions, children }: Props) {
+  const t = useMessages(messages);
   const applicationLabel = useApplicationLabel();
-  const { app, env, cluster, name } = configKey;
+  const { app, env, cluster, name } = address;
   const isShared = app === useSharedApplication();
   return (
     <Page
-      fill
-      name={`${name} · ${env} · ${app}`}
-      above={[
+      fullHeight
+      documentTitle={`${name} · ${env} · ${app}`}
+      breadcrumbs={[
         { label: t("applications"), to: "/apps" },
         { label: applicationLabel(app), to: `/apps/${encodeURIComponent(app)}` },
         ...(cluster === "default"
@@ -68,18 +68,18 @@ export function Frame({ configKey, newest, actions, children }: Props) {
           <span className="ellipsis" title={name}>
             {name}
           </span>
-          {newest?.secret && (
+          {latest?.secret && (
             <Badge color="grape" leftSection={<IconLock size={11} />}>
               {t("secret")}
             </Badge>
           )}
         </Group>
       }
-      note={
+      subtitle={
         <Group gap="xs">
-          <EnvironmentTabs configKey={configKey} />
-          <Facts configKey={configKey} newest={newest} />
-          {isShared && <Owner configKey={configKey} />}
+          <EnvironmentTabs address={address} />
+          <ReleaseMeta address={address} latest={latest} />
+          {isShared && <OwnerSelect address={address} />}
         </Group>
       }
       actions={actions}

@@ -1,14 +1,14 @@
 import { useMemo, useState } from "react";
 import { Button, Group, Radio, Stack, Text } from "@mantine/core";
 
-import { useTexts } from "../../i18n";
-import { isConflict, joinParts, merge, type Conflict } from "../../editor/merge";
+import { useMessages } from "../../i18n";
+import { isConflict, resolveConflicts, merge, type Conflict } from "../../editor/merge";
 import classes from "./MergePanel.module.css";
-import { nameOfTheirs } from "./names";
+import { formatRemoteChange } from "./names";
 import { PanelFrame } from "./PanelFrame";
-import type { Offer } from "./takeOver";
-import { texts } from "./texts";
-import type { Sheet } from "./useSheet";
+import type { MergeInput } from "./takeOver";
+import { messages } from "./texts";
+import type { EditorBuffer } from "./useSheet";
 
 type Choice = "theirs" | "mine" | "both";
 
@@ -19,36 +19,36 @@ const lines: Record<Choice, (conflict: Conflict) => string[]> = {
 };
 
 interface Props {
-  offer: Offer;
-  sheet: Sheet;
-  close: () => void;
-  done: () => void;
+  mergeInput: MergeInput;
+  buffer: EditorBuffer;
+  onClose: () => void;
+  onDone: () => void;
 }
 
 // Lines that two people have changed in different ways: as they were, theirs and mine. All others are joined already.
-export default function MergePanel({ offer, sheet, close, done }: Props) {
-  const t = useTexts(texts);
-  const parts = useMemo(() => merge(offer.ancestor, offer.text, sheet.text), [offer, sheet.text]);
+export default function MergePanel({ mergeInput, buffer, onClose, onDone }: Props) {
+  const t = useMessages(messages);
+  const parts = useMemo(() => merge(mergeInput.ancestor, mergeInput.text, buffer.text), [mergeInput, buffer.text]);
   const conflicts = parts.filter(isConflict);
   const [choices, setChoices] = useState<Record<string, Choice>>({});
-  const theirs = nameOfTheirs(offer.theirs, t);
+  const theirs = formatRemoteChange(mergeInput.theirs, t);
 
   const take = () => {
-    sheet.settle(
-      offer.now,
-      joinParts(parts, (conflict) => lines[choices[JSON.stringify(conflict)] ?? "mine"](conflict)),
+    buffer.rebase(
+      mergeInput.base,
+      resolveConflicts(parts, (conflict) => lines[choices[JSON.stringify(conflict)] ?? "mine"](conflict)),
     );
-    done();
+    onDone();
   };
 
   return (
-    <PanelFrame title={t("merge")} close={close}>
-      <Text size="sm">{t("merge_advice", { count: conflicts.length })}</Text>
+    <PanelFrame title={t("merge")} onClose={onClose}>
+      <Text size="sm">{t("merge_help", { count: conflicts.length })}</Text>
       <Stack gap="md" className={classes.conflicts}>
         {conflicts.map((conflict, index) => {
           const id = JSON.stringify(conflict);
           const sides = [
-            [t("as_it_was"), conflict.base],
+            [t("merge_base"), conflict.base],
             [theirs, conflict.theirs],
             [t("mine"), conflict.mine],
           ] as const;

@@ -3,39 +3,39 @@ import { Alert, Button, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useSearch } from "@tanstack/react-router";
 
-import { changes, hasDraft, openRequestsQuery, type ChangeRequest } from "../../api/changeRequests";
+import { includesConfig, hasDraft, openRequestsQuery, type ChangeRequest } from "../../api/changeRequests";
 import { grayQuery } from "../../api/gray";
-import { linkTo, placeOfConfig, type ConfigKey } from "../../api/keys";
-import { useMay } from "../../api/rights";
-import { useGrayWords } from "../../components/gray/words";
-import { States } from "../../components/instances/States";
+import { configRouteParams, configScope, type ConfigAddress } from "../../api/keys";
+import { useCan } from "../../api/rights";
+import { useGrayFormatters } from "../../components/gray/words";
+import { StateSummary } from "../../components/instances/States";
 import { ButtonLink } from "../../components/links";
-import { notifyFailed } from "../../components/notify";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import { notifyError } from "../../components/notify";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import { usePromote } from "../../promote/usePromote";
-import type { PublishedNow } from "./changes";
+import type { PublishOutcome } from "./changes";
 import type { Draft, Release } from "./data";
-import { useGranter } from "./NoRight";
-import { FailedChange } from "./Outcome";
-import { useQuickReaders } from "./Readers";
-import type { Theirs } from "./takeOver";
-import { texts } from "./texts";
-import { useHiddenByGray } from "./useHiddenByGray";
+import { useAccessHint } from "./NoRight";
+import { FailedChangeAlert } from "./Outcome";
+import { usePolledInstanceStats } from "./Readers";
+import type { RemoteChange } from "./takeOver";
+import { messages } from "./texts";
+import { useGrayOverrideWarning } from "./useHiddenByGray";
 import type { usePanel } from "./usePanel";
-import type { Sheet } from "./useSheet";
+import type { EditorBuffer } from "./useSheet";
 
 interface NoticeProps {
   color: string;
   at?: string; // when it happened
   children: ReactNode;
   actions?: ReactNode;
-  close?: () => void;
+  onClose?: () => void;
 }
 
 // One line over the text.
-function Notice({ color, at, children, actions, close }: NoticeProps) {
-  const t = useTexts(texts);
+function Notice({ color, at, children, actions, onClose }: NoticeProps) {
+  const t = useMessages(messages);
   return (
     <Alert
       color={color}
@@ -43,15 +43,15 @@ function Notice({ color, at, children, actions, close }: NoticeProps) {
       flex="none"
       py={6}
       mb="xs"
-      withCloseButton={close !== undefined}
-      onClose={close}
+      withCloseButton={onClose !== undefined}
+      onClose={onClose}
       closeButtonLabel={t("close")}
     >
       <Group gap="sm">
         <span>{children}</span>
         {at && (
           <Text span size="sm" c="dimmed">
-            <Time at={at} />
+            <RelativeTime at={at} />
           </Text>
         )}
         {actions}
@@ -60,62 +60,62 @@ function Notice({ color, at, children, actions, close }: NoticeProps) {
   );
 }
 
-function Action({ label, act }: { label: string; act: () => void }) {
+function Action({ label, onClick }: { label: string; onClick: () => void }) {
   return (
-    <Button size="compact-sm" variant="default" onClick={act}>
+    <Button size="compact-sm" variant="default" onClick={onClick}>
       {label}
     </Button>
   );
 }
 
 // "version 13 is live, Live on 3 of 3 instances · Roll back"
-function Published({
-  configKey,
-  now,
+function PublishedNotice({
+  address,
+  outcome,
   panels,
-  close,
+  onClose,
 }: {
-  configKey: ConfigKey;
-  now: PublishedNow;
+  address: ConfigAddress;
+  outcome: PublishOutcome;
   panels: ReturnType<typeof usePanel>;
-  close: () => void;
+  onClose: () => void;
 }) {
-  const t = useTexts(texts);
-  const { all, current, states, incomplete } = useQuickReaders(configKey, now.version);
-  const hiddenByGray = useHiddenByGray(configKey);
-  const promote = usePromote(configKey);
+  const t = useMessages(messages);
+  const { total, current, states, incomplete } = usePolledInstanceStats(address, outcome.releaseNumber);
+  const grayWarning = useGrayOverrideWarning(address);
+  const promote = usePromote(address);
   const { setPanel } = panels;
   return (
     <Notice
       color="teal"
-      close={close}
+      onClose={onClose}
       actions={
         <>
-          {now.before > 0 && <Action label={t("roll_back")} act={() => setPanel({ name: "roll-back" })} />}
-          {promote.next && <Action label={t("promote_to", { env: promote.next })} act={() => promote.open()} />}
+          {outcome.before > 0 && <Action label={t("roll_back")} onClick={() => setPanel({ name: "roll-back" })} />}
+          {promote.next && <Action label={t("promote_to", { env: promote.next })} onClick={() => promote.open()} />}
           {promote.dialog}
         </>
       }
     >
-      {t("is_live", { version: now.version, env: configKey.env })}
-      {all > 0 && ` ${t("readers", { current, count: all })} `}
-      <States counts={states} />
+      {t("is_live", { version: outcome.releaseNumber, env: address.env })}
+      {total > 0 && ` ${t("readers", { current, count: total })} `}
+      <StateSummary counts={states} />
       {incomplete && ` · ${incomplete}`}
-      {hiddenByGray && ` ${hiddenByGray}`}
+      {grayWarning && ` ${grayWarning}`}
     </Notice>
   );
 }
 
 // The change requests in which others are asked to look at a change of this config.
-function useRequests(configKey: ConfigKey) {
-  const may = useMay();
-  const isAllowed = may("read_draft", placeOfConfig(configKey));
+function useRequests(address: ConfigAddress) {
+  const can = useCan();
+  const isAllowed = can("read_draft", configScope(address));
   const requests = useQuery({ ...openRequestsQuery, enabled: isAllowed }).data ?? [];
-  return requests.filter((request) => changes(request, configKey));
+  return requests.filter((request) => includesConfig(request, address));
 }
 
-function Requests({ requests }: { requests: ChangeRequest[] }) {
-  const t = useTexts(texts);
+function RequestNotices({ requests }: { requests: ChangeRequest[] }) {
+  const t = useMessages(messages);
   return requests.map(({ number, author, updated }) => (
     <Notice
       key={number}
@@ -133,11 +133,11 @@ function Requests({ requests }: { requests: ChangeRequest[] }) {
 }
 
 // Some instances do not have the text that the editor shows.
-function Grays({ configKey }: { configKey: ConfigKey }) {
-  const t = useTexts(texts);
-  const { nameOf } = useGrayWords();
+function GrayNotice({ address }: { address: ConfigAddress }) {
+  const t = useMessages(messages);
+  const { formatName } = useGrayFormatters();
   const { tab } = useSearch({ strict: false });
-  const grays = useQuery(grayQuery(configKey)).data ?? [];
+  const grays = useQuery(grayQuery(address)).data ?? [];
   if (grays.length === 0 || tab === "gray") return null;
   return (
     <Notice
@@ -147,109 +147,109 @@ function Grays({ configKey }: { configKey: ConfigKey }) {
           size="compact-sm"
           variant="default"
           to="/apps/$app/$env/$cluster/$"
-          params={linkTo(configKey)}
+          params={configRouteParams(address)}
           search={{ tab: "gray" }}
         >
           {t("show_gray")}
         </ButtonLink>
       }
     >
-      {t("in_gray", { name: grays.map(nameOf).join(", ") })}
+      {t("in_gray", { name: grays.map(formatName).join(", ") })}
     </Notice>
   );
 }
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release | null;
-  sheet: Sheet;
+  address: ConfigAddress;
+  latest: Release | null;
+  buffer: EditorBuffer;
   others: { release: Release | null; other: Draft | null };
   isHidden: boolean; // the text is a secret that the user may not see
-  mayEdit: boolean;
-  mayPublish: boolean;
-  published: PublishedNow | null;
-  hidePublished: () => void;
+  canEdit: boolean;
+  canPublish: boolean;
+  published: PublishOutcome | null;
+  onDismissPublished: () => void;
   panels: ReturnType<typeof usePanel>;
   discard: () => Promise<void>;
 }
 
 export function Notices({
-  configKey,
-  newest,
-  sheet,
+  address,
+  latest,
+  buffer,
   others: { release, other },
   isHidden,
-  mayEdit,
-  mayPublish,
+  canEdit,
+  canPublish,
   published,
-  hidePublished,
+  onDismissPublished,
   panels,
   discard,
 }: Props) {
-  const t = useTexts(texts);
-  const granter = useGranter(configKey.app);
-  const requests = useRequests(configKey);
-  const { takeOver, setPanel } = panels;
-  const choices = (theirs: Theirs) => (
+  const t = useMessages(messages);
+  const accessHint = useAccessHint(address.app);
+  const requests = useRequests(address);
+  const { mergeTheirs, setPanel } = panels;
+  const choices = (theirs: RemoteChange) => (
     <>
-      <Action label={t("compare")} act={() => setPanel({ name: "theirs", theirs })} />
+      <Action label={t("compare")} onClick={() => setPanel({ name: "theirs", theirs })} />
       <Action
-        label={t(theirs.draft && !sheet.isUnsaved ? "open_draft" : "take_over")}
-        act={() => void takeOver(theirs).catch(notifyFailed)}
+        label={t(theirs.draft && !buffer.isUnsaved ? "open_draft" : "merge_theirs")}
+        onClick={() => void mergeTheirs(theirs).catch(notifyError)}
       />
     </>
   );
   return (
     <>
-      {published && <Published configKey={configKey} now={published} panels={panels} close={hidePublished} />}
-      {newest && <FailedChange configKey={configKey} />}
-      {newest && <Grays configKey={configKey} />}
-      <Requests requests={requests} />
+      {published && <PublishedNotice address={address} outcome={published} panels={panels} onClose={onDismissPublished} />}
+      {latest && <FailedChangeAlert address={address} />}
+      {latest && <GrayNotice address={address} />}
+      <RequestNotices requests={requests} />
       {release && (
-        <Notice color="caution" at={release.time} actions={mayEdit && choices({ release })}>
-          {t(release.deleted ? "others_deletion" : "others_version", {
+        <Notice color="caution" at={release.time} actions={canEdit && choices({ release })}>
+          {t(release.deleted ? "others_deletion" : "remote_release", {
             author: release.author,
             version: release.release,
           })}
         </Notice>
       )}
       {other && !requests.some((request) => hasDraft(request, other)) && (
-        <Notice color="blue" at={other.time} actions={mayEdit && choices({ draft: other })}>
+        <Notice color="blue" at={other.time} actions={canEdit && choices({ draft: other })}>
           {t(other.base_release === 0 ? "others_new_draft" : "others_draft", {
             author: other.author,
             version: other.base_release,
           })}
         </Notice>
       )}
-      {sheet.typed && sheet.isUnsaved && (
+      {buffer.autosavedAt && buffer.isUnsaved && (
         <Notice
           color="yellow"
-          at={sheet.typed}
-          actions={<Action label={t("discard")} act={() => void discard().catch(notifyFailed)} />}
+          at={buffer.autosavedAt}
+          actions={<Action label={t("discard")} onClick={() => void discard().catch(notifyError)} />}
         >
           {t("typed_before")}
         </Notice>
       )}
-      {newest?.deleted && !release && (
+      {latest?.deleted && !release && (
         <Notice
           color="gray"
-          at={newest.time}
+          at={latest.time}
           actions={
-            mayPublish &&
-            newest.release > 0 && <Action label={t("restore")} act={() => setPanel({ name: "roll-back" })} />
+            canPublish &&
+            latest.release > 0 && <Action label={t("restore")} onClick={() => setPanel({ name: "roll-back" })} />
           }
         >
-          {t("is_deleted", { author: newest.author })}
+          {t("is_deleted", { author: latest.author })}
         </Notice>
       )}
       {isHidden && (
         <Notice color="gray">
-          {t("masked_text")} {mayEdit && t("masked_edit")} {t("ask_admin")}
+          {t("masked_text")} {canEdit && t("masked_edit")} {t("ask_admin")}
         </Notice>
       )}
-      {!mayEdit && (
+      {!canEdit && (
         <Notice color="gray">
-          {t("read_only")} {granter}
+          {t("read_only")} {accessHint}
         </Notice>
       )}
     </>

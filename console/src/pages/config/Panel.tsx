@@ -1,87 +1,87 @@
 import { lazy, Suspense } from "react";
 import { Loader } from "@mantine/core";
 
-import type { ConfigKey } from "../../api/keys";
-import { notifyFailed } from "../../components/notify";
+import type { ConfigAddress } from "../../api/keys";
+import { notifyError } from "../../components/notify";
 import type { Format, Problem } from "../../editor/types";
-import type { PublishedNow } from "./changes";
+import type { PublishOutcome } from "./changes";
 import type { Release } from "./data";
 import { DeletePanel } from "./DeletePanel";
 import { PublishPanel } from "./PublishPanel";
-import { RollBackPanel } from "./RollBackPanel";
-import { TheirsPanel } from "./TheirsPanel";
+import { RollbackPanel } from "./RollBackPanel";
+import { RemoteChangePanel } from "./TheirsPanel";
 import type { usePanel } from "./usePanel";
-import type { Sheet } from "./useSheet";
+import type { EditorBuffer } from "./useSheet";
 
 const MergePanel = lazy(() => import("./MergePanel"));
 
 interface Props {
-  of: ReturnType<typeof usePanel>;
-  configKey: ConfigKey;
-  newest: Release | null;
-  sheet: Sheet;
+  panels: ReturnType<typeof usePanel>;
+  address: ConfigAddress;
+  latest: Release | null;
+  buffer: EditorBuffer;
   format: Format;
   check: { problems: readonly Problem[]; hasErrors: boolean };
   isOutdated: boolean;
-  published: (now: PublishedNow) => void;
-  submitted?: (() => void) | undefined; // as a release, a rollout or a change request
-  save: ((instead?: number) => Promise<number>) | undefined; // the text as a draft: its revision
-  mayPublish: boolean;
-  startGray: () => void; // with the text as it is
+  onPublished: (now: PublishOutcome) => void;
+  onSubmitted?: (() => void) | undefined; // as a release, a rollout or a change request
+  save: ((replacedRevision?: number) => Promise<number>) | undefined; // the text as a draft: its revision
+  canPublish: boolean;
+  onStartGray: () => void; // with the text as it is
 }
 
 export function Panel({
-  of: { panel, setPanel, close, takeOver },
-  configKey,
-  newest,
-  sheet,
+  panels: { panel, setPanel, close, mergeTheirs },
+  address,
+  latest,
+  buffer,
   format,
   check,
   isOutdated,
-  published,
-  submitted,
+  onPublished,
+  onSubmitted,
   save,
-  mayPublish,
-  startGray,
+  canPublish,
+  onStartGray,
 }: Props) {
-  const common = { configKey, sheet, format, close };
+  const common = { address, buffer, format, onClose: close };
   switch (panel?.name) {
     case "publish":
       return (
         <PublishPanel
           {...common}
           {...check}
-          newest={newest}
+          latest={latest}
           isOutdated={isOutdated}
-          published={published}
-          submitted={submitted}
+          onPublished={onPublished}
+          onSubmitted={onSubmitted}
           save={save}
-          mayPublish={mayPublish}
-          startGray={startGray}
+          canPublish={canPublish}
+          onStartGray={onStartGray}
         />
       );
     case "roll-back":
-      return newest && <RollBackPanel configKey={configKey} newest={newest} close={close} />;
+      return latest && <RollbackPanel address={address} latest={latest} onClose={close} />;
     case "delete":
-      return newest && <DeletePanel configKey={configKey} newest={newest} close={close} />;
+      return latest && <DeletePanel address={address} latest={latest} onClose={close} />;
     case "theirs":
       return (
-        <TheirsPanel
+        <RemoteChangePanel
           {...common}
           theirs={panel.theirs}
-          newest={newest}
-          takeOver={() => void takeOver(panel.theirs).catch(notifyFailed)}
-          replaceDraft={save}
+          latest={latest}
+          onMerge={() => void mergeTheirs(panel.theirs).catch(notifyError)}
+          onReplaceDraft={save}
         />
       );
     case "merge":
       return (
         <Suspense fallback={<Loader m="md" />}>
           <MergePanel
-            offer={panel.offer}
-            sheet={sheet}
-            close={close}
-            done={() => (panel.then ? setPanel(panel.then) : close())}
+            mergeInput={panel.mergeInput}
+            buffer={buffer}
+            onClose={close}
+            onDone={() => (panel.nextPanel ? setPanel(panel.nextPanel) : close())}
           />
         </Suspense>
       );

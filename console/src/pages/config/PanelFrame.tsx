@@ -1,26 +1,26 @@
 import type { ReactNode } from "react";
 import { CloseButton, Group, Stack, Title } from "@mantine/core";
 
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 import classes from "./Workspace.module.css";
 
 // As the `ref` of a panel. On small screens it opens below the editor, outside of the window.
 export const scrollToPanel = (panel: HTMLElement | null) => void panel?.scrollIntoView({ block: "nearest" });
 
 // Beside the text, which stays in sight and can be changed meanwhile. Escape closes it.
-export function PanelFrame({ title, close, children }: { title: ReactNode; close: () => void; children: ReactNode }) {
-  const t = useTexts(texts);
+export function PanelFrame({ title, onClose, children }: { title: ReactNode; onClose: () => void; children: ReactNode }) {
+  const t = useMessages(messages);
   return (
     <section
       ref={scrollToPanel}
       className={classes.panel}
       aria-label={typeof title === "string" ? title : undefined}
-      onKeyDown={(event) => event.key === "Escape" && close()}
+      onKeyDown={(event) => event.key === "Escape" && onClose()}
     >
       <Group justify="space-between" wrap="nowrap">
         <Title order={2}>{title}</Title>
-        <CloseButton aria-label={t("close")} onClick={close} />
+        <CloseButton aria-label={t("close")} onClick={onClose} />
       </Group>
       <Stack gap="sm" flex={1} mih={0}>
         {children}

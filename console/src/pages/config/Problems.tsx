@@ -2,19 +2,19 @@ import { Text, UnstyledButton } from "@mantine/core";
 import { IconAlertTriangle, IconCircleX } from "@tabler/icons-react";
 
 import type { Problem } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import classes from "./Problems.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // Each leads to its line.
-export function Problems({ problems, goTo }: { problems: readonly Problem[]; goTo: (problem: Problem) => void }) {
-  const t = useTexts(texts);
+export function ProblemList({ problems, onSelect }: { problems: readonly Problem[]; onSelect: (problem: Problem) => void }) {
+  const t = useMessages(messages);
   if (problems.length === 0) return null;
   return (
     <ul className={classes.list} aria-label={t("problems")}>
       {problems.map((problem) => (
         <li key={`${problem.line}:${problem.column}:${problem.message}`}>
-          <UnstyledButton className={classes.problem} onClick={() => goTo(problem)}>
+          <UnstyledButton className={classes.problem} onClick={() => onSelect(problem)}>
             {problem.severity === "error" ? (
               <IconCircleX size={16} className={classes.error} />
             ) : (

@@ -2,59 +2,59 @@ import { useState } from "react";
 import { Button, Loader, NativeSelect } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
-import { exactTime } from "../../components/Time";
-import { useTexts } from "../../i18n";
+import type { ConfigAddress } from "../../api/keys";
+import { formatDateTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
 import { releasesQuery, type Release } from "./data";
 import { wasRolledBack } from "./history/data";
-import { RollBack } from "./history/RollBack";
+import { RollbackConfirmation } from "./history/RollBack";
 import { scrollToPanel } from "./PanelFrame";
-import { texts } from "./texts";
+import { messages } from "./texts";
 import { useRollout } from "./useHiddenByGray";
 import classes from "./Workspace.module.css";
 
 // Suggests the latest different release that was not rolled back. During a rollout it is the published one.
-export function RollBackPanel({
-  configKey,
-  newest,
-  close,
+export function RollbackPanel({
+  address,
+  latest,
+  onClose,
 }: {
-  configKey: ConfigKey;
-  newest: Release;
-  close: () => void;
+  address: ConfigAddress;
+  latest: Release;
+  onClose: () => void;
 }) {
-  const t = useTexts(texts);
-  const [chosen, setChosen] = useState<number>();
-  const rollout = useRollout(configKey);
-  const page = useQuery(releasesQuery(configKey)).data;
+  const t = useMessages(messages);
+  const [selected, setSelected] = useState<number>();
+  const rollout = useRollout(address);
+  const page = useQuery(releasesQuery(address)).data;
   const releases = page?.items.filter(
-    (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.release !== newest.release),
+    (release) => !release.deleted && (latest.deleted || rollout !== undefined || release.release !== latest.release),
   );
-  const suggested = releases?.filter((one) => !wasRolledBack(page?.items ?? [], one));
+  const suggested = releases?.filter((release) => !wasRolledBack(page?.items ?? [], release));
   const target =
-    releases?.find((one) => one.release === chosen) ??
-    suggested?.find((one) =>
-      rollout ? one.release === newest.release : newest.deleted || !one.md5 || one.md5 !== newest.md5,
+    releases?.find((release) => release.release === selected) ??
+    suggested?.find((release) =>
+      rollout ? release.release === latest.release : latest.deleted || !release.md5 || release.md5 !== latest.md5,
     );
   return (
     <div
       key={releases ? "loaded" : "loading"}
       ref={scrollToPanel}
       className={classes.panel}
-      onKeyDown={(event) => event.key === "Escape" && close()}
+      onKeyDown={(event) => event.key === "Escape" && onClose()}
     >
       {releases ? (
         <>
           <NativeSelect
-            label={t("to_version")}
+            label={t("to_release")}
             description={page?.next && t("older_in_history")}
             value={target?.release ?? ""}
-            onChange={(event) => setChosen(Number(event.currentTarget.value))}
+            onChange={(event) => setSelected(Number(event.currentTarget.value))}
             data={[
-              ...(target ? [] : [{ value: "", label: t("choose_version") }]),
-              ...releases.map(({ release: version, author, time, comment }) => ({
-                value: String(version),
-                label: [t("version_by", { version, author }), exactTime(new Date(time)), comment]
+              ...(target ? [] : [{ value: "", label: t("choose_release") }]),
+              ...releases.map(({ release: releaseNumber, author, time, comment }) => ({
+                value: String(releaseNumber),
+                label: [t("release_by", { version: releaseNumber, author }), formatDateTime(new Date(time)), comment]
                   .filter(Boolean)
                   .join(" · ")
                   .slice(0, 120),
@@ -62,9 +62,9 @@ export function RollBackPanel({
             ]}
           />
           {target ? (
-            <RollBack key={target.release} configKey={configKey} live={newest} target={target} close={close} />
+            <RollbackConfirmation key={target.release} address={address} live={latest} target={target} onClose={onClose} />
           ) : (
-            <Button variant="default" ml="auto" onClick={close}>
+            <Button variant="default" ml="auto" onClick={onClose}>
               {t("close")}
             </Button>
           )}

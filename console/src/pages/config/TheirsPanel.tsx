@@ -2,57 +2,57 @@ import { useState } from "react";
 import { Button, Group, Loader } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
-import { Failure } from "../../components/Failure";
-import { Difference } from "../../editor/Difference";
+import type { ConfigAddress } from "../../api/keys";
+import { ErrorAlert } from "../../components/Failure";
+import { Diff } from "../../editor/Difference";
 import type { Format } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import type { Release } from "./data";
-import { nameOfTheirs } from "./names";
+import { formatRemoteChange } from "./names";
 import { PanelFrame } from "./PanelFrame";
-import { loadOffer, type Theirs } from "./takeOver";
-import { texts } from "./texts";
-import type { Sheet } from "./useSheet";
+import { loadMergeInput, type RemoteChange } from "./takeOver";
+import { messages } from "./texts";
+import type { EditorBuffer } from "./useSheet";
 
 interface Props {
-  configKey: ConfigKey;
-  theirs: Theirs;
-  newest: Release | null;
-  sheet: Sheet;
+  address: ConfigAddress;
+  theirs: RemoteChange;
+  latest: Release | null;
+  buffer: EditorBuffer;
   format: Format;
-  close: () => void;
-  takeOver: () => void;
-  replaceDraft: ((revision: number) => Promise<unknown>) | undefined;
+  onClose: () => void;
+  onMerge: () => void;
+  onReplaceDraft: ((revision: number) => Promise<unknown>) | undefined;
 }
 
 // The differences between the text that another user has published or saved, and the text here.
-export function TheirsPanel({ configKey, theirs, newest, sheet, format, close, takeOver, replaceDraft }: Props) {
-  const t = useTexts(texts);
+export function RemoteChangePanel({ address, theirs, latest, buffer, format, onClose, onMerge, onReplaceDraft }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const [error, setError] = useState<unknown>();
   const { revision } = theirs.release ?? theirs.draft;
-  const offer = useQuery({
-    queryKey: ["config", configKey, "theirs", revision],
-    queryFn: () => loadOffer(client, configKey, sheet, theirs, newest),
+  const mergeInput = useQuery({
+    queryKey: ["config", address, "theirs", revision],
+    queryFn: () => loadMergeInput(client, address, buffer, theirs, latest),
     meta: { live: false },
     gcTime: 0,
   }).data;
-  const name = nameOfTheirs(theirs, t);
+  const name = formatRemoteChange(theirs, t);
   return (
-    <PanelFrame title={name} close={close}>
+    <PanelFrame title={name} onClose={onClose}>
       <Group gap="xs">
-        <Button onClick={takeOver}>{t("take_over")}</Button>
-        {replaceDraft && theirs.draft && (
-          <Button variant="default" onClick={() => void replaceDraft(revision).then(close, setError)}>
+        <Button onClick={onMerge}>{t("merge_theirs")}</Button>
+        {onReplaceDraft && theirs.draft && (
+          <Button variant="default" onClick={() => void onReplaceDraft(revision).then(onClose, setError)}>
             {t("replace_draft")}
           </Button>
         )}
       </Group>
-      {error !== undefined && <Failure error={error} />}
-      {offer ? (
-        <Difference
-          before={offer.text}
-          after={sheet.text}
+      {error !== undefined && <ErrorAlert error={error} />}
+      {mergeInput ? (
+        <Diff
+          before={mergeInput.text}
+          after={buffer.text}
           format={format}
           beforeLabel={{ name }}
           afterLabel={{ name: t("mine") }}

@@ -5,43 +5,43 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { grayQuery } from "../../api/gray";
-import { formatKey, placeOfConfig, type ConfigKey } from "../../api/keys";
-import { environmentsQuery, useMay } from "../../api/rights";
+import { formatAddress, configScope, type ConfigAddress } from "../../api/keys";
+import { environmentsQuery, useCan } from "../../api/rights";
 import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
 import { InstanceTable } from "../../components/InstanceTable";
-import { notifyFailed, notifyWarning } from "../../components/notify";
+import { notifyError, notifyWarning } from "../../components/notify";
 import { Editor } from "../../editor/Editor";
 import type { Cursor, Format } from "../../editor/types";
-import { useTexts } from "../../i18n";
-import { Actions } from "./Actions";
-import { publishText, type PublishedNow } from "./changes";
-import { draftQuery, newestQuery, releaseQuery, type Release } from "./data";
+import { useMessages } from "../../i18n";
+import { ConfigActions } from "./Actions";
+import { publishText, type PublishOutcome } from "./changes";
+import { draftQuery, latestReleaseQuery, releaseQuery, type Release } from "./data";
 import { DraftBar } from "./DraftBar";
-import { examples, formatOf } from "./formats";
-import { Frame } from "./Frame";
+import { placeholders, detectFormat } from "./formats";
+import { ConfigLayout } from "./Frame";
 import { History } from "./History";
 import { Notices } from "./Notices";
-import type { Opened } from "./open";
+import type { InitialBuffer } from "./open";
 import { Panel } from "./Panel";
-import { Problems } from "./Problems";
-import { storedText } from "./sheet";
-import { isTable } from "./table/entries";
+import { ProblemList } from "./Problems";
+import { getSavedText } from "./sheet";
+import { supportsTableView } from "./table/entries";
 import { KeyTable } from "./table/KeyTable";
-import { texts } from "./texts";
-import { useCheck } from "./useCheck";
+import { messages } from "./texts";
+import { useValidation } from "./useCheck";
 import { useDraft } from "./useDraft";
-import { useFollowing } from "./useFollowing";
+import { useRemoteChanges } from "./useFollowing";
 import { usePanel } from "./usePanel";
-import { useSheet } from "./useSheet";
-import { cursorAt, explainSearch, targetAt, type Target } from "./values/target";
-import { texts as valueTexts } from "./values/texts";
+import { useBuffer } from "./useSheet";
+import { cursorAt, explainSearchParams, findValueAtCursor, type ValueTarget } from "./values/target";
+import { messages as valueMessages } from "./values/texts";
 import { useBlame } from "./values/useBlame";
-import { PlainSecrets, ValueBar } from "./values/ValueBar";
+import { PlaintextSecretsWarning, ValueBar } from "./values/ValueBar";
 import classes from "./Workspace.module.css";
 
 const SchemaTab = lazy(() => import("./schema/SchemaTab"));
-const SealDialog = lazy(() => import("./values/SealDialog"));
+const EncryptDialog = lazy(() => import("./values/SealDialog"));
 const GrayReleases = lazy(() => import("./gray/GrayReleases"));
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
@@ -49,20 +49,20 @@ const route = getRouteApi("/apps/$app/$env/$cluster/$");
 export type Tab = "text" | "table" | "history" | "instances" | "gray" | "schema";
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release | null;
-  opened: Opened;
+  address: ConfigAddress;
+  latest: Release | null;
+  opened: InitialBuffer;
 }
 
-export function Workspace({ configKey, newest, opened }: Props) {
-  const t = useTexts(texts);
+export function Workspace({ address, latest, opened }: Props) {
+  const t = useMessages(messages);
   const user = useUser();
   const client = useQueryClient();
-  const may = useMay();
-  const place = placeOfConfig(configKey);
-  const mayEdit = may("edit_draft", place);
-  const mayPublish = may("publish", place);
-  const mayReveal = may("reveal", place);
+  const can = useCan();
+  const scope = configScope(address);
+  const canEdit = can("edit_draft", scope);
+  const canPublish = can("publish", scope);
+  const canReveal = can("reveal", scope);
 
   const { tab = "text", line } = route.useSearch();
   const navigate = route.useNavigate();
@@ -72,19 +72,19 @@ export function Workspace({ configKey, newest, opened }: Props) {
     [navigate],
   );
 
-  const sheet = useSheet(configKey, opened, newest?.secret === true);
-  const saved = useQuery({ ...draftQuery(configKey), enabled: may("read_draft", place) }).data;
-  const others = useFollowing(configKey, sheet, newest, saved, user.name);
-  const [chosenFormat, setFormat] = useState<Format>();
-  const liveFormat = newest && !newest.deleted ? newest.format : formatOf(configKey.name);
-  const format = chosenFormat ?? sheet.draft?.format ?? liveFormat;
-  const check = useCheck(configKey, sheet.text, format, mayEdit && sheet.text !== "");
-  const panels = usePanel(configKey, sheet, newest, others.release);
-  const schema = useQuery({ ...effectiveSchemaQuery(configKey), enabled: mayEdit }).data;
-  const grays = useQuery({ ...grayQuery(configKey), enabled: newest !== null }).data?.length ?? 0;
-  const [startsGray, setStartsGray] = useState(false);
-  const [published, setPublished] = useState<PublishedNow | null>(null);
-  const isHidden = newest?.secret === true && !mayReveal && sheet.text.trim() === "***";
+  const buffer = useBuffer(address, opened, latest?.secret === true);
+  const saved = useQuery({ ...draftQuery(address), enabled: can("read_draft", scope) }).data;
+  const others = useRemoteChanges(address, buffer, latest, saved, user.name);
+  const [selectedFormat, setFormat] = useState<Format>();
+  const liveFormat = latest && !latest.deleted ? latest.format : detectFormat(address.name);
+  const format = selectedFormat ?? buffer.draft?.format ?? liveFormat;
+  const check = useValidation(address, buffer.text, format, canEdit && buffer.text !== "");
+  const panels = usePanel(address, buffer, latest, others.release);
+  const schema = useQuery({ ...effectiveSchemaQuery(address), enabled: canEdit }).data;
+  const grays = useQuery({ ...grayQuery(address), enabled: latest !== null }).data?.length ?? 0;
+  const [isStartingGray, setStartingGray] = useState(false);
+  const [published, setPublished] = useState<PublishOutcome | null>(null);
+  const isHidden = latest?.secret === true && !canReveal && buffer.text.trim() === "***";
 
   // Their tabs are loaded when they are first opened. After that they stay, and with them what is typed in their forms.
   const [hasSchemaTab, setHasSchemaTab] = useState(false);
@@ -92,8 +92,8 @@ export function Workspace({ configKey, newest, opened }: Props) {
   const [hasGrayTab, setHasGrayTab] = useState(false);
   if (tab === "gray" && !hasGrayTab) setHasGrayTab(true);
   // What a gray release begins with. While its tab is hidden, it does not follow each key.
-  const [grayText, setGrayText] = useState(sheet.text);
-  if (tab === "gray" && grayText !== sheet.text) setGrayText(sheet.text);
+  const [grayText, setGrayText] = useState(buffer.text);
+  if (tab === "gray" && grayText !== buffer.text) setGrayText(buffer.text);
 
   // A panel stands beside the text; history and instances need the width for themselves.
   const isText = tab === "text" || tab === "table";
@@ -109,7 +109,7 @@ export function Workspace({ configKey, newest, opened }: Props) {
   useEffect(() => {
     if (!isText) setPanel(null);
   }, [isText, setPanel]);
-  const { save, discard } = useDraft(configKey, sheet, format);
+  const { save, discard } = useDraft(address, buffer, format);
 
   // What publishing needs is here before the node that it comes from may be away.
   useEffect(() => {
@@ -117,85 +117,85 @@ export function Workspace({ configKey, newest, opened }: Props) {
   }, []);
 
   // Another person's draft is looked at before it is replaced.
-  const trySaving = () => {
-    if (!mayEdit || sheet.current() === storedText(sheet)) return;
+  const handleSave = () => {
+    if (!canEdit || buffer.getText() === getSavedText(buffer)) return;
     if (others.other) panels.setPanel({ name: "theirs", theirs: { draft: others.other } });
-    else save().catch(notifyFailed);
+    else save().catch(notifyError);
   };
   const setSecret = async (secret: boolean) => {
-    if (!newest) return;
-    const { content } = await client.ensureQueryData(releaseQuery(configKey, newest.release));
-    await publishText(configKey, {
+    if (!latest) return;
+    const { content } = await client.ensureQueryData(releaseQuery(address, latest.release));
+    await publishText(address, {
       text: content,
-      format: newest.format,
+      format: latest.format,
       comment: "",
       secret,
-      seen: { revision: newest.revision, exists: true },
+      expected: { revision: latest.revision, exists: true },
     });
-    await client.invalidateQueries(newestQuery(configKey));
+    await client.invalidateQueries(latestReleaseQuery(address));
   };
   useHotkeys(
     [
-      ["mod+S", trySaving],
-      ["mod+Enter", () => (mayPublish || mayEdit) && panels.panel?.name !== "publish" && panels.openPublish()],
+      ["mod+S", handleSave],
+      ["mod+Enter", () => (canPublish || canEdit) && panels.panel?.name !== "publish" && panels.openPublish()],
     ],
     [],
     true,
   );
 
-  const v = useTexts(valueTexts);
-  const [isBlamed, setBlamed] = useState(false);
-  const blame = useBlame(configKey, sheet.origin, isBlamed);
-  const [toSeal, setToSeal] = useState<Target>();
-  const atCursor = (act: (found: Target) => void, cursor: Cursor | undefined = sheet.editor.current?.cursor()) =>
+  const tValue = useMessages(valueMessages);
+  const [showBlame, setShowBlame] = useState(false);
+  const blame = useBlame(address, buffer.origin, showBlame);
+  const [encryptTarget, setEncryptTarget] = useState<ValueTarget>();
+  const atCursor = (run: (result: ValueTarget) => void, cursor: Cursor | undefined = buffer.editor.current?.cursor()) =>
     cursor &&
-    void targetAt(sheet.current(), format, cursor).then((found) =>
-      found ? act(found) : notifyWarning(v("choose_value")),
+    void findValueAtCursor(buffer.getText(), format, cursor).then((result) =>
+      result ? run(result) : notifyWarning(tValue("choose_value")),
     );
-  const encrypt = (found: Target) => (found.entry.write ? setToSeal(found) : notifyWarning(v("choose_value")));
+  const encrypt = (result: ValueTarget) => (result.entry.write ? setEncryptTarget(result) : notifyWarning(tValue("choose_value")));
   const explain = (key: string) =>
-    void navigate({ to: "/apps/$app", params: { app: configKey.app }, search: explainSearch(configKey, key) });
-  const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === configKey.env)?.production;
+    void navigate({ to: "/apps/$app", params: { app: address.app }, search: explainSearchParams(address, key) });
+  const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === address.env)?.production;
   const plainSecrets = isProduction && (
-    <PlainSecrets found={check.plainSecrets} encrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })} />
+    <PlaintextSecretsWarning secrets={check.plainSecrets} onEncrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })} />
   );
 
   const draftBar = (
     <DraftBar
-      sheet={sheet}
+      buffer={buffer}
       saved={saved}
       format={format}
-      setFormat={mayEdit ? setFormat : undefined}
-      save={mayEdit ? trySaving : undefined}
-      discard={discard}
+      onFormatChange={canEdit ? setFormat : undefined}
+      onSave={canEdit ? handleSave : undefined}
+      onDiscard={discard}
     />
   );
   return (
-    <Frame
-      configKey={configKey}
-      newest={newest}
+    <ConfigLayout
+      address={address}
+      latest={latest}
       actions={
-        <Actions
-          configKey={configKey}
-          newest={newest}
-          sheet={sheet}
-          mayEdit={mayEdit}
-          mayPublish={mayPublish}
+        <ConfigActions
+          address={address}
+          latest={latest}
+          buffer={buffer}
+          canEdit={canEdit}
+          canPublish={canPublish}
           panels={panels}
           setSecret={setSecret}
         />
       }
     >
       <Notices
-        configKey={configKey}
-        newest={newest}
-        sheet={sheet}
+        address={address}
+        latest={latest}
+        buffer={buffer}
         others={others}
         isHidden={isHidden}
-        mayEdit={mayEdit}
-        mayPublish={mayPublish}
+        canEdit={canEdit}
+        canPublish={canPublish}
         published={published}
-        hidePublished={() => setPublished(null)}
+        onDismissPublished={() => setPublished(null)}
         panels={panels}
         discard={discard}
       />
@@ -203,10 +203,10 @@ export function Workspace({ configKey, newest, opened }: Props) {
         <Tabs value={tab} onChange={setTab} keepMountedMode="display-none" className={classes.tabs}>
           <Tabs.List className={classes.tabList}>
             <Tabs.Tab value="text">{t("text")}</Tabs.Tab>
-            {isTable(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
+            {supportsTableView(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
             <Tabs.Tab value="history">{t("history")}</Tabs.Tab>
             <Tabs.Tab value="instances">{t("instances")}</Tabs.Tab>
-            {newest && (
+            {latest && (
               <Tabs.Tab value="gray" rightSection={grays > 0 && <Badge size="sm">{grays}</Badge>}>
                 {t("gray")}
               </Tabs.Tab>
@@ -218,103 +218,103 @@ export function Workspace({ configKey, newest, opened }: Props) {
           <Tabs.Panel value="text" keepMounted className={classes.text}>
             <div className={classes.editor}>
               <Editor
-                ref={sheet.editor}
-                text={sheet.start}
+                ref={buffer.editor}
+                text={buffer.initialText}
                 format={format}
-                label={t("text_of", { key: formatKey(configKey) })}
-                readOnly={!mayEdit}
+                label={t("text_of", { key: formatAddress(address) })}
+                readOnly={!canEdit}
                 problems={check.problems}
                 schema={schema}
                 line={line}
-                onChange={sheet.onChange}
+                onChange={buffer.onChange}
                 blame={blame.column}
-                onSealed={() => atCursor(encrypt)}
+                onEncryptedClick={() => atCursor(encrypt)}
                 height="100%"
-                placeholder={newest && !newest.deleted ? undefined : examples[format]}
-                autoFocus={!newest}
+                placeholder={latest && !latest.deleted ? undefined : placeholders[format]}
+                autoFocus={!latest}
               />
             </div>
-            <Problems problems={check.problems} goTo={(at) => sheet.editor.current?.goTo(at.line ?? 1, at.column)} />
+            <ProblemList problems={check.problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
             {plainSecrets}
             {!isHidden && (
               <ValueBar
                 blame={blame}
-                isBlamed={isBlamed}
-                toggleBlame={sheet.origin.exists ? () => setBlamed(!isBlamed) : undefined}
-                explain={
-                  sheet.origin.exists && isTable(format) ? () => atCursor(({ entry }) => explain(entry.key)) : undefined
+                showBlame={showBlame}
+                onToggleBlame={buffer.origin.exists ? () => setShowBlame(!showBlame) : undefined}
+                onExplain={
+                  buffer.origin.exists && supportsTableView(format) ? () => atCursor(({ entry }) => explain(entry.key)) : undefined
                 }
-                encrypt={mayEdit || (mayReveal && sheet.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined}
+                onEncrypt={canEdit || (canReveal && buffer.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined}
               />
             )}
             {draftBar}
           </Tabs.Panel>
           <Tabs.Panel value="table">
             <KeyTable
-              text={sheet.text}
-              published={sheet.origin.text}
+              text={buffer.text}
+              published={buffer.origin.text}
               format={format}
               problems={check.problems}
-              change={mayEdit ? sheet.replace : undefined}
-              showLine={(at) => void navigate({ search: { line: at }, replace: true })}
-              explain={explain}
-              encrypt={({ from }) => atCursor(encrypt, cursorAt(sheet.text, from))}
+              onChange={canEdit ? buffer.replace : undefined}
+              onShowLine={(at) => void navigate({ search: { line: at }, replace: true })}
+              onExplain={explain}
+              onEncrypt={({ from }) => atCursor(encrypt, cursorAt(buffer.text, from))}
             />
             {plainSecrets}
             {draftBar}
           </Tabs.Panel>
           <Tabs.Panel value="history" pt="md">
-            <History configKey={configKey} />
+            <History address={address} />
           </Tabs.Panel>
           <Tabs.Panel value="instances" pt="md">
-            <InstanceTable config={configKey} />
+            <InstanceTable config={address} />
           </Tabs.Panel>
-          {newest && (
+          {latest && (
             <Tabs.Panel value="gray" pt="md" keepMounted={hasGrayTab}>
               <Suspense fallback={<Loader m="md" />}>
                 <GrayReleases
-                  configKey={configKey}
-                  newest={newest}
+                  address={address}
+                  latest={latest}
                   text={grayText}
                   format={format}
-                  mayChange={mayPublish && !newest.deleted}
-                  isStarting={startsGray}
-                  setStarting={setStartsGray}
+                  canChange={canPublish && !latest.deleted}
+                  isStarting={isStartingGray}
+                  setStarting={setStartingGray}
                 />
               </Suspense>
             </Tabs.Panel>
           )}
           <Tabs.Panel value="schema" pt="md" keepMounted={hasSchemaTab}>
             <Suspense fallback={<Loader m="md" />}>
-              <SchemaTab configKey={configKey} format={format} mayChange={may("manage_applications", place)} />
+              <SchemaTab address={address} format={format} canChange={can("manage_applications", scope)} />
             </Suspense>
           </Tabs.Panel>
         </Tabs>
         <Panel
-          of={panels}
-          configKey={configKey}
-          newest={newest}
-          sheet={sheet}
+          panels={panels}
+          address={address}
+          latest={latest}
+          buffer={buffer}
           format={format}
           check={check}
           isOutdated={others.release !== null}
-          startGray={() => {
-            setStartsGray(true);
+          onStartGray={() => {
+            setStartingGray(true);
             setTab("gray");
           }}
-          save={mayEdit ? save : undefined}
-          mayPublish={mayPublish}
-          published={(now) => {
+          save={canEdit ? save : undefined}
+          canPublish={canPublish}
+          onPublished={(now) => {
             setPublished(now);
             panels.close();
           }}
         />
       </div>
       <Suspense>
-        {toSeal && (
-          <SealDialog configKey={configKey} sheet={sheet} target={toSeal} close={() => setToSeal(undefined)} />
+        {encryptTarget && (
+          <EncryptDialog address={address} buffer={buffer} target={encryptTarget} onClose={() => setEncryptTarget(undefined)} />
         )}
       </Suspense>
-    </Frame>
+    </ConfigLayout>
   );
 }

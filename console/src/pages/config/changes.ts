@@ -1,11 +1,11 @@
 // What the page of a config changes. Each change says which state it was made from, so that it replaces no other.
-import { api, ask, type Schemas } from "../../api/client";
-import type { ConfigKey } from "../../api/keys";
+import { api, unwrap, type Schemas } from "../../api/client";
+import type { ConfigAddress } from "../../api/keys";
 import { emergencyHeader } from "../../api/rules";
-import { noteRevision } from "./data";
+import { recordRevision } from "./data";
 
 // Of the release, or the deletion, that was shown.
-export interface Seen {
+export interface Precondition {
   revision: number;
   exists: boolean;
 }
@@ -13,7 +13,7 @@ export interface Seen {
 const path = "/v1/configs/{env}/{app}/{cluster}/{name}";
 const drafts = "/v1/drafts/{env}/{app}/{cluster}/{name}";
 
-const still = ({ revision, exists }: Seen) =>
+const preconditionHeaders = ({ revision, exists }: Precondition) =>
   exists ? { "If-Match": `"${revision}"` } : { "If-None-Match": "*" as const };
 
 // The node takes the body as it is, and no form or JSON for it.
@@ -22,30 +22,30 @@ const raw = {
   headers: { "Content-Type": "application/octet-stream" },
 };
 
-async function noted<T extends { revision: number }>(answer: Promise<{ data?: T }>): Promise<T> {
-  const done = await ask(answer);
-  noteRevision(done.revision);
+async function unwrapAndRecord<T extends { revision: number }>(result: Promise<{ data?: T }>): Promise<T> {
+  const done = await unwrap(result);
+  recordRevision(done.revision);
   return done;
 }
 
-interface Publishing {
+interface PublishOptions {
   text: string;
   format: Schemas["Format"];
   comment: string;
   secret?: boolean;
-  seen: Seen;
+  expected: Precondition;
   emergency?: string | undefined; // why it is published in spite of the environment's rules
   signal?: AbortSignal;
 }
 
 // Blank text is published as well: the user has seen the difference.
-export const publishText = (key: ConfigKey, { text, format, comment, secret, seen, emergency, signal }: Publishing) =>
-  noted(
+export const publishText = (address: ConfigAddress, { text, format, comment, secret, expected, emergency, signal }: PublishOptions) =>
+  unwrapAndRecord(
     api.PUT(path, {
       params: {
-        path: key,
+        path: address,
         query: { comment, format, secret, empty: text.trim() === "" || undefined },
-        header: { ...still(seen), ...emergencyHeader(emergency) },
+        header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) },
       },
       body: text,
       signal,
@@ -54,63 +54,63 @@ export const publishText = (key: ConfigKey, { text, format, comment, secret, see
   );
 
 export const publishDraft = (
-  key: ConfigKey,
+  address: ConfigAddress,
   revision: number,
-  { comment, seen, emergency, signal }: Pick<Publishing, "comment" | "seen" | "emergency" | "signal">,
+  { comment, expected, emergency, signal }: Pick<PublishOptions, "comment" | "expected" | "emergency" | "signal">,
 ) =>
-  noted(
+  unwrapAndRecord(
     api.PUT(path, {
       params: {
-        path: key,
+        path: address,
         query: { from: "draft", draft_revision: revision, comment },
-        header: { ...still(seen), ...emergencyHeader(emergency) },
+        header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) },
       },
       signal,
     }),
   );
 
-export const deleteConfig = (key: ConfigKey, comment: string, seen: Seen, emergency?: string) =>
-  noted(
+export const deleteConfig = (address: ConfigAddress, comment: string, expected: Precondition, emergency?: string) =>
+  unwrapAndRecord(
     api.DELETE(path, {
-      params: { path: key, query: { comment }, header: { ...still(seen), ...emergencyHeader(emergency) } },
+      params: { path: address, query: { comment }, header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) } },
     }),
   );
 
-export const rollBack = (key: ConfigKey, version: number, comment: string, seen: Seen, emergency?: string) =>
-  noted(
+export const rollBack = (address: ConfigAddress, releaseNumber: number, comment: string, expected: Precondition, emergency?: string) =>
+  unwrapAndRecord(
     api.POST("/v1/releases/{env}/{app}/{cluster}/{name}", {
       params: {
-        path: key,
-        query: { rollback: version, comment },
-        header: { ...still(seen), ...emergencyHeader(emergency) },
+        path: address,
+        query: { rollback: releaseNumber, comment },
+        header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) },
       },
     }),
   );
 
-interface Saving {
+interface SaveDraftOptions {
   text: string;
   format: Schemas["Format"];
-  version: number; // that the text was made from
+  releaseNumber: number; // that the text was made from
   draft: number | null; // the revision of the draft that it replaces; null: there is none
 }
 
-export const saveDraft = (key: ConfigKey, { text, format, version, draft }: Saving) =>
-  noted(
+export const saveDraft = (address: ConfigAddress, { text, format, releaseNumber, draft }: SaveDraftOptions) =>
+  unwrapAndRecord(
     api.PUT(drafts, {
       params: {
-        path: key,
-        query: { format, base_release: version, empty: text.trim() === "" || undefined },
-        header: still({ revision: draft ?? 0, exists: draft !== null }),
+        path: address,
+        query: { format, base_release: releaseNumber, empty: text.trim() === "" || undefined },
+        header: preconditionHeaders({ revision: draft ?? 0, exists: draft !== null }),
       },
       body: text,
       ...raw,
     }),
   );
 
-export const discardDraft = (key: ConfigKey, revision: number) =>
-  noted(api.DELETE(drafts, { params: { path: key, header: still({ revision, exists: true }) } }));
+export const discardDraft = (address: ConfigAddress, revision: number) =>
+  unwrapAndRecord(api.DELETE(drafts, { params: { path: address, header: preconditionHeaders({ revision, exists: true }) } }));
 
-export interface PublishedNow {
-  version: number;
+export interface PublishOutcome {
+  releaseNumber: number;
   before: number; // what a roll back leads to; 0: nothing
 }

@@ -1,10 +1,10 @@
 // What the page of a config asks the node for.
 import type { QueryClient } from "@tanstack/react-query";
 
-import { api, ask, askAll, type Schemas } from "../../api/client";
+import { api, unwrap, fetchAllPages, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../api/keys";
 
 export type Release = Schemas["Release"];
 export type Draft = Schemas["Draft"];
@@ -12,63 +12,63 @@ type ReleaseWithContent = Schemas["ReleaseWithContent"];
 
 // The largest revision that this page has created or received. The next node that is asked may not have it yet, and
 // would show what was before.
-let known = 0;
-export const noteRevision = (revision: number) => {
-  known = Math.max(known, revision);
+let latestRevision = 0;
+export const recordRevision = (revision: number) => {
+  latestRevision = Math.max(latestRevision, revision);
 };
 
-const nullWhenMissing = (error: unknown) => {
+const nullIfNotFound = (error: unknown) => {
   if (isNotFound(error)) return null;
   throw error;
 };
 
 // The newest line of the history: a release or a deletion; null: there never was such a config.
-export const newestQuery = (key: ConfigKey) => ({
-  queryKey: ["config", formatKey(key), "newest"],
+export const latestReleaseQuery = (address: ConfigAddress) => ({
+  queryKey: ["config", formatAddress(address), "newest"],
   queryFn: async (): Promise<Release | null> => {
-    const params = { path: key, query: { limit: 1, min_revision: known } };
-    const page = await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params })).catch(nullWhenMissing);
-    const newest = (page as Schemas["ReleasePage"] | null)?.items[0] ?? null;
-    if (newest) noteRevision(newest.revision); // its text is requested next
-    return newest;
+    const params = { path: address, query: { limit: 1, min_revision: latestRevision } };
+    const page = await unwrap(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params })).catch(nullIfNotFound);
+    const latest = (page as Schemas["ReleasePage"] | null)?.items[0] ?? null;
+    if (latest) recordRevision(latest.revision); // its text is requested next
+    return latest;
   },
-  meta: dependsOn(["config"], key),
+  meta: dependsOn(["config"], address),
 });
 
-export const releasesQuery = (key: ConfigKey) => ({
-  queryKey: ["config", formatKey(key), "releases"],
+export const releasesQuery = (address: ConfigAddress) => ({
+  queryKey: ["config", formatAddress(address), "releases"],
   queryFn: async () => {
-    const params = { path: key, query: { limit: 100, min_revision: known } };
-    return (await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"];
+    const params = { path: address, query: { limit: 100, min_revision: latestRevision } };
+    return (await unwrap(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"];
   },
-  meta: dependsOn(["config"], key),
+  meta: dependsOn(["config"], address),
 });
 
 // A release never changes. Its text comes within JSON: that keeps a byte order mark, which the browser cuts off otherwise.
-export const releaseQuery = (key: ConfigKey, version: number) => ({
-  queryKey: ["config", formatKey(key), "release", version],
+export const releaseQuery = (address: ConfigAddress, releaseNumber: number) => ({
+  queryKey: ["config", formatAddress(address), "release", releaseNumber],
   queryFn: async () => {
-    const params = { path: key, query: { release: version, min_revision: known } };
-    return (await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as ReleaseWithContent;
+    const params = { path: address, query: { release: releaseNumber, min_revision: latestRevision } };
+    return (await unwrap(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as ReleaseWithContent;
   },
   staleTime: Infinity,
   meta: { live: false },
 });
 
-export const draftQuery = (key: ConfigKey) => ({
-  queryKey: ["config", formatKey(key), "draft"],
+export const draftQuery = (address: ConfigAddress) => ({
+  queryKey: ["config", formatAddress(address), "draft"],
   queryFn: async (): Promise<Draft | null> => {
-    const { env: environment, app: application, cluster, name: prefix } = key;
-    const query = { environment, application, cluster, prefix, limit: 1, min_revision: known };
-    const { items } = await ask(api.GET("/v1/drafts", { params: { query } }));
-    return items.find((draft) => draft.address === formatKey(key)) ?? null;
+    const { env: environment, app: application, cluster, name: prefix } = address;
+    const query = { environment, application, cluster, prefix, limit: 1, min_revision: latestRevision };
+    const { items } = await unwrap(api.GET("/v1/drafts", { params: { query } }));
+    return items.find((draft) => draft.address === formatAddress(address)) ?? null;
   },
-  meta: dependsOn(["config"], key),
+  meta: dependsOn(["config"], address),
 });
 
 // After the user has saved or removed it: an answer that is still under way would bring the old one back.
-export async function noteDraft(client: QueryClient, key: ConfigKey, draft: Draft | null) {
-  const { queryKey } = draftQuery(key);
+export async function setCachedDraft(client: QueryClient, address: ConfigAddress, draft: Draft | null) {
+  const { queryKey } = draftQuery(address);
   await client.cancelQueries({ queryKey });
   client.setQueryData(queryKey, draft);
 }
@@ -79,9 +79,9 @@ export interface DraftText {
   format: Draft["format"];
 }
 
-export async function readDraft(key: ConfigKey): Promise<DraftText> {
+export async function readDraft(address: ConfigAddress): Promise<DraftText> {
   const { data, response } = await api.GET("/v1/drafts/{env}/{app}/{cluster}/{name}", {
-    params: { path: key, query: { min_revision: known } },
+    params: { path: address, query: { min_revision: latestRevision } },
     parseAs: "arrayBuffer",
   });
   return {
@@ -92,11 +92,11 @@ export async function readDraft(key: ConfigKey): Promise<DraftText> {
 }
 
 // The config of the same name in all environments.
-export const siblingsQuery = ({ app, cluster, name }: ConfigKey) => ({
+export const siblingsQuery = ({ app, cluster, name }: ConfigAddress) => ({
   queryKey: ["siblings", app, cluster, name],
   queryFn: async () => {
-    const query = { application: app, cluster, prefix: name, limit: 1000, min_revision: known };
-    const items = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
+    const query = { application: app, cluster, prefix: name, limit: 1000, min_revision: latestRevision };
+    const items = await fetchAllPages((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
     return items.filter((config) => config.name === name);
   },
   meta: dependsOn(["config"], { app }),

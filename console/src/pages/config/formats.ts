@@ -1,6 +1,6 @@
 import type { Format } from "../../editor/types";
 
-const endings: Record<string, Format> = {
+const formatByExtension: Record<string, Format> = {
   properties: "properties",
   yaml: "yaml",
   yml: "yaml",
@@ -11,8 +11,8 @@ const endings: Record<string, Format> = {
 };
 
 // As the node takes it from a name.
-export const formatOf = (name: string): Format =>
-  endings[name.slice(name.lastIndexOf(".") + 1).toLowerCase()] ?? "text";
+export const detectFormat = (name: string): Format =>
+  formatByExtension[name.slice(name.lastIndexOf(".") + 1).toLowerCase()] ?? "text";
 
 export const formatNames: Record<Exclude<Format, "text">, string> = {
   properties: "Properties",
@@ -24,7 +24,7 @@ export const formatNames: Record<Exclude<Format, "text">, string> = {
 };
 
 // What an empty editor shows in grey.
-export const examples: Record<Format, string> = {
+export const placeholders: Record<Format, string> = {
   yaml: "server:\n  port: 8080\nspring:\n  datasource:\n    url: jdbc:mysql://db:3306/shop",
   properties: "server.port=8080\nspring.datasource.url=jdbc:mysql://db:3306/shop",
   json: '{\n  "server": { "port": 8080 }\n}',

@@ -1,9 +1,9 @@
 import type { Translate } from "../../i18n";
-import type { Theirs } from "./takeOver";
-import type { TextKey } from "./texts";
+import type { RemoteChange } from "./takeOver";
+import type { MessageKey } from "./texts";
 
 // "anna, version 13"
-export const nameOfTheirs = ({ release, draft }: Theirs, t: Translate<TextKey>) =>
+export const formatRemoteChange = ({ release, draft }: RemoteChange, t: Translate<MessageKey>) =>
   release
-    ? t("version_by", { version: release.release, author: release.author })
+    ? t("release_by", { version: release.release, author: release.author })
     : t("draft_by", { author: draft.author });

@@ -1,73 +1,73 @@
 // The text that the editor begins with, and what it was made from.
 import type { QueryClient } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
-import { draftQuery, newestQuery, readDraft, releaseQuery, type DraftText, type Release } from "./data";
-import { findKept, type Kept } from "./kept";
+import type { ConfigAddress } from "../../api/keys";
+import { draftQuery, latestReleaseQuery, readDraft, releaseQuery, type DraftText, type Release } from "./data";
+import { findAutosave, type Autosave } from "./kept";
 
 // A release or a deletion, with its text. Version 0: nothing was ever published.
-export interface Origin {
-  version: number;
+export interface BaseRelease {
+  releaseNumber: number;
   revision: number;
   exists: boolean;
   text: string;
 }
 
-export interface Opened {
+export interface InitialBuffer {
   text: string;
-  origin: Origin;
+  origin: BaseRelease;
   draft: DraftText | null; // that the text continues
-  typed: string | null; // when it was typed, if it was neither saved nor published then
-  kept: Kept | null; // that, as it was kept
-  join: (base: string, theirs: string, mine: string) => string;
+  autosavedAt: string | null; // when it was typed, if it was neither saved nor published then
+  autosave: Autosave | null; // that, as it was kept
+  merge: (base: string, theirs: string, mine: string) => string;
 }
 
-export async function loadOrigin(client: QueryClient, key: ConfigKey, newest: Release | null): Promise<Origin> {
-  if (!newest) return { version: 0, revision: 0, exists: false, text: "" };
-  const { release: version, revision, deleted } = newest;
-  if (deleted) return { version, revision, exists: false, text: "" };
-  return { version, revision, exists: true, text: (await client.ensureQueryData(releaseQuery(key, version))).content };
+export async function loadBase(client: QueryClient, address: ConfigAddress, latest: Release | null): Promise<BaseRelease> {
+  if (!latest) return { releaseNumber: 0, revision: 0, exists: false, text: "" };
+  const { release: releaseNumber, revision, deleted } = latest;
+  if (deleted) return { releaseNumber, revision, exists: false, text: "" };
+  return { releaseNumber, revision, exists: true, text: (await client.ensureQueryData(releaseQuery(address, releaseNumber))).content };
 }
 
-export async function loadVersion(
+export async function loadBaseByNumber(
   client: QueryClient,
-  key: ConfigKey,
-  version: number,
-  newest: Release | null,
-): Promise<Origin> {
-  if (version === 0) return loadOrigin(client, key, null);
-  if (newest?.release === version) return loadOrigin(client, key, newest);
-  const { revision, content } = await client.ensureQueryData(releaseQuery(key, version));
-  return { version, revision, exists: true, text: content };
+  address: ConfigAddress,
+  releaseNumber: number,
+  latest: Release | null,
+): Promise<BaseRelease> {
+  if (releaseNumber === 0) return loadBase(client, address, null);
+  if (latest?.release === releaseNumber) return loadBase(client, address, latest);
+  const { revision, content } = await client.ensureQueryData(releaseQuery(address, releaseNumber));
+  return { releaseNumber, revision, exists: true, text: content };
 }
 
 // What was typed here last and is not saved; else the user's own draft; else what is live. Another person's draft is
 // opened only when it is asked for.
-export async function open(
+export async function loadInitialBuffer(
   client: QueryClient,
-  key: ConfigKey,
+  address: ConfigAddress,
   user: string,
-  seesDrafts: boolean,
-  { restoresTyped = true } = {},
-): Promise<Opened> {
+  canReadDrafts: boolean,
+  { restoreAutosave = true } = {},
+): Promise<InitialBuffer> {
   const loading = import("../../editor/merge"); // wanted when the page is closed: that waits for nothing
-  const newest = await client.fetchQuery({ ...newestQuery(key), staleTime: 2000 });
-  const saved = seesDrafts ? await client.fetchQuery({ ...draftQuery(key), staleTime: 2000 }) : null;
-  const { join } = await loading;
-  const kept = restoresTyped && findKept(key);
-  if (kept) {
+  const latest = await client.fetchQuery({ ...latestReleaseQuery(address), staleTime: 2000 });
+  const saved = canReadDrafts ? await client.fetchQuery({ ...draftQuery(address), staleTime: 2000 }) : null;
+  const { mergeKeepingBoth } = await loading;
+  const autosave = restoreAutosave && findAutosave(address);
+  if (autosave) {
     const origin =
-      !kept.from || kept.from.revision === newest?.revision
-        ? await loadOrigin(client, key, newest)
-        : await loadVersion(client, key, kept.from.version, newest);
-    const draft = saved && saved.revision === kept.draft ? await readDraft(key) : null;
-    return { text: kept.text, origin, draft, typed: kept.time, kept, join };
+      !autosave.from || autosave.from.revision === latest?.revision
+        ? await loadBase(client, address, latest)
+        : await loadBaseByNumber(client, address, autosave.from.version, latest);
+    const draft = saved && saved.revision === autosave.draft ? await readDraft(address) : null;
+    return { text: autosave.text, origin, draft, autosavedAt: autosave.time, autosave, merge: mergeKeepingBoth };
   }
   if (saved?.author === user) {
-    const draft = await readDraft(key);
-    const origin = await loadVersion(client, key, saved.base_release, newest);
-    return { text: draft.text, origin, draft, typed: null, kept: null, join };
+    const draft = await readDraft(address);
+    const origin = await loadBaseByNumber(client, address, saved.base_release, latest);
+    return { text: draft.text, origin, draft, autosavedAt: null, autosave: null, merge: mergeKeepingBoth };
   }
-  const origin = await loadOrigin(client, key, newest);
-  return { text: origin.text, origin, draft: null, typed: null, kept: null, join };
+  const origin = await loadBase(client, address, latest);
+  return { text: origin.text, origin, draft: null, autosavedAt: null, autosave: null, merge: mergeKeepingBoth };
 }

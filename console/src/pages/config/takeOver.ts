@@ -1,34 +1,34 @@
 // Merges into the text what another user has published or saved in the meantime.
 import type { QueryClient } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
+import type { ConfigAddress } from "../../api/keys";
 import { readDraft, type Draft, type DraftText, type Release } from "./data";
-import { loadOrigin, loadVersion, type Origin } from "./open";
-import type { Sheet } from "./useSheet";
+import { loadBase, loadBaseByNumber, type BaseRelease } from "./open";
+import type { EditorBuffer } from "./useSheet";
 
-export type Theirs = { release: Release; draft?: undefined } | { draft: Draft; release?: undefined };
+export type RemoteChange = { release: Release; draft?: undefined } | { draft: Draft; release?: undefined };
 
-export interface Offer {
-  theirs: Theirs;
+export interface MergeInput {
+  theirs: RemoteChange;
   text: string;
   ancestor: string; // what both texts were made from
-  now: { origin?: Origin; draft?: DraftText }; // what the text is made from once it has theirs
+  base: { origin?: BaseRelease; draft?: DraftText }; // what the text is made from once it has theirs
 }
 
-export async function loadOffer(
+export async function loadMergeInput(
   client: QueryClient,
-  key: ConfigKey,
-  sheet: Sheet,
-  theirs: Theirs,
-  newest: Release | null,
-): Promise<Offer> {
-  const { origin } = sheet;
+  address: ConfigAddress,
+  buffer: EditorBuffer,
+  theirs: RemoteChange,
+  latest: Release | null,
+): Promise<MergeInput> {
+  const { origin } = buffer;
   if (theirs.release) {
-    const next = await loadOrigin(client, key, theirs.release);
-    return { theirs, text: next.text, ancestor: origin.text, now: { origin: next } };
+    const next = await loadBase(client, address, theirs.release);
+    return { theirs, text: next.text, ancestor: origin.text, base: { origin: next } };
   }
-  const draft = await readDraft(key);
-  const base = await loadVersion(client, key, theirs.draft.base_release, newest);
-  const isOlder = base.version < origin.version;
-  return { theirs, text: draft.text, ancestor: isOlder ? base.text : origin.text, now: { draft } };
+  const draft = await readDraft(address);
+  const base = await loadBaseByNumber(client, address, theirs.draft.base_release, latest);
+  const isOlder = base.releaseNumber < origin.releaseNumber;
+  return { theirs, text: draft.text, ancestor: isOlder ? base.text : origin.text, base: { draft } };
 }

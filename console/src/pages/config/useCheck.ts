@@ -1,11 +1,11 @@
 import { useEffect, useState } from "react";
 
-import { api, ask, type Schemas } from "../../api/client";
-import { shortMessageOf } from "../../api/errors";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { api, unwrap, type Schemas } from "../../api/client";
+import { formatProblem } from "../../api/errors";
+import { formatAddress, type ConfigAddress } from "../../api/keys";
 import type { Format, Problem } from "../../editor/types";
 
-interface Answer {
+interface ValidationResult {
   text: string;
   problems: Problem[];
   plainSecrets?: Schemas["PlainSecret"][] | undefined;
@@ -14,20 +14,20 @@ interface Answer {
 const none: Problem[] = [];
 
 // What the node says about the text as it is now, a moment after the last key. An answer to an older text is dropped.
-export function useCheck(key: ConfigKey, text: string, format: Format, isWanted: boolean) {
-  const [answer, setAnswer] = useState<Answer>({ text: "", problems: none });
+export function useValidation(address: ConfigAddress, text: string, format: Format, isEnabled: boolean) {
+  const [result, setResult] = useState<ValidationResult>({ text: "", problems: none });
   useEffect(() => {
-    if (!isWanted) return;
+    if (!isEnabled) return;
     const stop = new AbortController();
     const timer = setTimeout(() => {
-      void ask(
-        api.POST("/v1/check", { body: { address: formatKey(key), content: text, format }, signal: stop.signal }),
+      void unwrap(
+        api.POST("/v1/check", { body: { address: formatAddress(address), content: text, format }, signal: stop.signal }),
       ).then(
         ({ problems, plain_secrets: plainSecrets }) =>
-          setAnswer({
+          setResult({
             text,
             plainSecrets,
-            problems: problems.map((one) => ({ ...one, message: shortMessageOf(one) })),
+            problems: problems.map((problem) => ({ ...problem, message: formatProblem(problem) })),
           }),
         () => undefined, // publishing will say it
       );
@@ -36,11 +36,11 @@ export function useCheck(key: ConfigKey, text: string, format: Format, isWanted:
       clearTimeout(timer);
       stop.abort();
     };
-  }, [key, text, format, isWanted]);
-  const problems = isWanted ? answer.problems : none;
+  }, [address, text, format, isEnabled]);
+  const problems = isEnabled ? result.problems : none;
   return {
     problems,
-    plainSecrets: (isWanted && answer.plainSecrets) || [],
-    hasErrors: answer.text === text && problems.some((one) => one.severity === "error"),
+    plainSecrets: (isEnabled && result.plainSecrets) || [],
+    hasErrors: result.text === text && problems.some((problem) => problem.severity === "error"),
   };
 }

@@ -1,34 +1,34 @@
 import { useCallback } from "react";
 import { useQueryClient } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
+import type { ConfigAddress } from "../../api/keys";
 import { useUser } from "../../api/session";
-import { notifyDone } from "../../components/notify";
+import { notifySuccess } from "../../components/notify";
 import type { Format } from "../../editor/types";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import { discardDraft, saveDraft } from "./changes";
-import { noteDraft } from "./data";
-import { storedText } from "./sheet";
-import { texts } from "./texts";
-import type { Sheet } from "./useSheet";
+import { setCachedDraft } from "./data";
+import { getSavedText } from "./sheet";
+import { messages } from "./texts";
+import type { EditorBuffer } from "./useSheet";
 
-// Saving replaces only the draft that the text continues. `instead` names another one that the user has looked at.
-export function useDraft(key: ConfigKey, sheet: Sheet, format: Format) {
-  const t = useTexts(texts);
+// Saving replaces only the draft that the text continues. `replacedRevision` names another one that the user has looked at.
+export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: Format) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const { name: author } = useUser();
 
   const save = useCallback(
-    async (instead?: number) => {
-      const text = sheet.current();
-      const replaced = instead ?? sheet.draft?.revision ?? null;
+    async (replacedRevision?: number) => {
+      const text = buffer.getText();
+      const replaced = replacedRevision ?? buffer.draft?.revision ?? null;
       const {
         address: name,
         revision,
         base_release,
         md5,
-      } = await saveDraft(key, { text, format, version: sheet.origin.version, draft: replaced });
-      await noteDraft(client, key, {
+      } = await saveDraft(address, { text, format, releaseNumber: buffer.origin.releaseNumber, draft: replaced });
+      await setCachedDraft(client, address, {
         address: name,
         format,
         base_release,
@@ -38,25 +38,25 @@ export function useDraft(key: ConfigKey, sheet: Sheet, format: Format) {
         author,
         time: new Date().toISOString(),
       });
-      sheet.settle({ draft: { revision, text, format } }, sheet.current());
+      buffer.rebase({ draft: { revision, text, format } }, buffer.getText());
       return revision;
     },
-    [client, key, sheet, format, author],
+    [client, address, buffer, format, author],
   );
 
   // First what was typed since the draft was saved; then the draft.
   const discard = useCallback(async () => {
-    const text = sheet.current();
-    const undo = { label: t("undo"), act: () => sheet.replace(text) };
-    if (sheet.draft && text === sheet.draft.text) {
-      await discardDraft(key, sheet.draft.revision);
-      await noteDraft(client, key, null);
-      sheet.settle({ draft: null });
+    const text = buffer.getText();
+    const undo = { label: t("undo"), onClick: () => buffer.replace(text) };
+    if (buffer.draft && text === buffer.draft.text) {
+      await discardDraft(address, buffer.draft.revision);
+      await setCachedDraft(client, address, null);
+      buffer.rebase({ draft: null });
     } else {
-      sheet.settle({}, storedText(sheet));
+      buffer.rebase({}, getSavedText(buffer));
     }
-    notifyDone(t("discarded"), undo);
-  }, [client, key, sheet, t]);
+    notifySuccess(t("discarded"), undo);
+  }, [client, address, buffer, t]);
 
   return { save, discard };
 }

@@ -1,17 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
 
 import { grayQuery, isRollout } from "../../api/gray";
-import type { ConfigKey } from "../../api/keys";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import type { ConfigAddress } from "../../api/keys";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 // The name of the running rollout. A rollback abandons it.
-export const useRollout = (configKey: ConfigKey) => useQuery(grayQuery(configKey)).data?.find(isRollout)?.name;
+export const useRollout = (address: ConfigAddress) => useQuery(grayQuery(address)).data?.find(isRollout)?.name;
 
 // A warning that names the gray releases whose instances do not get a new version; "" if there are none.
-export function useHiddenByGray(configKey: ConfigKey): string {
-  const t = useTexts(texts);
-  const grays = useQuery(grayQuery(configKey)).data ?? [];
+export function useGrayOverrideWarning(address: ConfigAddress): string {
+  const t = useMessages(messages);
+  const grays = useQuery(grayQuery(address)).data ?? [];
   const names = grays.filter((gray) => !isRollout(gray)).map(({ name }) => name);
   return names.length === 0 ? "" : t("hidden_by_gray", { names: names.join(", ") });
 }

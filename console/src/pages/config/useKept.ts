@@ -1,36 +1,36 @@
 import { useEffect, useRef } from "react";
 
-import type { ConfigKey } from "../../api/keys";
-import { isOnlyInMemory, placeOf } from "./kept";
-import type { Content, createSheet } from "./sheet";
+import type { ConfigAddress } from "../../api/keys";
+import { isOnlyInMemory, storageKey } from "./kept";
+import type { BufferState, createBuffer } from "./sheet";
 
 // Keeps what is typed in the browser until a node has stored it. All tabs with the same config, begun from the same
 // version, have one text: each shows what was typed in the others.
-export function useKept(
-  key: ConfigKey,
-  { share }: ReturnType<typeof createSheet>,
-  content: Content,
+export function useAutosave(
+  address: ConfigAddress,
+  { syncAutosave }: ReturnType<typeof createBuffer>,
+  content: BufferState,
   isSecret: boolean,
 ) {
   const secret = useRef(isSecret);
 
   useEffect(() => {
     secret.current = isSecret;
-    share(isSecret);
-  }, [share, content, isSecret]);
+    syncAutosave(isSecret);
+  }, [syncAutosave, content, isSecret]);
 
   useEffect(() => {
-    const follow = (event: StorageEvent) => event.key === placeOf(key) && share(secret.current);
+    const follow = (event: StorageEvent) => event.key === storageKey(address) && syncAutosave(secret.current);
     const leave = (event: BeforeUnloadEvent) => {
-      share(secret.current);
-      if (isOnlyInMemory(key)) event.preventDefault();
+      syncAutosave(secret.current);
+      if (isOnlyInMemory(address)) event.preventDefault();
     };
     window.addEventListener("storage", follow);
     window.addEventListener("beforeunload", leave);
     return () => {
       window.removeEventListener("storage", follow);
       window.removeEventListener("beforeunload", leave);
-      share(secret.current);
+      syncAutosave(secret.current);
     };
-  }, [key, share]);
+  }, [address, syncAutosave]);
 }

@@ -1,54 +1,54 @@
 import { useCallback, useState } from "react";
 import { useQueryClient } from "@tanstack/react-query";
 
-import type { ConfigKey } from "../../api/keys";
-import { notifyDone, notifyFailed } from "../../components/notify";
-import { useTexts } from "../../i18n";
+import type { ConfigAddress } from "../../api/keys";
+import { notifySuccess, notifyError } from "../../components/notify";
+import { useMessages } from "../../i18n";
 import type { Release } from "./data";
-import { nameOfTheirs } from "./names";
-import { loadOffer, type Offer, type Theirs } from "./takeOver";
-import { texts } from "./texts";
-import type { Sheet } from "./useSheet";
+import { formatRemoteChange } from "./names";
+import { loadMergeInput, type MergeInput, type RemoteChange } from "./takeOver";
+import { messages } from "./texts";
+import type { EditorBuffer } from "./useSheet";
 
-export type Panel =
+export type PanelState =
   | { name: "publish" | "roll-back" | "delete" }
-  | { name: "theirs"; theirs: Theirs }
-  | { name: "merge"; offer: Offer; then: Panel | null };
+  | { name: "theirs"; theirs: RemoteChange }
+  | { name: "merge"; mergeInput: MergeInput; nextPanel: PanelState | null };
 
 // What stands beside the text.
-export function usePanel(key: ConfigKey, sheet: Sheet, newest: Release | null, release: Release | null) {
-  const t = useTexts(texts);
+export function usePanel(address: ConfigAddress, buffer: EditorBuffer, latest: Release | null, release: Release | null) {
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const [panel, setPanel] = useState<Panel | null>(null);
+  const [panel, setPanel] = useState<PanelState | null>(null);
 
   const close = useCallback(() => {
     setPanel(null);
-    sheet.editor.current?.focus();
-  }, [sheet.editor]);
+    buffer.editor.current?.focus();
+  }, [buffer.editor]);
 
   // Joined at once where the two have changed different lines; else the user chooses.
-  const takeOver = useCallback(
-    async (theirs: Theirs, then: Panel | null = panel?.name === "publish" ? panel : null) => {
-      const [offer, { isConflict, joinParts, merge }] = await Promise.all([
-        loadOffer(client, key, sheet, theirs, newest),
+  const mergeTheirs = useCallback(
+    async (theirs: RemoteChange, nextPanel: PanelState | null = panel?.name === "publish" ? panel : null) => {
+      const [mergeInput, { isConflict, resolveConflicts, merge }] = await Promise.all([
+        loadMergeInput(client, address, buffer, theirs, latest),
         import("../../editor/merge"),
       ]);
-      const parts = merge(offer.ancestor, offer.text, sheet.current());
-      if (parts.some(isConflict)) return setPanel({ name: "merge", offer, then });
-      sheet.settle(
-        offer.now,
-        joinParts(parts, () => []),
+      const parts = merge(mergeInput.ancestor, mergeInput.text, buffer.getText());
+      if (parts.some(isConflict)) return setPanel({ name: "merge", mergeInput, nextPanel });
+      buffer.rebase(
+        mergeInput.base,
+        resolveConflicts(parts, () => []),
       );
-      notifyDone(t("merged", { theirs: nameOfTheirs(theirs, t) }));
-      setPanel(then);
+      notifySuccess(t("merged", { theirs: formatRemoteChange(theirs, t) }));
+      setPanel(nextPanel);
     },
-    [client, key, sheet, newest, panel, t],
+    [client, address, buffer, latest, panel, t],
   );
 
   const openPublish = useCallback(() => {
-    if (release) takeOver({ release }, { name: "publish" }).catch(notifyFailed);
+    if (release) mergeTheirs({ release }, { name: "publish" }).catch(notifyError);
     else setPanel({ name: "publish" });
-  }, [release, takeOver]);
+  }, [release, mergeTheirs]);
 
-  return { panel, setPanel, close, takeOver, openPublish };
+  return { panel, setPanel, close, mergeTheirs, openPublish };
 }

@@ -1,36 +1,36 @@
 import { useMemo, useRef, useState, type RefObject } from "react";
 
-import type { ConfigKey } from "../../api/keys";
+import type { ConfigAddress } from "../../api/keys";
 import { useStore } from "../../api/store";
 import type { EditorHandle } from "../../editor/types";
-import type { Opened } from "./open";
-import { createSheet, storedText, type Content } from "./sheet";
-import { useKept } from "./useKept";
+import type { InitialBuffer } from "./open";
+import { createBuffer, getSavedText, type BufferState } from "./sheet";
+import { useAutosave } from "./useKept";
 
 // The text that is being edited, as React draws it, and the functions that change it.
-export interface Sheet extends Content, ReturnType<typeof createSheet> {
+export interface EditorBuffer extends BufferState, ReturnType<typeof createBuffer> {
   isUnsaved: boolean; // neither published nor in a draft
   editor: RefObject<EditorHandle | null>;
-  start: string; // what the editor shows first
+  initialText: string; // what the editor shows first
 }
 
-export function useSheet(key: ConfigKey, opened: Opened, isSecret: boolean): Sheet {
-  const sheet = useTemporarySheet(key, opened);
-  useKept(key, sheet, useStore(sheet.content), isSecret);
-  return sheet;
+export function useBuffer(address: ConfigAddress, opened: InitialBuffer, isSecret: boolean): EditorBuffer {
+  const buffer = useTemporaryBuffer(address, opened);
+  useAutosave(address, buffer, useStore(buffer.content), isSecret);
+  return buffer;
 }
 
 // Its text is neither kept in the browser nor shared with other tabs.
-export function useTemporarySheet(key: ConfigKey, opened: Opened): Sheet {
+export function useTemporaryBuffer(address: ConfigAddress, opened: InitialBuffer): EditorBuffer {
   const editor = useRef<EditorHandle>(null);
-  const [start, setStart] = useState(opened.text);
-  const [sheet] = useState(() =>
-    createSheet(key, opened, (text) => (editor.current ? editor.current.replace(text) : setStart(text))),
+  const [initialText, setInitialText] = useState(opened.text);
+  const [buffer] = useState(() =>
+    createBuffer(address, opened, (text) => (editor.current ? editor.current.replace(text) : setInitialText(text))),
   );
-  const content = useStore(sheet.content);
+  const content = useStore(buffer.content);
 
   return useMemo(
-    () => ({ ...content, ...sheet, isUnsaved: content.text !== storedText(content), editor, start }),
-    [sheet, content, start],
+    () => ({ ...content, ...buffer, isUnsaved: content.text !== getSavedText(content), editor, initialText }),
+    [buffer, content, initialText],
   );
 }

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("instances", {
+export const messages = defineMessages("instances", {
   en: {
     title: "Instances",
     config: "Config",

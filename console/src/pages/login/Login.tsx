@@ -2,20 +2,20 @@ import { Box, Center, Group, Paper, Text, Title } from "@mantine/core";
 
 import { session } from "../../api/session";
 import { useStore } from "../../api/store";
-import { language, languages, setLanguage, useTexts, type Language } from "../../i18n";
+import { getLanguage, languages, setLanguage, useMessages, type Language } from "../../i18n";
 import classes from "./Login.module.css";
 import { LoginForm } from "./LoginForm";
-import { texts } from "./texts";
-import { consoleRoot } from "../../api/root";
+import { messages } from "./texts";
+import { consoleBasePath } from "../../api/root";
 
 export function Login() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const node = useStore(session);
   return (
     <Center component="main" className={classes.page}>
       <Box w={380} maw="100%">
         <Group justify="center" mb="lg">
-          <img src={`${consoleRoot}icon.svg`} alt="" width={44} height={44} />
+          <img src={`${consoleBasePath}icon.svg`} alt="" width={44} height={44} />
         </Group>
         <Title order={1} ta="center" mb="lg">
           {t("title")}
@@ -35,7 +35,7 @@ export function Login() {
               type="button"
               lang={code}
               className={classes.language}
-              aria-pressed={language() === code}
+              aria-pressed={getLanguage() === code}
               onClick={() => setLanguage(code as Language)}
             >
               {name}

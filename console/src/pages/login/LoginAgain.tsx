@@ -3,37 +3,37 @@ import { Button, Modal, Text } from "@mantine/core";
 
 import { loadSession, useUser } from "../../api/session";
 import { useStore } from "../../api/store";
-import { loginWanted } from "../../api/transport";
-import { useTexts } from "../../i18n";
+import { loginRequiredAt } from "../../api/transport";
+import { useMessages } from "../../i18n";
 import { LoginForm } from "./LoginForm";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // Over the page, which stays as it is. Requests wait for it (api/transport.ts), and go on afterwards.
-export function LoginAgain() {
-  const t = useTexts(texts);
-  const wanted = useStore(loginWanted);
+export function ReloginDialog() {
+  const t = useMessages(messages);
+  const requiredAt = useStore(loginRequiredAt);
   const { name } = useUser();
   const [other, setOther] = useState<string>(); // the user who has logged in on another tab
 
   // A login on another tab, for example with single sign-on, is valid here, too.
   useEffect(() => {
-    if (!wanted) return;
-    const look = () =>
+    if (!requiredAt) return;
+    const checkSession = () =>
       void loadSession().then(
         ({ user }) => {
-          if (user?.name === name) loginWanted.set(null);
+          if (user?.name === name) loginRequiredAt.set(null);
           setOther(user?.name === name ? undefined : user?.name);
         },
         () => undefined, // the node is away
       );
-    look();
-    window.addEventListener("focus", look);
-    return () => window.removeEventListener("focus", look);
-  }, [wanted, name]);
+    checkSession();
+    window.addEventListener("focus", checkSession);
+    return () => window.removeEventListener("focus", checkSession);
+  }, [requiredAt, name]);
 
   return (
     <Modal
-      opened={wanted !== null}
+      opened={requiredAt !== null}
       onClose={() => undefined}
       withCloseButton={false}
       title={other === undefined ? t("again") : t("other", { other })}
@@ -41,12 +41,12 @@ export function LoginAgain() {
       closeOnClickOutside={false}
     >
       <Text size="sm" mb="md">
-        {other === undefined ? t("again_advice") : t("other_advice", { name })}
+        {other === undefined ? t("again_help") : t("other_help", { name })}
       </Text>
       <LoginForm user={name} />
       {other !== undefined && (
         <Button variant="subtle" fullWidth mt="xs" onClick={() => window.location.reload()}>
-          {t("go_on_as", { other })}
+          {t("continue_as", { other })}
         </Button>
       )}
     </Modal>

@@ -1,65 +1,65 @@
 import { useState, type FormEvent } from "react";
 import { Alert, Button, Divider, PasswordInput, Stack, Text, TextInput } from "@mantine/core";
 
-import { messageOf } from "../../api/errors";
+import { formatError } from "../../api/errors";
 import { logIn, session } from "../../api/session";
 import { useStore } from "../../api/store";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
-import { root } from "../../api/root";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
+import { basePath } from "../../api/root";
 
-const troubles = ["refused", "unavailable", "expired", "failed", "second_factor"] as const;
+const ssoErrors = ["refused", "unavailable", "expired", "failed", "second_factor"] as const;
 
 // How a single sign-on ended, when it leads back here.
-function useTrouble() {
-  const t = useTexts(texts);
+function useSsoError() {
+  const t = useMessages(messages);
   const code = new URLSearchParams(window.location.search).get("login");
-  const trouble = troubles.find((one) => one === code);
-  return trouble && t(`sso_${trouble}`);
+  const error = ssoErrors.find((item) => item === code);
+  return error && t(`sso_${error}`);
 }
 
 // `user`: the user who has to log in again, because the page belongs to that user.
 export function LoginForm({ user }: { user?: string }) {
-  const t = useTexts(texts);
-  const ways = useStore(session);
-  const trouble = useTrouble();
-  const [refusal, setRefusal] = useState<string | undefined>(trouble);
+  const t = useMessages(messages);
+  const loginMethods = useStore(session);
+  const error = useSsoError();
+  const [errorMessage, setErrorMessage] = useState<string | undefined>(error);
   const [busy, setBusy] = useState(false);
   const [emergency, setEmergency] = useState(false);
-  const onlySso = ways?.sso && !ways.password && !emergency;
+  const onlySso = loginMethods?.sso && !loginMethods.password && !emergency;
 
-  const submit = async (event: FormEvent<HTMLFormElement>) => {
+  const handleSubmit = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
     setBusy(true);
-    setRefusal(undefined);
+    setErrorMessage(undefined);
     try {
       await logIn(user ?? String(fields.get("username")), String(fields.get("password")));
     } catch (error) {
-      setRefusal(messageOf(error));
+      setErrorMessage(formatError(error));
       setBusy(false);
     }
   };
 
-  const back = encodeURIComponent(window.location.pathname.slice(root.length) + window.location.search);
+  const back = encodeURIComponent(window.location.pathname.slice(basePath.length) + window.location.search);
   const target = user === undefined ? undefined : "_blank"; // what is typed on this page stays
-  const problem = refusal && (
+  const problem = errorMessage && (
     <Alert color="failure" role="alert" py="xs">
-      {refusal}
+      {errorMessage}
     </Alert>
   );
   return (
     <Stack gap="md">
-      {ways?.sso && (
+      {loginMethods?.sso && (
         <>
           <Button
             variant="default"
             size="md"
             component="a"
-            href={`${root}/v1/sso/login?return=${back}`}
+            href={`${basePath}/v1/sso/login?return=${back}`}
             target={target}
           >
-            {t("with", { name: ways.sso.name })}
+            {t("with", { name: loginMethods.sso.name })}
           </Button>
           {target && (
             <Text size="xs" c="dimmed">
@@ -75,7 +75,7 @@ export function LoginForm({ user }: { user?: string }) {
           {t("emergency")}
         </Button>
       )}
-      <form hidden={Boolean(onlySso)} onSubmit={(event) => void submit(event)}>
+      <form hidden={Boolean(onlySso)} onSubmit={(event) => void handleSubmit(event)}>
         <Stack gap="sm">
           <TextInput
             label={t("user")}

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("login", {
+export const messages = defineMessages("login", {
   en: {
     title: "Log in to config-center",
     user: "Username",
@@ -10,11 +10,11 @@ export const texts = defineTexts("login", {
     new_tab: "This opens a new tab. Log in there, then return to this tab.",
     or: "or",
     again: "Your session has expired",
-    again_advice: "Log in again to continue. Your edits are safe, and your last action will be completed.",
+    again_help: "Log in again to continue. Your edits are safe, and your last action will be completed.",
     other: "{{other}} has logged in",
-    other_advice:
+    other_help:
       "This page was opened by {{name}}. Log in as {{name}} to continue. Your edits are safe, and your last action will be completed.",
-    go_on_as: "Continue as {{other}}",
+    continue_as: "Continue as {{other}}",
     sso_refused: "The login was refused. An administrator can find the reason in the audit log.",
     sso_unavailable: "The single sign-on provider is not responding. Try again later.",
     sso_expired: "The login took too long, or was started in another browser. Log in again.",
@@ -33,11 +33,11 @@ export const texts = defineTexts("login", {
     new_tab: "将打开新标签页。登录后请返回此标签页。",
     or: "或",
     again: "登录已过期",
-    again_advice: "请重新登录。已输入的内容不会丢失，登录后会继续完成刚才的操作。",
+    again_help: "请重新登录。已输入的内容不会丢失，登录后会继续完成刚才的操作。",
     other: "{{other}} 已登录",
-    other_advice:
+    other_help:
       "此页面由 {{name}} 打开。请以 {{name}} 的身份登录后继续：已输入的内容不会丢失，登录后会继续完成刚才的操作。",
-    go_on_as: "以 {{other}} 的身份继续",
+    continue_as: "以 {{other}} 的身份继续",
     sso_refused: "登录被拒绝，管理员可以在审计日志中查看原因。",
     sso_unavailable: "单点登录提供方没有响应。请稍后重试。",
     sso_expired: "登录用时过长，或是从另一个浏览器发起的。请重新登录。",

@@ -1,8 +1,8 @@
 import { Code, Group, List, Modal } from "@mantine/core";
 
 import { CopyButton } from "../../components/CopyButton";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 const command = "config-center cluster add node-b@10.0.0.2:7848";
 
@@ -12,7 +12,7 @@ const settings = `raft:
   address: 10.0.0.2:7848
   secret_file: secret`;
 
-export function Lines({ text }: { text: string }) {
+export function CodeBlock({ text }: { text: string }) {
   return (
     <Group gap={4} wrap="nowrap" align="start" my="xs">
       <Code block flex={1} miw={0}>
@@ -23,19 +23,19 @@ export function Lines({ text }: { text: string }) {
   );
 }
 
-export function AddNode({ close, isFirst }: { close: () => void; isFirst: boolean }) {
-  const t = useTexts(texts);
+export function AddNodeDialog({ onClose, isFirst }: { onClose: () => void; isFirst: boolean }) {
+  const t = useMessages(messages);
   return (
-    <Modal opened onClose={close} title={t("add_title")} size="lg">
+    <Modal opened onClose={onClose} title={t("add_title")} size="lg">
       <List type="ordered" size="sm" spacing="xs" styles={{ itemWrapper: { display: "block" } }}>
         {isFirst && <List.Item>{t("add_secret")}</List.Item>}
         <List.Item>
           {t("add_tell")}
-          <Lines text={command} />
+          <CodeBlock text={command} />
         </List.Item>
         <List.Item>
           {t("add_start")}
-          <Lines text={settings} />
+          <CodeBlock text={settings} />
         </List.Item>
         <List.Item>{t("add_vote")}</List.Item>
       </List>

@@ -4,13 +4,13 @@ import { useElementSize } from "@mantine/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 
-import { language, useTexts } from "../../i18n";
-import { clock, formatFigure, summarise, type Figure, type Recent } from "./figures";
+import { getLanguage, useMessages } from "../../i18n";
+import { formatClockTime, formatMetric, summarize, type Metric, type RecentMetrics } from "./figures";
 import classes from "./Nodes.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const height = 130;
-const colorOf = (name: string, isDark: boolean) =>
+const resolveColor = (name: string, isDark: boolean) =>
   getComputedStyle(document.documentElement)
     .getPropertyValue(`--mantine-color-${name}-${isDark ? 4 : 7}`)
     .trim();
@@ -19,37 +19,37 @@ const colorOf = (name: string, isDark: boolean) =>
 const powersOfTwo = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 interface Props {
-  figure: Figure;
-  recent: Recent;
+  metric: Metric;
+  recent: RecentMetrics;
   times: number[];
 }
 
 // All charts show the values at the pointer, or without a pointer the latest.
-export default function Chart({ figure, recent, times }: Props) {
-  const t = useTexts(texts);
+export default function Chart({ metric, recent, times }: Props) {
+  const t = useMessages(messages);
   const isDark = useComputedColorScheme("light", { getInitialValueInEffect: false }) === "dark";
   const { ref: frame, width } = useElementSize();
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
   const [at, setAt] = useState<number | null>(null);
   const data = useMemo<uPlot.AlignedData>(
-    () => [times, ...figure.lines.map(({ series }) => recent.series[series])],
-    [figure, recent, times],
+    () => [times, ...metric.lines.map(({ series }) => recent.series[series])],
+    [metric, recent, times],
   );
 
   // New figures go into the chart that there is, below. Only another language needs new labels.
-  const newest = useEffectEvent(() => ({ data, t }));
-  const shownLanguage = language();
+  const latest = useEffectEvent(() => ({ data, t }));
+  const currentLanguage = getLanguage();
   useEffect(() => {
     if (width === 0 || !box.current) return;
-    const { data, t } = newest();
+    const { data, t } = latest();
     const axis = {
-      stroke: colorOf("gray", isDark),
+      stroke: resolveColor("gray", isDark),
       grid: { stroke: isDark ? "#ffffff18" : "#00000012", width: 1 },
       ticks: { show: false },
       font: "11px system-ui, sans-serif",
     };
-    const made = new uPlot(
+    const created = new uPlot(
       {
         width,
         height,
@@ -58,20 +58,20 @@ export default function Chart({ figure, recent, times }: Props) {
         cursor: { y: false, drag: { x: false, y: false }, sync: { key: "nodes" }, points: { size: 6 } },
         scales: { y: { range: (_, __, highest) => [0, Math.max(highest * 1.1, Number.MIN_VALUE) || 1] } },
         axes: [
-          { ...axis, size: 24, space: 60, values: (_, splits) => splits.map(clock) },
+          { ...axis, size: 24, space: 60, values: (_, splits) => splits.map(formatClockTime) },
           {
             ...axis,
             size: 66,
             space: 32,
-            ...(figure.unit === "size" && { incrs: powersOfTwo }),
-            values: (_, splits) => splits.map((value) => formatFigure(t, figure.unit, value)),
+            ...(metric.unit === "size" && { incrs: powersOfTwo }),
+            values: (_, splits) => splits.map((value) => formatMetric(t, metric.unit, value)),
           },
         ],
         series: [
           {},
-          ...figure.lines.map(({ label, color }) => ({
+          ...metric.lines.map(({ label, color }) => ({
             label: t(label),
-            stroke: colorOf(color, isDark),
+            stroke: resolveColor(color, isDark),
             width: 1.5,
             spanGaps: true,
             points: { show: false },
@@ -82,25 +82,25 @@ export default function Chart({ figure, recent, times }: Props) {
       data,
       box.current,
     );
-    plot.current = made;
+    plot.current = created;
     return () => {
-      made.destroy();
+      created.destroy();
       plot.current = null;
     };
-  }, [width, isDark, figure, shownLanguage]);
+  }, [width, isDark, metric, currentLanguage]);
 
   useEffect(() => plot.current?.setData(data), [data]);
 
-  const name = t(figure.title);
-  const spoken = figure.lines.map(({ series, label }) => {
-    const found = summarise(recent.series[series], times);
-    const show = (value: number | null | undefined) => formatFigure(t, figure.unit, value);
-    return found
+  const name = t(metric.title);
+  const ariaSummaries = metric.lines.map(({ series, label }) => {
+    const result = summarize(recent.series[series], times);
+    const show = (value: number | null | undefined) => formatMetric(t, metric.unit, value);
+    return result
       ? t("summary", {
           name: t(label),
-          now: show(found.now),
-          highest: show(found.highest.value),
-          time: clock(found.highest.time),
+          now: show(result.latest),
+          highest: show(result.max.value),
+          time: formatClockTime(result.max.time),
         })
       : t(label);
   });
@@ -110,16 +110,16 @@ export default function Chart({ figure, recent, times }: Props) {
         {name}
       </Text>
       <div className={classes.legend}>
-        {figure.lines.map(({ series, label, color }) => (
+        {metric.lines.map(({ series, label, color }) => (
           <span key={series}>
-            <i style={{ background: colorOf(color, isDark) }} />
-            {figure.lines.length > 1 && `${t(label)} `}
-            {formatFigure(t, figure.unit, at === null ? recent.series[series].at(-1) : recent.series[series][at])}
+            <i style={{ background: resolveColor(color, isDark) }} />
+            {metric.lines.length > 1 && `${t(label)} `}
+            {formatMetric(t, metric.unit, at === null ? recent.series[series].at(-1) : recent.series[series][at])}
           </span>
         ))}
-        {at !== null && <span>{t("at", { time: clock(times[at] ?? 0) })}</span>}
+        {at !== null && <span>{t("at", { time: formatClockTime(times[at] ?? 0) })}</span>}
       </div>
-      <div ref={frame} role="img" aria-label={`${name}. ${spoken.join(". ")}`} style={{ height }}>
+      <div ref={frame} role="img" aria-label={`${name}. ${ariaSummaries.join(". ")}`} style={{ height }}>
         <div ref={box} />
       </div>
     </figure>

@@ -4,15 +4,15 @@ import { Badge, Loader, Paper, SimpleGrid, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../api/client";
-import { Failure } from "../../components/Failure";
-import { NotShown } from "../../components/More";
+import { ErrorAlert } from "../../components/Failure";
+import { OmittedCount } from "../../components/More";
 import { formatSize } from "../../components/size";
-import { exactTime, Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { Lines } from "./AddNode";
+import { formatDateTime, RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { CodeBlock } from "./AddNode";
 import classes from "./Nodes.module.css";
 import { archiveQuery, backupsQuery, edgeQuery } from "./queries";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 function Card({
   title,
@@ -30,40 +30,40 @@ function Card({
       <Title order={2} size="h3" mb="xs">
         {title}
       </Title>
-      {error ? <Failure error={error} /> : isPending ? <Loader size="sm" /> : children}
+      {error ? <ErrorAlert error={error} /> : isPending ? <Loader size="sm" /> : children}
     </Paper>
   );
 }
 
-function NotSetUp({ why, settings }: { why: string; settings: string }) {
-  const t = useTexts(texts);
+function NotConfigured({ description, settings }: { description: string; settings: string }) {
+  const t = useMessages(messages);
   return (
     <>
-      <Text size="sm">{why}</Text>
+      <Text size="sm">{description}</Text>
       <Text size="sm" mt="xs">
-        {t("archive_how")}
+        {t("archive_setup")}
       </Text>
-      <Lines text={settings} />
+      <CodeBlock text={settings} />
     </>
   );
 }
 
-function Projection({ found }: { found: Schemas["Projection"] }) {
-  const t = useTexts(texts);
+function Projection({ status }: { status: Schemas["Projection"] }) {
+  const t = useMessages(messages);
   return (
     <>
       <Text size="sm">
-        {found.lag_revisions === 0
-          ? t("complete", { revision: found.revision })
-          : t("lags", { count: found.lag_revisions, seconds: Math.round(found.lag_seconds) })}
+        {status.lag_revisions === 0
+          ? t("complete", { revision: status.revision })
+          : t("lags", { count: status.lag_revisions, seconds: Math.round(status.lag_seconds) })}
       </Text>
-      {found.error && (
+      {status.error && (
         <Text size="sm" c="failure" mt={4}>
-          {found.error}
+          {status.error}
         </Text>
       )}
       <ul className={classes.list}>
-        {found.endpoints.map(({ address, role, error }) => (
+        {status.endpoints.map(({ address, role, error }) => (
           <li key={address} title={error}>
             <span className="mono">{address}</span>
             <Badge color={role ? "gray" : "failure"}>{t(role || "silent")}</Badge>
@@ -74,12 +74,12 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
   );
 }
 
-function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boolean }) {
-  const t = useTexts(texts);
+function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingleNode: boolean }) {
+  const t = useMessages(messages);
   // Unlike an object store, a folder can be a different one on each node.
-  const isPartial = !isAlone && !found.location.includes("://");
-  const newest = found.items.find((one) => one.time);
-  const hasFailed = found.failures > 0 && found.last_attempt !== undefined && found.last_attempt > (newest?.time ?? "");
+  const isPartial = !isSingleNode && !status.location.includes("://");
+  const latest = status.items.find((backup) => backup.time);
+  const hasFailed = status.failures > 0 && status.last_attempt !== undefined && status.last_attempt > (latest?.time ?? "");
   return (
     <>
       {hasFailed && (
@@ -87,41 +87,41 @@ function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boole
           {t("last_failed")}
         </Text>
       )}
-      {found.items.length === 0 && <Text size="sm">{t(isPartial ? "backups_none_here" : "backups_none")}</Text>}
+      {status.items.length === 0 && <Text size="sm">{t(isPartial ? "backups_none_here" : "backups_none")}</Text>}
       <ul className={classes.list}>
-        {found.items.slice(0, 5).map((one) => (
-          <li key={one.name} title={one.error ?? one.name}>
-            <span>{one.time ? <Time at={one.time} /> : one.name}</span>
-            <span>{formatSize(one.size)}</span>
-            <Badge color={one.outcome === "verified" ? "teal" : one.outcome === "unreadable" ? "failure" : "gray"}>
-              {t(one.outcome)}
+        {status.items.slice(0, 5).map((backup) => (
+          <li key={backup.name} title={backup.error ?? backup.name}>
+            <span>{backup.time ? <RelativeTime at={backup.time} /> : backup.name}</span>
+            <span>{formatSize(backup.size)}</span>
+            <Badge color={backup.outcome === "verified" ? "teal" : backup.outcome === "unreadable" ? "failure" : "gray"}>
+              {t(backup.outcome)}
             </Badge>
           </li>
         ))}
       </ul>
-      <NotShown count={found.items.length - 5} />
+      <OmittedCount count={status.items.length - 5} />
       {isPartial && (
         <Text size="sm" mb="xs">
           {t("backups_elsewhere")}
         </Text>
       )}
-      {found.next ? (
-        <Text size="sm">{t("backups_next", { time: exactTime(new Date(found.next)) })}</Text>
+      {status.next ? (
+        <Text size="sm">{t("backups_next", { time: formatDateTime(new Date(status.next)) })}</Text>
       ) : (
         <>
           <Text size="sm">{t("backups_off")}</Text>
-          <Lines text={"backup:\n  schedule: {enabled: true}"} />
+          <CodeBlock text={"backup:\n  schedule: {enabled: true}"} />
         </>
       )}
       <Text size="xs" c="dimmed" mt={4} style={{ overflowWrap: "anywhere" }}>
-        {t("backups_where", { where: found.location })}
+        {t("backups_location", { where: status.location })}
       </Text>
     </>
   );
 }
 
-export function Copies({ isAlone }: { isAlone: boolean }) {
-  const t = useTexts(texts);
+export function StorageCards({ isSingleNode }: { isSingleNode: boolean }) {
+  const t = useMessages(messages);
   const archive = useQuery(archiveQuery);
   const edge = useQuery(edgeQuery);
   const backups = useQuery(backupsQuery);
@@ -129,26 +129,26 @@ export function Copies({ isAlone }: { isAlone: boolean }) {
     <SimpleGrid cols={{ base: 1, md: 3 }} spacing="md" mt="lg">
       <Card title={t("backups")} {...backups}>
         {backups.data ? (
-          <Backups found={backups.data} isAlone={isAlone} />
+          <Backups status={backups.data} isSingleNode={isSingleNode} />
         ) : (
           <Text size="sm">{t("backups_unknown")}</Text>
         )}
       </Card>
       <Card title={t("archive")} {...archive}>
         {archive.data ? (
-          <Projection found={archive.data} />
+          <Projection status={archive.data} />
         ) : (
-          <NotSetUp
-            why={t("archive_none")}
+          <NotConfigured
+            description={t("archive_none")}
             settings={"database:\n  host: 10.0.0.11\n  password_file: database_password"}
           />
         )}
       </Card>
       <Card title={t("edge")} {...edge}>
         {edge.data ? (
-          <Projection found={edge.data} />
+          <Projection status={edge.data} />
         ) : (
-          <NotSetUp why={t("edge_none")} settings={"cache:\n  host: 10.0.0.8\n  password_file: redis_password"} />
+          <NotConfigured description={t("edge_none")} settings={"cache:\n  host: 10.0.0.8\n  password_file: redis_password"} />
         )}
       </Card>
     </SimpleGrid>

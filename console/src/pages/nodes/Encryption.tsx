@@ -3,17 +3,17 @@ import { useState } from "react";
 import { Badge, Button, Group, Paper, Text, Title } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../../api/client";
+import { api, unwrap } from "../../api/client";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
-import { Failure } from "../../components/Failure";
-import { notifyFailed } from "../../components/notify";
-import { useTexts } from "../../i18n";
+import { ErrorAlert } from "../../components/Failure";
+import { notifyError } from "../../components/notify";
+import { useMessages } from "../../i18n";
 import classes from "./Nodes.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-export function Encryption() {
-  const t = useTexts(texts);
-  const [asked, setAsked] = useState(false);
+export function EncryptionCard() {
+  const t = useMessages(messages);
+  const [isConfirming, setConfirming] = useState(false);
   const [counts, setCounts] = useState(false);
   // The node reads its whole history for it, so only on request.
   const {
@@ -23,17 +23,17 @@ export function Encryption() {
     refetch,
   } = useQuery({
     queryKey: ["encryption"],
-    queryFn: () => ask(api.GET("/v1/encryption")),
+    queryFn: () => unwrap(api.GET("/v1/encryption")),
     enabled: counts,
     refetchInterval: (query) => (query.state.data?.retired === false ? 3000 : false),
     meta: { live: false },
   });
   const count = () => (counts ? void refetch() : setCounts(true));
   const rotate = useMutation({
-    mutationFn: () => ask(api.POST("/v1/encryption/rotate")),
+    mutationFn: () => unwrap(api.POST("/v1/encryption/rotate")),
     onSuccess: count,
-    onError: notifyFailed,
-    onSettled: () => setAsked(false),
+    onError: notifyError,
+    onSettled: () => setConfirming(false),
   });
   return (
     <Paper withBorder p="md" mt="md" component="section" aria-label={t("encryption")}>
@@ -46,20 +46,20 @@ export function Encryption() {
             {t("encryption_count")}
           </Button>
           <ConfirmPopover
-            opened={asked}
-            close={() => setAsked(false)}
-            question={t("rotate_question")}
-            action={t("rotate")}
-            act={() => rotate.mutate()}
-            isBusy={rotate.isPending}
+            opened={isConfirming}
+            onClose={() => setConfirming(false)}
+            message={t("rotate_question")}
+            confirmLabel={t("rotate")}
+            onConfirm={() => rotate.mutate()}
+            isLoading={rotate.isPending}
           >
-            <Button variant="default" onClick={() => setAsked(true)}>
+            <Button variant="default" onClick={() => setConfirming(true)}>
               {t("rotate")}
             </Button>
           </ConfirmPopover>
         </Group>
       </Group>
-      {error && <Failure error={error} />}
+      {error && <ErrorAlert error={error} />}
       {status && (
         <>
           <Text size="sm" mt="xs">

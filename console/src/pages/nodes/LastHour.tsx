@@ -2,18 +2,18 @@ import { lazy, Suspense, useMemo, useState } from "react";
 import { Group, SegmentedControl, Select, SimpleGrid, Skeleton, Table, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { Failure } from "../../components/Failure";
-import { MissingNodes } from "../../components/MissingNodes";
-import { useTexts } from "../../i18n";
-import { clock, figures, formatFigure, summarise, timesOf, type Recent } from "./figures";
+import { ErrorAlert } from "../../components/Failure";
+import { MissingNodesAlert } from "../../components/MissingNodes";
+import { useMessages } from "../../i18n";
+import { formatClockTime, metrics, formatMetric, summarize, sampleTimes, type RecentMetrics } from "./figures";
 import { nodeName } from "./group";
 import { metricsQuery, type Member } from "./queries";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const Chart = lazy(() => import("./Chart"));
 
-function Figures({ recent, times }: { recent: Recent; times: number[] }) {
-  const t = useTexts(texts);
+function MetricsTable({ recent, times }: { recent: RecentMetrics; times: number[] }) {
+  const t = useMessages(messages);
   return (
     <Table aria-label={t("hour")}>
       <Table.Thead>
@@ -25,19 +25,19 @@ function Figures({ recent, times }: { recent: Recent; times: number[] }) {
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {figures.flatMap(({ title, unit, lines }) =>
+        {metrics.flatMap(({ title, unit, lines }) =>
           lines.map(({ series, label }) => {
-            const found = summarise(recent.series[series], times);
+            const result = summarize(recent.series[series], times);
             return (
               <Table.Tr key={series}>
                 <Table.Td>{label === title ? t(title) : `${t(title)}: ${t(label)}`}</Table.Td>
-                <Table.Td ta="right">{formatFigure(t, unit, found?.now)}</Table.Td>
-                <Table.Td ta="right">{formatFigure(t, unit, found?.mean)}</Table.Td>
+                <Table.Td ta="right">{formatMetric(t, unit, result?.latest)}</Table.Td>
+                <Table.Td ta="right">{formatMetric(t, unit, result?.mean)}</Table.Td>
                 <Table.Td ta="right">
-                  {formatFigure(t, unit, found?.highest.value)}{" "}
-                  {found && (
+                  {formatMetric(t, unit, result?.max.value)}{" "}
+                  {result && (
                     <Text span size="xs" c="dimmed">
-                      {t("at", { time: clock(found.highest.time) })}
+                      {t("at", { time: formatClockTime(result.max.time) })}
                     </Text>
                   )}
                 </Table.Td>
@@ -50,16 +50,16 @@ function Figures({ recent, times }: { recent: Recent; times: number[] }) {
   );
 }
 
-export function LastHour({ members }: { members: Member[] }) {
-  const t = useTexts(texts);
+export function MetricsPanel({ members }: { members: Member[] }) {
+  const t = useMessages(messages);
   const nodes = members.map(({ node, site }) => ({
     value: String(node),
     label: [site, nodeName(t, node)].filter(Boolean).join(" / "),
   }));
-  const [chosen, setChosen] = useState<string | null>(null);
-  const node = nodes.find(({ value }) => value === chosen)?.value; // it may have been removed
+  const [selected, setSelected] = useState<string | null>(null);
+  const node = nodes.find(({ value }) => value === selected)?.value; // it may have been removed
   const { data: recent, error, refetch } = useQuery(metricsQuery(node));
-  const times = useMemo(() => (recent ? timesOf(recent) : []), [recent]);
+  const times = useMemo(() => (recent ? sampleTimes(recent) : []), [recent]);
   const [view, setView] = useState("charts");
   return (
     <section aria-label={t("hour")}>
@@ -73,7 +73,7 @@ export function LastHour({ members }: { members: Member[] }) {
               aria-label={t("hour_of")}
               data={[{ value: "", label: t("all_nodes") }, ...nodes]}
               value={node ?? ""}
-              onChange={setChosen}
+              onChange={setSelected}
               allowDeselect={false}
             />
           )}
@@ -89,14 +89,14 @@ export function LastHour({ members }: { members: Member[] }) {
           onChange={setView}
         />
       </Group>
-      <MissingNodes nodes={recent?.missing_nodes} />
+      <MissingNodesAlert nodes={recent?.missing_nodes} />
       {nodes.length > 1 && !node && (
         <Text size="sm" c="dimmed" mb="xs">
           {t("combined")}
         </Text>
       )}
       {error ? (
-        <Failure error={error} retry={() => void refetch()} />
+        <ErrorAlert error={error} onRetry={() => void refetch()} />
       ) : !recent ? (
         <Skeleton h={390} />
       ) : times.length === 0 ? (
@@ -106,12 +106,12 @@ export function LastHour({ members }: { members: Member[] }) {
           </Text>
         )
       ) : view === "table" ? (
-        <Figures recent={recent} times={times} />
+        <MetricsTable recent={recent} times={times} />
       ) : (
         <Suspense fallback={<Skeleton h={390} />}>
           <SimpleGrid cols={{ base: 1, sm: 2, lg: 3 }} spacing="sm">
-            {figures.map((figure) => (
-              <Chart key={figure.title} figure={figure} recent={recent} times={times} />
+            {metrics.map((metric) => (
+              <Chart key={metric.title} metric={metric} recent={recent} times={times} />
             ))}
           </SimpleGrid>
         </Suspense>

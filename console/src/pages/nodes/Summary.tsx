@@ -2,11 +2,11 @@ import { Alert, Button, Group, Text, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconInfoCircle } from "@tabler/icons-react";
 
-import { language, useTexts } from "../../i18n";
-import { groupOf, nodeName, votes } from "./group";
+import { getLanguage, useMessages } from "../../i18n";
+import { computeClusterHealth, nodeName, isVoter } from "./group";
 import classes from "./Nodes.module.css";
 import { healthQuery, type Member, type NodeStatus } from "./queries";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const checkNames = {
   reads: "reads",
@@ -17,10 +17,10 @@ const checkNames = {
   edge: "edge_check",
 } as const;
 
-function Checks({ isAlone }: { isAlone: boolean }) {
-  const t = useTexts(texts);
+function HealthChecks({ isSingleNode }: { isSingleNode: boolean }) {
+  const t = useMessages(messages);
   const all = useQuery(healthQuery).data?.checks ?? [];
-  const checks = all.filter((check) => !(isAlone && check.name === "freshness")); // it is the leader itself
+  const checks = all.filter((check) => !(isSingleNode && check.name === "freshness")); // it is the leader itself
   return (
     <ul className={classes.checks} aria-label={t("checks")}>
       {checks.map(({ name, status, message }) => {
@@ -38,71 +38,71 @@ function Checks({ isAlone }: { isAlone: boolean }) {
   );
 }
 
-function useSentence(status: NodeStatus) {
-  const t = useTexts(texts);
-  const group = groupOf(status);
+function useHealthMessage(status: NodeStatus) {
+  const t = useMessages(messages);
+  const health = computeClusterHealth(status);
   if (status.leader_id === 0) {
     return {
       color: "failure",
       icon: <IconAlertTriangle />,
       title: t("leaderless"),
-      text: status.error ?? t("leaderless_why"),
+      text: status.error ?? t("leaderless_explanation"),
     };
   }
   const named = (members: Member[]) => ({
-    nodes: new Intl.ListFormat(language()).format(members.map((member) => nodeName(t, member.node))),
+    nodes: new Intl.ListFormat(getLanguage()).format(members.map((member) => nodeName(t, member.node))),
     count: members.length,
   });
-  if (group.lagging.length > 0) {
-    const stopsChanges = group.lagging.some((member) => member.is_leader && member.stalled);
+  if (health.lagging.length > 0) {
+    const stopsChanges = health.lagging.some((member) => member.is_leader && member.stalled);
     return {
       color: stopsChanges ? "failure" : "caution",
       icon: <IconAlertTriangle />,
-      title: t("lagging", named(group.lagging)),
-      text: t(stopsChanges ? "lagging_leader" : "lagging_why"),
+      title: t("lagging", named(health.lagging)),
+      text: t(stopsChanges ? "lagging_leader" : "lagging_explanation"),
     };
   }
-  if (group.members.length === 1)
-    return { color: "blue", icon: <IconInfoCircle />, title: t("one"), text: t("one_why") };
-  if (group.unknown.length > 0) {
+  if (health.members.length === 1)
+    return { color: "blue", icon: <IconInfoCircle />, title: t("one"), text: t("one_explanation") };
+  if (health.unknown.length > 0) {
     return {
       color: "caution",
       icon: <IconAlertTriangle />,
       title: t("not_known"),
-      text: t("not_known_why", { leader: nodeName(t, status.leader_id), node: nodeName(t, status.node_id) }),
+      text: t("not_known_explanation", { leader: nodeName(t, status.leader_id), node: nodeName(t, status.node_id) }),
     };
   }
-  if (group.lost.length > 0) {
+  if (health.lost.length > 0) {
     return {
       color: "caution",
       icon: <IconAlertTriangle />,
-      title: t("lost", named(group.lost)),
-      text: t(group.spare > 0 || !group.lost.some(votes) ? "lost_why" : "lost_last"),
+      title: t("lost", named(health.lost)),
+      text: t(health.faultTolerance > 0 || !health.lost.some(isVoter) ? "lost_explanation" : "lost_last"),
     };
   }
   return {
     color: "teal",
     icon: <IconCircleCheck />,
-    title: t("well", { count: group.members.length, leader: nodeName(t, status.leader_id) }),
-    text: group.spare > 0 ? t("survives", { count: group.spare }) : t("survives_none"),
+    title: t("well", { count: health.members.length, leader: nodeName(t, status.leader_id) }),
+    text: health.faultTolerance > 0 ? t("survives", { count: health.faultTolerance }) : t("survives_none"),
   };
 }
 
 // How the group is, in a sentence and with what to do.
-export function Summary({ status, openHow }: { status: NodeStatus; openHow: () => void }) {
-  const t = useTexts(texts);
-  const { color, icon, title, text } = useSentence(status);
-  const isAlone = status.members.length === 1;
+export function HealthSummary({ status, onAddNode }: { status: NodeStatus; onAddNode: () => void }) {
+  const t = useMessages(messages);
+  const { color, icon, title, text } = useHealthMessage(status);
+  const isSingleNode = status.members.length === 1;
   return (
     <Alert color={color} icon={icon} title={title} mb="lg" role="status">
       <Group justify="space-between" align="end" gap="sm">
         <div>
           <Text size="sm">{text}</Text>
           {status.error && status.leader_id !== 0 && <Text size="sm">{status.error}</Text>}
-          <Checks isAlone={isAlone} />
+          <HealthChecks isSingleNode={isSingleNode} />
         </div>
-        {isAlone && (
-          <Button size="xs" variant="default" onClick={openHow}>
+        {isSingleNode && (
+          <Button size="xs" variant="default" onClick={onAddNode}>
             {t("how")}
           </Button>
         )}

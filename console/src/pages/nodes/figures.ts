@@ -1,13 +1,13 @@
 // What the charts and their table show.
 import type { Schemas } from "../../api/client";
 import { formatSize } from "../../components/size";
-import { minuteOf } from "../../components/Time";
-import { language, type Translate } from "../../i18n";
-import type { texts } from "./texts";
+import { formatHourMinute } from "../../components/Time";
+import { getLanguage, type Translate } from "../../i18n";
+import type { messages } from "./texts";
 
-export type Recent = Schemas["RecentMetrics"];
-type Name = keyof Recent["series"];
-type Key = typeof texts extends { key?: infer K } ? Extract<K, string> : never;
+export type RecentMetrics = Schemas["RecentMetrics"];
+type Name = keyof RecentMetrics["series"];
+type Key = typeof messages extends { key?: infer K } ? Extract<K, string> : never;
 
 export interface Line {
   series: Name;
@@ -15,13 +15,13 @@ export interface Line {
   color: "blue" | "failure" | "teal" | "gray";
 }
 
-export interface Figure {
+export interface Metric {
   title: Key;
   unit: "per_second" | "milliseconds" | "size" | "number";
   lines: Line[];
 }
 
-export const figures: Figure[] = [
+export const metrics: Metric[] = [
   {
     title: "requests",
     unit: "per_second",
@@ -55,25 +55,25 @@ export const figures: Figure[] = [
   },
 ];
 
-export function formatFigure(t: Translate<Key>, unit: Figure["unit"], value: number | null | undefined): string {
+export function formatMetric(t: Translate<Key>, unit: Metric["unit"], value: number | null | undefined): string {
   if (value === null || value === undefined) return t("no_value");
   if (unit === "size") return formatSize(value);
-  const number = value.toLocaleString(language(), { maximumFractionDigits: value < 10 ? 1 : 0 });
+  const number = value.toLocaleString(getLanguage(), { maximumFractionDigits: value < 10 ? 1 : 0 });
   return unit === "number" ? number : t(unit, { value: number });
 }
 
-export const clock = (seconds: number) => minuteOf(new Date(seconds * 1000));
+export const formatClockTime = (seconds: number) => formatHourMinute(new Date(seconds * 1000));
 
-export const timesOf = ({ start, step_seconds, series }: Recent): number[] =>
+export const sampleTimes = ({ start, step_seconds, series }: RecentMetrics): number[] =>
   series.requests_per_second.map((_, index) => Date.parse(start) / 1000 + index * step_seconds);
 
 // The newest, the mean, and the highest with its time.
-export function summarise(values: (number | null)[], times: number[]) {
+export function summarize(values: (number | null)[], times: number[]) {
   const known = values.flatMap((value, index) => (value === null ? [] : [{ value, time: times[index] ?? 0 }]));
   if (known.length === 0) return undefined;
   return {
-    now: values.at(-1),
+    latest: values.at(-1),
     mean: known.reduce((sum, { value }) => sum + value, 0) / known.length,
-    highest: known.reduce((a, b) => (b.value > a.value ? b : a)),
+    max: known.reduce((a, b) => (b.value > a.value ? b : a)),
   };
 }

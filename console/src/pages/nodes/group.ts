@@ -3,30 +3,30 @@ import type { Member, NodeStatus } from "./queries";
 
 export const majority = (voters: number) => Math.floor(voters / 2) + 1;
 
-export const votes = (member: Member) => member.membership === "voter";
+export const isVoter = (member: Member) => member.membership === "voter";
 
 // Its work does not end, or takes much longer than that of the others, or it has long been stale.
-export const lags = (member: Member) => Boolean(member.stalled || member.slow || member.left_behind);
+export const isLagging = (member: Member) => Boolean(member.stalled || member.slow || member.left_behind);
 
-export interface Group {
+export interface ClusterHealth {
   members: Member[];
   voters: number;
   lost: Member[]; // that do not answer the leader, observers too
   lagging: Member[];
   unknown: Member[]; // about which there is no answer from the leader
-  spare: number; // how many more voters may be lost before changes stop
+  faultTolerance: number; // how many more voters may be lost before changes stop
 }
 
-export function groupOf({ members }: NodeStatus): Group {
-  const voters = members.filter(votes);
+export function computeClusterHealth({ members }: NodeStatus): ClusterHealth {
+  const voters = members.filter(isVoter);
   const lost = members.filter((member) => member.reachable === false);
   return {
     members,
     voters: voters.length,
     lost,
-    lagging: members.filter(lags),
+    lagging: members.filter(isLagging),
     unknown: members.filter((member) => member.reachable === undefined),
-    spare: voters.length - lost.filter(votes).length - majority(voters.length),
+    faultTolerance: voters.length - lost.filter(isVoter).length - majority(voters.length),
   };
 }
 

@@ -1,4 +1,4 @@
-import { api, ask, type Schemas } from "../../api/client";
+import { api, unwrap, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
 
@@ -8,35 +8,35 @@ export type Member = Schemas["Member"];
 // Which nodes are reachable, and how far behind they are, changes without a commit.
 export const clusterQuery = {
   queryKey: ["cluster"],
-  queryFn: () => ask(api.GET("/v1/cluster")),
+  queryFn: () => unwrap(api.GET("/v1/cluster")),
   refetchInterval: 3000,
   meta: dependsOn(["node"]),
 };
 
 export const healthQuery = {
   queryKey: ["health"],
-  queryFn: () => ask(api.GET("/healthz")),
+  queryFn: () => unwrap(api.GET("/healthz")),
   refetchInterval: 10_000,
   meta: dependsOn(["node"]),
 };
 
 // null: the node has none.
-const ifSetUp = <T>(answer: Promise<T>): Promise<T | null> =>
-  answer.catch((error: unknown) => {
+const nullIfNotFound = <T>(response: Promise<T>): Promise<T | null> =>
+  response.catch((error: unknown) => {
     if (isNotFound(error)) return null;
     throw error;
   });
 
 export const archiveQuery = {
   queryKey: ["archive"],
-  queryFn: () => ifSetUp(ask(api.GET("/v1/archive"))),
+  queryFn: () => nullIfNotFound(unwrap(api.GET("/v1/archive"))),
   refetchInterval: 10_000,
   meta: { live: false },
 };
 
 export const edgeQuery = {
   queryKey: ["edge"],
-  queryFn: () => ifSetUp(ask(api.GET("/v1/edge"))),
+  queryFn: () => nullIfNotFound(unwrap(api.GET("/v1/edge"))),
   refetchInterval: 10_000,
   meta: { live: false },
 };
@@ -44,7 +44,7 @@ export const edgeQuery = {
 // The node looks into the storage for it, so not at every commit.
 export const backupsQuery = {
   queryKey: ["backups"],
-  queryFn: () => ifSetUp(ask(api.GET("/v1/backups"))),
+  queryFn: () => nullIfNotFound(unwrap(api.GET("/v1/backups"))),
   refetchInterval: 60_000,
   meta: { live: false },
 };
@@ -52,7 +52,7 @@ export const backupsQuery = {
 // Of one node, or of all.
 export const metricsQuery = (node: string | undefined) => ({
   queryKey: ["metrics", node],
-  queryFn: () => ask(api.GET("/v1/metrics/recent", { params: { query: { node } } })),
+  queryFn: () => unwrap(api.GET("/v1/metrics/recent", { params: { query: { node } } })),
   refetchInterval: 10_000,
   meta: { live: false },
 });

@@ -1,15 +1,15 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("nodes", {
+export const messages = defineMessages("nodes", {
   en: {
     title: "Nodes",
-    no_right: "To view node status, ask an administrator for the Operator role.",
+    access_denied: "To view node status, ask an administrator for the Operator role.",
     version: "Version {{version}} · served by {{node}}",
     node: "Node {{id}}",
 
     // the group in a sentence
     one: "Single node: add two more for fault tolerance",
-    one_why: "Until then, configs cannot be read or changed while this node is down.",
+    one_explanation: "Until then, configs cannot be read or changed while this node is down.",
     how: "How to add nodes",
     well: "{{count}} nodes, leader: {{leader}}",
     survives_one: "The cluster tolerates the failure of any one node.",
@@ -17,19 +17,19 @@ export const texts = defineTexts("nodes", {
     survives_none:
       "Changes require all voters. With one more voter, the cluster tolerates the failure of any one node.",
     not_known: "The state of the other nodes is unknown",
-    not_known_why: "{{node}} got no response from the leader, {{leader}}.",
+    not_known_explanation: "{{node}} got no response from the leader, {{leader}}.",
     lost_one: "{{nodes}} is not responding",
     lost_other: "{{nodes}} are not responding",
-    lost_why: "The other nodes are still serving. Restart this node, or remove it if it is permanently lost.",
+    lost_explanation: "The other nodes are still serving. Restart this node, or remove it if it is permanently lost.",
     lost_last:
       "The other nodes are still serving, but cannot tolerate another failure. Restart this node, or remove it if it is permanently lost.",
     lagging_one: "{{nodes}} is slow, stalled or left behind",
     lagging_other: "{{nodes}} are slow, stalled or left behind",
-    lagging_why:
+    lagging_explanation:
       "Changes still go through as long as a majority of voters is healthy. Check the machine’s disk, load and network.",
     lagging_leader: "Changes are stalled. Check the voters’ disks and the network between them.",
     leaderless: "No leader: changes are not possible",
-    leaderless_why: "Configs can still be read. A majority of voters must be running and able to reach each other.",
+    leaderless_explanation: "Configs can still be read. A majority of voters must be running and able to reach each other.",
 
     // its members
     members: "Cluster members",
@@ -86,7 +86,7 @@ export const texts = defineTexts("nodes", {
     archive: "Archive",
     archive_none:
       "Not configured. With PostgreSQL, the history and the audit log are kept permanently and can be queried with SQL.",
-    archive_how: "Add these settings on every node:",
+    archive_setup: "Add these settings on every node:",
     edge: "Redis copy",
     edge_none: "Not configured. With Redis, programs that cannot use HTTP can read published configs there.",
     complete: "In sync through revision {{revision}}",
@@ -117,7 +117,7 @@ export const texts = defineTexts("nodes", {
     backups_elsewhere: "Other nodes may have backups that are not listed here, unless all nodes share this folder.",
     backups_next: "Next: {{time}}",
     backups_off: "No backups are scheduled. Enable them in the settings of every node:",
-    backups_where: "Stored in {{where}}",
+    backups_location: "Stored in {{where}}",
     backups_unknown: "This node has no information about backups.",
     verified: "verified",
     not_verified: "not verified",
@@ -156,26 +156,26 @@ export const texts = defineTexts("nodes", {
   },
   zh: {
     title: "节点",
-    no_right: "如需查看节点状态，请向管理员申请运维角色。",
+    access_denied: "如需查看节点状态，请向管理员申请运维角色。",
     version: "版本 {{version}} · 响应节点：{{node}}",
     node: "节点 {{id}}",
 
     one: "目前只有一个节点：再添加两个，集群即可容忍一个节点故障",
-    one_why: "在此之前，该节点停止期间无法读取或修改配置。",
+    one_explanation: "在此之前，该节点停止期间无法读取或修改配置。",
     how: "如何添加节点",
     well: "共 {{count}} 个节点，leader：{{leader}}",
     survives_other: "集群可以容忍任意 {{count}} 个节点故障。",
     survives_none: "所有投票节点都正常时才能变更。再添加一个投票节点，集群即可容忍任意一个节点故障。",
     not_known: "其他节点的状态未知",
-    not_known_why: "{{node}} 没有收到 leader（{{leader}}）的响应。",
+    not_known_explanation: "{{node}} 没有收到 leader（{{leader}}）的响应。",
     lost_other: "{{nodes}} 没有响应",
-    lost_why: "其他节点继续服务。请重启该节点；如果已无法恢复，请将其移除。",
+    lost_explanation: "其他节点继续服务。请重启该节点；如果已无法恢复，请将其移除。",
     lost_last: "其他节点继续服务，但不能再有节点故障。请重启该节点；如果已无法恢复，请将其移除。",
     lagging_other: "{{nodes}} 缓慢、停滞或掉队",
-    lagging_why: "只要多数投票节点正常，变更就能继续。请检查该机器的磁盘、负载和网络。",
+    lagging_explanation: "只要多数投票节点正常，变更就能继续。请检查该机器的磁盘、负载和网络。",
     lagging_leader: "变更目前无法完成。请检查各投票节点的磁盘以及它们之间的网络。",
     leaderless: "没有 leader，无法变更",
-    leaderless_why: "配置仍可读取。多数投票节点必须正常运行并能互相连接。",
+    leaderless_explanation: "配置仍可读取。多数投票节点必须正常运行并能互相连接。",
 
     members: "集群成员",
     name: "节点",
@@ -224,7 +224,7 @@ export const texts = defineTexts("nodes", {
 
     archive: "归档",
     archive_none: "未配置。使用 PostgreSQL 后，发布历史和审计日志会永久保留，并可用 SQL 查询。",
-    archive_how: "请在每个节点上添加以下设置：",
+    archive_setup: "请在每个节点上添加以下设置：",
     edge: "Redis 副本",
     edge_none: "未配置。使用 Redis 后，无法使用 HTTP 的程序可以在 Redis 中读取已发布的配置。",
     complete: "已同步至修订号 {{revision}}",
@@ -252,7 +252,7 @@ export const texts = defineTexts("nodes", {
     backups_elsewhere: "如果各节点未共用此目录，其他节点上可能还有未在此列出的备份。",
     backups_next: "下一次：{{time}}",
     backups_off: "没有定时备份。请在每个节点的设置中开启：",
-    backups_where: "保存在 {{where}}",
+    backups_location: "保存在 {{where}}",
     backups_unknown: "该节点没有备份信息。",
     verified: "已校验",
     not_verified: "未校验",

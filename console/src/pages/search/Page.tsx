@@ -6,74 +6,74 @@ import { IconClockExclamation, IconDownload, IconSearch, IconSearchOff } from "@
 import { getRouteApi } from "@tanstack/react-router";
 
 import { ApiError } from "../../api/errors";
-import { formatKey } from "../../api/keys";
-import { longQuery } from "../../api/longQuery";
+import { formatAddress } from "../../api/keys";
+import { progressiveQuery } from "../../api/longQuery";
 import { applicationsQuery, environmentsQuery } from "../../api/rights";
-import { findHits, mostLines, understand, wordsOf, type Places, type SearchResult } from "../../api/search";
-import { Failure } from "../../components/Failure";
+import { searchConfigs, maxLinesPerConfig, parseSearchQuery, tokenizeQuery, type SearchScope, type SearchResult } from "../../api/search";
+import { ErrorAlert } from "../../components/Failure";
 import { AnchorLink } from "../../components/links";
-import { Progress } from "../../components/More";
+import { ScanProgress } from "../../components/More";
 import { Page } from "../../components/Page";
-import { PlaceFilter } from "../../components/PlaceFilter";
-import { useTexts } from "../../i18n";
-import { Results, saveHits } from "./Results";
-import { texts } from "./texts";
+import { ScopeFilter } from "../../components/PlaceFilter";
+import { useMessages } from "../../i18n";
+import { SearchResults, exportHits } from "./Results";
+import { messages } from "./texts";
 
 const route = getRouteApi("/search");
 
 const examples = ["server.port", "spring.datasource", "redis", "application.yaml"];
 
-const mostConfigs = 5000;
+const maxConfigs = 5000;
 
 // Words name an application or an environment as in the palette, unless one is selected. A single word is only a text.
-function useFound(q: string | undefined, selected: Places) {
+function useSearchResults(q: string | undefined, selected: SearchScope) {
   const environments = useQuery(environmentsQuery).data;
   const applications = useQuery(applicationsQuery).data;
-  const names = (chosen: string | undefined, places: { name: string }[] = []) =>
-    chosen === undefined && wordsOf(q ?? "").length > 1 ? places.map(({ name }) => name) : [];
-  const meant = understand(
+  const names = (selected: string | undefined, scopes: { name: string }[] = []) =>
+    selected === undefined && tokenizeQuery(q ?? "").length > 1 ? scopes.map(({ name }) => name) : [];
+  const parsedQuery = parseSearchQuery(
     q ?? "",
     names(selected.environment, environments),
     names(selected.application, applications),
   );
-  const wanted = {
-    words: meant.words,
-    environment: selected.environment ?? meant.environment,
-    application: selected.application ?? meant.application,
+  const query = {
+    words: parsedQuery.words,
+    environment: selected.environment ?? parsedQuery.environment,
+    application: selected.application ?? parsedQuery.application,
   };
-  const isAsked = q !== undefined || selected.application !== undefined;
-  const found = useQuery({
-    ...longQuery<SearchResult>(["search", wanted], (signal, show) => findHits(wanted, mostConfigs, signal, show)),
-    enabled: isAsked && environments !== undefined && applications !== undefined,
+  const hasQuery = q !== undefined || selected.application !== undefined;
+  const result = useQuery({
+    ...progressiveQuery<SearchResult>(["search", query], (signal, onProgress) => searchConfigs(query, maxConfigs, signal, onProgress)),
+    enabled: hasQuery && environments !== undefined && applications !== undefined,
     placeholderData: keepPreviousData,
   });
-  return { found, isAsked, meant };
+  return { result, hasQuery, parsedQuery };
 }
 
-const tookTooLong = (error: unknown) => error instanceof ApiError && error.code === "timeout";
+const isTimeout = (error: unknown) => error instanceof ApiError && error.code === "timeout";
 
 // The address follows what is typed, and the field follows the address when one goes back.
-function useText(q: string, navigate: (q: string) => void) {
+function useSyncedInput(q: string, navigate: (q: string) => void) {
   const [text, setText] = useState(q);
-  const [settled] = useDebouncedValue(text.trim(), 250);
-  const told = useRef(q); // to the address: what is typed meanwhile stays
+  const [debounced] = useDebouncedValue(text.trim(), 250);
+  const lastNavigated = useRef(q); // to the address: what is typed meanwhile stays
   useEffect(() => {
-    if (told.current !== q) setText(q);
-    told.current = q;
+    if (lastNavigated.current !== q) setText(q);
+    lastNavigated.current = q;
   }, [q]);
   const onSettled = useEffectEvent(navigate);
   useEffect(() => {
-    if (settled === told.current) return;
-    told.current = settled;
-    onSettled(settled);
-  }, [settled]);
+    if (debounced === lastNavigated.current) return;
+    lastNavigated.current = debounced;
+    onSettled(debounced);
+  }, [debounced]);
   return [text, setText] as const;
 }
 
-function Start() {
-  const t = useTexts(texts);
+function SearchExamples() {
+  const t = useMessages(messages);
   return (
-    <EmptyState mt="xl" icon={<IconSearch size={36} stroke={1.5} />} title={t("start")} description={t("start_advice")}>
+    <EmptyState mt="xl" icon={<IconSearch size={36} stroke={1.5} />} title={t("start")} description={t("start_help")}>
       <Group gap="sm" mt="md" justify="center">
         <Text size="sm" c="dimmed">
           {t("examples")}
@@ -89,21 +89,21 @@ function Start() {
 }
 
 export default function SearchPage() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { q, environment, application } = route.useSearch();
   const navigate = route.useNavigate();
-  const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
-  const [text, setText] = useText(q ?? "", (typed) => filter({ q: typed || undefined }));
-  const { found, isAsked, meant } = useFound(q, { environment, application });
-  const hits = isAsked ? (found.data?.hits ?? []) : [];
-  const configs = new Set(hits.map(({ to }) => formatKey(to))).size;
-  const place = [meant.application, meant.environment].filter(Boolean).join(", ");
+  const filter = (change: object) => void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
+  const [text, setText] = useSyncedInput(q ?? "", (input) => filter({ q: input || undefined }));
+  const { result, hasQuery, parsedQuery } = useSearchResults(q, { environment, application });
+  const hits = hasQuery ? (result.data?.hits ?? []) : [];
+  const configs = new Set(hits.map(({ address }) => formatAddress(address))).size;
+  const scope = [parsedQuery.application, parsedQuery.environment].filter(Boolean).join(", ");
   const isNarrowed = environment !== undefined || application !== undefined;
 
   return (
     <Page
       title={t("title")}
-      name={q ? `${q} – ${t("title")}` : t("title")}
+      documentTitle={q ? `${q} – ${t("title")}` : t("title")}
       actions={
         <AnchorLink to="/passwords" size="sm">
           {t("passwords")}
@@ -116,26 +116,26 @@ export default function SearchPage() {
           placeholder={t("placeholder")}
           value={text}
           onChange={(event) => setText(event.currentTarget.value)}
-          leftSection={found.isFetching ? <Loader size={16} /> : <IconSearch size={16} />}
+          leftSection={result.isFetching ? <Loader size={16} /> : <IconSearch size={16} />}
           autoFocus
           flex={1}
           miw={{ base: "100%", sm: 280 }}
         />
-        <PlaceFilter environment={environment} application={application} onChange={filter} />
+        <ScopeFilter environment={environment} application={application} onChange={filter} />
       </Group>
-      {!isAsked && <Start />}
-      {isAsked && found.data?.lacksSecrets && (
+      {!hasQuery && <SearchExamples />}
+      {hasQuery && result.data?.secretsSkipped && (
         <Text size="sm" c="dimmed" mb="xs">
           {t("no_secrets")}
         </Text>
       )}
-      {found.isFetching && !found.isPlaceholderData && found.data && <Progress remaining={found.data.remaining} />}
-      {found.error && !tookTooLong(found.error) && (
-        <Failure error={found.error} retry={() => void found.refetch()} mb="md" />
+      {result.isFetching && !result.isPlaceholderData && result.data && <ScanProgress remaining={result.data.remaining} />}
+      {result.error && !isTimeout(result.error) && (
+        <ErrorAlert error={result.error} onRetry={() => void result.refetch()} mb="md" />
       )}
-      {tookTooLong(found.error) && (
+      {isTimeout(result.error) && (
         <Alert color="yellow" role="alert" icon={<IconClockExclamation />} title={t("slow")} mb="md">
-          {t("slow_advice")}
+          {t("slow_help")}
         </Alert>
       )}
       {hits.length > 0 && (
@@ -145,9 +145,9 @@ export default function SearchPage() {
               {[
                 t("hits", { count: hits.length }),
                 t("found", { count: configs }),
-                place && t("only_in", { place }),
-                found.data?.isCut && t("cut", { number: mostConfigs }),
-                found.data?.lacksLines && t("lacks_lines", { number: mostLines }),
+                scope && t("only_in", { place: scope }),
+                result.data?.isTruncated && t("cut", { number: maxConfigs }),
+                result.data?.linesTruncated && t("lines_truncated", { number: maxLinesPerConfig }),
               ]
                 .filter(Boolean)
                 .join(" · ")}
@@ -157,20 +157,20 @@ export default function SearchPage() {
               size="compact-sm"
               flex="none"
               leftSection={<IconDownload size={15} />}
-              onClick={() => saveHits(hits)}
+              onClick={() => exportHits(hits)}
             >
               {t("export")}
             </Button>
           </Group>
-          <Results hits={hits} words={meant.words} />
+          <SearchResults hits={hits} words={parsedQuery.words} />
         </>
       )}
-      {isAsked && found.isSuccess && !found.isFetching && !found.isPlaceholderData && hits.length === 0 && (
+      {hasQuery && result.isSuccess && !result.isFetching && !result.isPlaceholderData && hits.length === 0 && (
         <EmptyState
           mt="xl"
           icon={<IconSearchOff size={36} stroke={1.5} />}
           title={t("none", { text: q ?? application ?? "" })}
-          description={found.data.isCut ? t("cut", { number: mostConfigs }) : t("none_advice")}
+          description={result.data.isTruncated ? t("cut", { number: maxConfigs }) : t("none_help")}
         >
           {isNarrowed && (
             <Button mt="md" variant="light" onClick={() => filter({ environment: undefined, application: undefined })}>

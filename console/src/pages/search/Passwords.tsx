@@ -2,44 +2,44 @@ import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { longQuery } from "../../api/longQuery";
-import { findHits, type SearchResult } from "../../api/search";
-import { Failure } from "../../components/Failure";
-import { Progress } from "../../components/More";
+import { progressiveQuery } from "../../api/longQuery";
+import { searchConfigs, type SearchResult } from "../../api/search";
+import { ErrorAlert } from "../../components/Failure";
+import { ScanProgress } from "../../components/More";
 import { Page } from "../../components/Page";
-import { PlaceFilter } from "../../components/PlaceFilter";
-import { useTexts } from "../../i18n";
-import { Results } from "./Results";
-import { texts } from "./texts";
+import { ScopeFilter } from "../../components/PlaceFilter";
+import { useMessages } from "../../i18n";
+import { SearchResults } from "./Results";
+import { messages } from "./texts";
 
 const route = getRouteApi("/passwords");
 
-const mostConfigs = 5000;
+const maxConfigs = 5000;
 
 export default function PasswordsPage() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { environment, application } = route.useSearch();
   const navigate = route.useNavigate();
-  const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
+  const filter = (change: object) => void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const { data, error, isFetching, refetch } = useQuery(
-    longQuery<SearchResult>(["passwords", environment, application], (signal, show) =>
-      findHits({ words: [], environment, application, in: "passwords" }, mostConfigs, signal, show),
+    progressiveQuery<SearchResult>(["passwords", environment, application], (signal, onProgress) =>
+      searchConfigs({ words: [], environment, application, in: "passwords" }, maxConfigs, signal, onProgress),
     ),
   );
   return (
-    <Page title={t("passwords")} name={t("passwords")} note={t("passwords_advice")}>
+    <Page title={t("passwords")} documentTitle={t("passwords")} subtitle={t("passwords_help")}>
       <Group gap="sm" mb="md">
-        <PlaceFilter environment={environment} application={application} onChange={filter} />
+        <ScopeFilter environment={environment} application={application} onChange={filter} />
       </Group>
-      {isFetching && <Progress remaining={data?.remaining} />}
-      {error && <Failure error={error} retry={() => void refetch()} mb="md" />}
+      {isFetching && <ScanProgress remaining={data?.remaining} />}
+      {error && <ErrorAlert error={error} onRetry={() => void refetch()} mb="md" />}
       {data && (data.hits.length > 0 || !(isFetching || error)) && (
         <Text size="sm" c="dimmed" role="status" mb="xs">
           {data.hits.length > 0 ? t("hits", { count: data.hits.length }) : t("no_passwords")}
-          {data.isCut && ` · ${t("passwords_cut", { number: mostConfigs })}`}
+          {data.isTruncated && ` · ${t("passwords_truncated", { number: maxConfigs })}`}
         </Text>
       )}
-      {data && data.hits.length > 0 && <Results hits={data.hits} words={[]} noValues />}
+      {data && data.hits.length > 0 && <SearchResults hits={data.hits} words={[]} noValues />}
     </Page>
   );
 }

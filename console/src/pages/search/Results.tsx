@@ -1,66 +1,66 @@
 import { useMemo } from "react";
 import { Highlight, Text } from "@mantine/core";
 
-import { formatKey } from "../../api/keys";
-import type { Hit } from "../../api/search";
+import { formatAddress } from "../../api/keys";
+import type { SearchHit } from "../../api/search";
 import { ApplicationName } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { AnchorLink, ConfigLink } from "../../components/links";
-import { SealedText } from "../../components/SealedText";
-import { csvText, saveFile } from "../../components/saveFile";
-import { valueInLine } from "../../editor/valueInLine";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { TextWithEncryptedChips } from "../../components/SealedText";
+import { toCsv, saveFile } from "../../components/saveFile";
+import { findValueRange } from "../../editor/valueInLine";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
 // The whole line, unless it has one key.
-function valueOf({ text = "", path, format }: Hit) {
-  const found = path === undefined ? undefined : valueInLine(text, format);
-  return found ? text.slice(found.from, found.to) : path === undefined ? text.trim() : "";
+function hitValue({ text = "", path, format }: SearchHit) {
+  const result = path === undefined ? undefined : findValueRange(text, format);
+  return result ? text.slice(result.from, result.to) : path === undefined ? text.trim() : "";
 }
 
 // A line such as "redis:", which only has other keys below it.
-const isParent = (hit: Hit) => hit.path !== undefined && hit.text !== undefined && valueOf(hit) === "";
+const isParent = (hit: SearchHit) => hit.path !== undefined && hit.text !== undefined && hitValue(hit) === "";
 
-const configOf = ({ to }: Hit) => (to.cluster === "default" ? to.name : `${to.cluster} / ${to.name}`);
+const configLabel = ({ address }: SearchHit) => (address.cluster === "default" ? address.name : `${address.cluster} / ${address.name}`);
 
-export function saveHits(hits: readonly Hit[]) {
+export function exportHits(hits: readonly SearchHit[]) {
   const rows = hits.map((hit) => {
-    const { app, env, cluster, name } = hit.to;
-    return [app, env, cluster, name, hit.line, hit.path, hit.secret ? "***" : valueOf(hit)];
+    const { app, env, cluster, name } = hit.address;
+    return [app, env, cluster, name, hit.line, hit.path, hit.secret ? "***" : hitValue(hit)];
   });
   const head = ["application", "environment", "cluster", "config", "line", "key", "value"];
-  saveFile("search.csv", "text/csv;charset=utf-8", csvText([head, ...rows]));
+  saveFile("search.csv", "text/csv;charset=utf-8", toCsv([head, ...rows]));
 }
 
-export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words: string[]; noValues?: boolean }) {
-  const t = useTexts(texts);
+export function SearchResults({ hits, words, noValues }: { hits: readonly SearchHit[]; words: string[]; noValues?: boolean }) {
+  const t = useMessages(messages);
   const marked = (text: string) => (
     <Highlight span inherit highlight={words.flatMap((word) => word.split("="))} title={text}>
       {text}
     </Highlight>
   );
-  const value = (hit: Hit) => {
+  const value = (hit: SearchHit) => {
     if (hit.line === undefined) return null;
-    const text = valueOf(hit);
+    const text = hitValue(hit);
     return hit.secret ? (
       <Text span inherit c="dimmed" fs="italic">
         {t("secret")}
       </Text>
     ) : (
-      <span className="mono">{text.includes("SEALED(") ? <SealedText text={text} /> : marked(text)}</span>
+      <span className="mono">{text.includes("SEALED(") ? <TextWithEncryptedChips text={text} /> : marked(text)}</span>
     );
   };
-  const columns: Column<Hit>[] = [
+  const columns: Column<SearchHit>[] = [
     {
       id: "application",
       title: t("application"),
       width: "15%",
-      wide: true,
-      sort: ({ to }) => to.app,
-      cell: ({ to }) => (
-        <AnchorLink to="/apps/$app" params={{ app: to.app }} c="inherit" inherit>
-          <ApplicationName name={to.app} />
+      hideOnMobile: true,
+      sortValue: ({ address }) => address.app,
+      cell: ({ address }) => (
+        <AnchorLink to="/apps/$app" params={{ app: address.app }} c="inherit" inherit>
+          <ApplicationName name={address.app} />
         </AnchorLink>
       ),
     },
@@ -68,21 +68,21 @@ export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words
       id: "environment",
       title: t("environment"),
       width: 136,
-      wide: true,
-      sort: ({ to }) => to.env,
-      cell: ({ to }) => <EnvironmentBadge name={to.env} size="sm" />,
+      hideOnMobile: true,
+      sortValue: ({ address }) => address.env,
+      cell: ({ address }) => <EnvironmentBadge name={address.env} size="sm" />,
     },
     {
       id: "config",
       title: t("config"),
-      sort: configOf,
+      sortValue: configLabel,
       cell: (hit) => (
         <>
           <Text size="xs" c="dimmed" hiddenFrom="sm" truncate>
-            {hit.to.env} · <ApplicationName name={hit.to.app} />
+            {hit.address.env} · <ApplicationName name={hit.address.app} />
           </Text>
-          <ConfigLink to={hit.to} line={hit.line}>
-            {configOf(hit)}
+          <ConfigLink to={hit.address} line={hit.line}>
+            {configLabel(hit)}
             {hit.line !== undefined && `:${hit.line}`}
           </ConfigLink>
         </>
@@ -91,14 +91,14 @@ export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words
     {
       id: "key",
       title: t("key"),
-      wide: !noValues,
-      sort: ({ path = "" }) => path,
+      hideOnMobile: !noValues,
+      sortValue: ({ path = "" }) => path,
       cell: ({ path = "" }) => <span className="mono">{marked(path)}</span>,
     },
     {
       id: "value",
       title: t("value"),
-      sort: valueOf,
+      sortValue: hitValue,
       cell: (hit) => (
         <>
           <Text size="xs" c="dimmed" hiddenFrom="sm" truncate="start">
@@ -115,7 +115,7 @@ export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words
       label={t("results")}
       columns={noValues ? columns.slice(0, -1) : columns}
       rows={rows}
-      id={(hit) => `${formatKey(hit.to)} ${hit.line} ${hit.path}`}
+      id={(hit) => `${formatAddress(hit.address)} ${hit.line} ${hit.path}`}
     />
   );
 }

@@ -1,20 +1,20 @@
 import { lazy } from "react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useMay, useMayEverywhere } from "../../api/rights";
+import { useCan, useCanEverywhere } from "../../api/rights";
 import { TabbedPage } from "../../components/TabbedPage";
-import { useTexts } from "../../i18n";
+import { useMessages } from "../../i18n";
 import Environments from "./environments/Environments";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const route = getRouteApi("/settings");
 
 const Notifications = lazy(() => import("./notifications/Notifications"));
 
 export default function Page() {
-  const t = useTexts(texts);
-  const may = useMay();
-  const everywhere = useMayEverywhere();
+  const t = useMessages(messages);
+  const can = useCan();
+  const canEverywhere = useCanEverywhere();
   const navigate = route.useNavigate();
   return (
     <TabbedPage
@@ -23,19 +23,19 @@ export default function Page() {
         {
           id: "environments",
           label: t("environments"),
-          shown: everywhere("inspect"),
+          visible: canEverywhere("inspect"),
           content: <Environments />,
         },
         {
           id: "notifications",
           label: t("notifications"),
-          shown: may("manage_applications"),
+          visible: can("manage_applications"),
           content: <Notifications />,
         },
       ]}
-      wanted={route.useSearch().tab}
-      choose={(tab) => void navigate({ search: { tab } })}
-      nothing={t("nothing")}
+      activeTab={route.useSearch().tab}
+      onTabChange={(tab) => void navigate({ search: { tab } })}
+      emptyMessage={t("nothing")}
     />
   );
 }

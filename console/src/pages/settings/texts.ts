@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("settings", {
+export const messages = defineMessages("settings", {
   en: {
     title: "Settings",
     environments: "Environments",

@@ -7,11 +7,11 @@ import { useWaitingRequests } from "../../api/changeRequests";
 import { environmentsQuery } from "../../api/rights";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { AnchorLink } from "../../components/links";
-import { exactTime, Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { texts } from "./texts";
+import { formatDateTime, RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { messages } from "./texts";
 
-const most = 5;
+const limit = 5;
 
 function Section({ title, children }: { title: string; children: ReactNode }) {
   return (
@@ -27,12 +27,12 @@ function Section({ title, children }: { title: string; children: ReactNode }) {
 }
 
 export function WaitingRequests() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const requests = useWaitingRequests();
   if (requests.length === 0) return null;
   return (
     <Section title={t("waiting")}>
-      {requests.slice(0, most).map(({ number, title, environment, status, author, updated }) => (
+      {requests.slice(0, limit).map(({ number, title, environment, status, author, updated }) => (
         <Group key={number} gap="4px 10px">
           <EnvironmentBadge name={environment} size="sm" />
           <AnchorLink to="/changes/$number" params={{ number: String(number) }} inherit truncate maw="100%">
@@ -42,11 +42,11 @@ export function WaitingRequests() {
             {t(status === "open" ? "to_review" : "sent_back")}
           </Badge>
           <Text span inherit c="dimmed">
-            {author} · <Time at={updated} />
+            {author} · <RelativeTime at={updated} />
           </Text>
         </Group>
       ))}
-      {requests.length > most && (
+      {requests.length > limit && (
         <AnchorLink to="/changes" inherit>
           {t("all_waiting", { count: requests.length })}
         </AnchorLink>
@@ -56,22 +56,22 @@ export function WaitingRequests() {
 }
 
 export function ActiveFreezes() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   // They begin and end without a commit.
   const environments = useQuery({ ...environmentsQuery, refetchInterval: 60_000 }).data ?? [];
   const freezes = environments.flatMap(({ name, frozen_until, frozen_reason, teams = [] }) => [
     { name, team: "", until: frozen_until, reason: frozen_reason },
     // The rules of a team include those of the environment.
     ...teams
-      .filter((one) => one.frozen_until !== frozen_until)
-      .map((one) => ({ name, team: one.team, until: one.frozen_until, reason: one.frozen_reason })),
+      .filter((team) => team.frozen_until !== frozen_until)
+      .map((team) => ({ name, team: team.team, until: team.frozen_until, reason: team.frozen_reason })),
   ]);
   const rows = freezes.flatMap(({ name, team, until, reason }) =>
     until
       ? [
           <Group key={`${name}/${team}`} gap="4px 10px">
             <EnvironmentBadge name={name} size="sm" />
-            <span>{t(team ? "frozen_for_team" : "frozen_until", { team, time: exactTime(new Date(until)) })}</span>
+            <span>{t(team ? "frozen_for_team" : "frozen_until", { team, time: formatDateTime(new Date(until)) })}</span>
             <Text span inherit c="dimmed">
               {reason}
             </Text>

@@ -4,38 +4,38 @@ import { IconActivity, IconHistory, IconX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Navigate } from "@tanstack/react-router";
 
-import { applicationsQuery, useMay, useOnlyAudits } from "../../api/rights";
-import { Failure } from "../../components/Failure";
+import { applicationsQuery, useCan, useIsAuditOnly } from "../../api/rights";
+import { ErrorAlert } from "../../components/Failure";
 import { RunningGrayReleases } from "../../components/gray/RunningGrayReleases";
 import { ButtonLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
-import { PlaceFilter } from "../../components/PlaceFilter";
-import { useTexts } from "../../i18n";
-import BackToTime from "../../rollback/BackToTime";
-import { RollBackDialog, type OfRevision } from "../../rollback/RollBackButton";
-import { FirstApplication } from "../apps/FirstApplication";
-import { Recent } from "../apps/Recent";
-import { periods, useChanges, type Filters } from "./changes";
+import { ScopeFilter } from "../../components/PlaceFilter";
+import { useMessages } from "../../i18n";
+import PointInTimeRollbackDialog from "../../rollback/BackToTime";
+import { RollbackDialog, type RevisionTarget } from "../../rollback/RollBackButton";
+import { Onboarding } from "../apps/FirstApplication";
+import { RecentConfigs } from "../apps/Recent";
+import { periods, useRecentChanges, type Filters } from "./changes";
 import { ActiveFreezes, WaitingRequests } from "./Notices";
-import { Row } from "./Row";
+import { ChangeRow } from "./Row";
 import classes from "./Start.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const route = getRouteApi("/");
 
-const Example = lazy(() => import("../apps/example/Example"));
-const Import = lazy(() => import("../../import/Import"));
-const NewApplication = lazy(() => import("../apps/NewApplication"));
+const ExampleDialog = lazy(() => import("../apps/example/Example"));
+const ImportDialog = lazy(() => import("../../import/Import"));
+const NewApplicationDialog = lazy(() => import("../apps/NewApplication"));
 
 function FilterBar({ filters }: { filters: Filters }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const navigate = route.useNavigate();
   const set = (changed: Filters) =>
     void navigate({ search: (before) => ({ ...before, ...changed }), replace: true, resetScroll: false });
   const { environment, application, author, since, only } = filters;
   return (
     <Group gap="xs" role="search" aria-label={t("filters")}>
-      <PlaceFilter environment={environment} application={application} onChange={set} />
+      <ScopeFilter environment={environment} application={application} onChange={set} />
       <NativeSelect
         aria-label={t("period")}
         value={since ?? ""}
@@ -60,13 +60,13 @@ function FilterBar({ filters }: { filters: Filters }) {
 }
 
 function NoChanges({ isFiltered }: { isFiltered: boolean }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <EmptyState
       mt="xl"
       icon={<IconActivity size={40} />}
-      title={t(isFiltered ? "none_so" : "none")}
-      description={!isFiltered && t("none_advice")}
+      title={t(isFiltered ? "no_matches" : "none")}
+      description={!isFiltered && t("none_help")}
     >
       <ButtonLink to={isFiltered ? "/" : "/apps"} variant="default" mt="md">
         {t(isFiltered ? "clear" : "applications")}
@@ -76,23 +76,23 @@ function NoChanges({ isFiltered }: { isFiltered: boolean }) {
 }
 
 function Changes({ filters }: { filters: Filters }) {
-  const t = useTexts(texts);
-  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useChanges(filters);
-  const [rolledBack, setRolledBack] = useState<OfRevision>();
+  const t = useMessages(messages);
+  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useRecentChanges(filters);
+  const [rolledBack, setRolledBack] = useState<RevisionTarget>();
   const changes = data?.pages.flatMap((page) => page.items) ?? [];
   return (
     <>
-      {error && <Failure error={error} retry={() => void refetch()} />}
+      {error && <ErrorAlert error={error} onRetry={() => void refetch()} />}
       {!data && !error && <Skeleton h={240} />}
       {data && changes.length === 0 && !hasNextPage && <NoChanges isFiltered={Object.values(filters).some(Boolean)} />}
       {changes.length > 0 && (
         <ol className={classes.changes} aria-label={t("title")}>
           {changes.map((change) => (
-            <Row key={change.revision} change={change} rollBack={setRolledBack} />
+            <ChangeRow key={change.revision} change={change} onRollBack={setRolledBack} />
           ))}
         </ol>
       )}
-      {rolledBack && <RollBackDialog {...rolledBack} close={() => setRolledBack(undefined)} />}
+      {rolledBack && <RollbackDialog {...rolledBack} onClose={() => setRolledBack(undefined)} />}
       {hasNextPage && (
         <Button variant="default" mx="auto" loading={isFetchingNextPage} onClick={() => void fetchNextPage()}>
           {t("older")}
@@ -103,20 +103,20 @@ function Changes({ filters }: { filters: Filters }) {
 }
 
 export default function Page() {
-  const t = useTexts(texts);
-  const may = useMay();
+  const t = useMessages(messages);
+  const can = useCan();
   const filters = route.useSearch();
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
   const [dialog, setDialog] = useState<"back" | "new" | "import" | "example">();
   const close = () => setDialog(undefined);
-  if (useOnlyAudits()) return <Navigate to="/apps" replace />;
+  if (useIsAuditOnly()) return <Navigate to="/apps" replace />;
   return (
     <Frame
       title={t("title")}
-      name={t("title")}
+      documentTitle={t("title")}
       actions={
         !isEmpty &&
-        may("edit_draft") && (
+        can("edit_draft") && (
           <Button
             variant="default"
             leftSection={<IconHistory size={16} />}
@@ -129,12 +129,12 @@ export default function Page() {
       }
     >
       {isEmpty ? (
-        <FirstApplication open={setDialog} />
+        <Onboarding onOpen={setDialog} />
       ) : (
         <>
-          <Recent filter="" />
+          <RecentConfigs filter="" />
           <WaitingRequests />
-          <RunningGrayReleases most={5} />
+          <RunningGrayReleases limit={5} />
           <ActiveFreezes />
           <Stack gap="sm">
             <FilterBar filters={filters} />
@@ -143,11 +143,11 @@ export default function Page() {
         </>
       )}
       <Suspense fallback={null}>
-        {dialog === "new" && <NewApplication close={close} />}
-        {dialog === "import" && <Import close={close} />}
-        {dialog === "example" && <Example action="load" close={close} />}
+        {dialog === "new" && <NewApplicationDialog onClose={close} />}
+        {dialog === "import" && <ImportDialog onClose={close} />}
+        {dialog === "example" && <ExampleDialog action="load" onClose={close} />}
         {dialog === "back" && (
-          <BackToTime environment={filters.environment} application={filters.application} close={close} />
+          <PointInTimeRollbackDialog environment={filters.environment} application={filters.application} onClose={close} />
         )}
       </Suspense>
     </Frame>

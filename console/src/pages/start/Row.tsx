@@ -2,22 +2,22 @@ import { Badge, Group, Stack, Text } from "@mantine/core";
 import { IconAlertOctagon } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { parseKey, placeOfConfig } from "../../api/keys";
-import { useMay } from "../../api/rights";
-import { canBeRolledBack, rollBackNow } from "../../api/rollback";
+import { parseAddress, configScope } from "../../api/keys";
+import { useCan } from "../../api/rights";
+import { isRevertibleAction, rollBackUnattended } from "../../api/rollback";
 import { ApplicationName } from "../../components/ApplicationName";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { States } from "../../components/instances/States";
+import { StateSummary } from "../../components/instances/States";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
-import { notifyDone } from "../../components/notify";
-import { Time } from "../../components/Time";
-import { useTexts } from "../../i18n";
-import { RollBackButton, type OfRevision } from "../../rollback/RollBackButton";
-import { texts as rollbackTexts } from "../../rollback/texts";
-import type { Change } from "./changes";
+import { notifySuccess } from "../../components/notify";
+import { RelativeTime } from "../../components/Time";
+import { useMessages } from "../../i18n";
+import { RollbackButton, type RevisionTarget } from "../../rollback/RollBackButton";
+import { messages as rollbackMessages } from "../../rollback/texts";
+import type { RecentChange } from "./changes";
 import classes from "./Start.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // An ordinary publish has no mark.
 const marks = {
@@ -31,29 +31,29 @@ const marks = {
   "gray.abandon": "gray_abandon",
 } as const;
 
-const shownApplications = 3;
+const maxApplications = 3;
 
-function Where({
+function ChangeScope({
   change: { scopes, scope_count, configs, config_count, action, revision, instances },
 }: {
-  change: Change;
+  change: RecentChange;
 }) {
-  const t = useTexts(texts);
-  const shown = scopes.slice(0, shownApplications).map(parseKey);
-  const only = config_count === 1 && configs[0] && parseKey(configs[0].name);
+  const t = useMessages(messages);
+  const visible = scopes.slice(0, maxApplications).map(parseAddress);
+  const only = config_count === 1 && configs[0] && parseAddress(configs[0].name);
   const isGray = action === "gray.start" || action === "gray.change";
   const isRunning = isGray && instances !== undefined; // an ended one has none, and is only in the history
   return (
     <>
-      {[...new Set(scopes.map((place) => parseKey(place).env))].map((env) => (
+      {[...new Set(scopes.map((scope) => parseAddress(scope).env))].map((env) => (
         <EnvironmentBadge key={env} name={env} size="sm" />
       ))}
-      {[...new Set(shown.map(({ app }) => app))].map((app) => (
+      {[...new Set(visible.map(({ app }) => app))].map((app) => (
         <AnchorLink key={app} to="/apps/$app" params={{ app }} inherit fw={600}>
           <ApplicationName name={app} />
         </AnchorLink>
       ))}
-      {scope_count > shown.length && <span>+{scope_count - shown.length}</span>}
+      {scope_count > visible.length && <span>+{scope_count - visible.length}</span>}
       {only ? (
         <ConfigLink
           to={only}
@@ -71,8 +71,8 @@ function Where({
   );
 }
 
-function Marks({ change: { action, emergency, gray, gray_percent, change_request } }: { change: Change }) {
-  const t = useTexts(texts);
+function ChangeBadges({ change: { action, emergency, gray, gray_percent, change_request } }: { change: RecentChange }) {
+  const t = useMessages(messages);
   const mark = action in marks && t(marks[action as keyof typeof marks]);
   return (
     <>
@@ -92,32 +92,32 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
 }
 
 // What the leader has found. Its reason names instances.
-function Failed({ action, failure }: { action: string; failure: NonNullable<Change["failure"]> }) {
-  const t = useTexts(texts);
-  const what = action === "gray.abandon" ? "stopped" : action === "gray.change" ? "paused" : "harms";
+function FailureMessage({ action, failure }: { action: string; failure: NonNullable<RecentChange["failure"]> }) {
+  const t = useMessages(messages);
+  const description = action === "gray.abandon" ? "stopped" : action === "gray.change" ? "paused" : "harms";
   return (
     <Text inherit c={failure.changed_since ? "dimmed" : "failure"}>
-      <IconAlertOctagon size={16} className={classes.icon} aria-hidden /> <b>{t(what)}</b>{" "}
+      <IconAlertOctagon size={16} className={classes.icon} aria-hidden /> <b>{t(description)}</b>{" "}
       <span lang="en">{failure.reason}</span> {failure.inconclusive && t("inconclusive")}
     </Text>
   );
 }
 
 // One click for a change that harms instances. Whatever needs a decision, such as approvals, opens the dialog.
-function RollBackNow({ target, count, open }: { target: OfRevision; count: number; open: () => void }) {
-  const t = useTexts(rollbackTexts);
+function QuickRollbackButton({ target, count, onOpen }: { target: RevisionTarget; count: number; onOpen: () => void }) {
+  const t = useMessages(rollbackMessages);
   const client = useQueryClient();
-  const act = useMutation({
-    mutationFn: () => rollBackNow(target).then(({ revision }) => notifyDone(t("done", { count, revision })), open),
+  const run = useMutation({
+    mutationFn: () => rollBackUnattended(target).then(({ revision }) => notifySuccess(t("done", { count, revision })), onOpen),
     onSettled: () => client.invalidateQueries({ queryKey: ["recent changes"] }),
   });
   return (
-    <RollBackButton
+    <RollbackButton
       revision={target.revision}
-      open={() => act.mutate()}
+      onOpen={() => run.mutate()}
       aria-haspopup={false}
       variant="filled"
-      loading={act.isPending}
+      loading={run.isPending}
       size="xs"
       className={classes.action}
     />
@@ -125,18 +125,18 @@ function RollBackNow({ target, count, open }: { target: OfRevision; count: numbe
 }
 
 // One revision, as far as the user may read it.
-export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfRevision) => void }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function ChangeRow({ change, onRollBack }: { change: RecentChange; onRollBack: (description: RevisionTarget) => void }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const { revision, author, action, configs, config_count, scopes, scope_count, instances, failure } = change;
-  const why = [change.emergency, change.comment].filter((text) => text && text !== failure?.reason).join(" · ");
+  const reason = [change.emergency, change.comment].filter((text) => text && text !== failure?.reason).join(" · ");
   const compared = configs.filter(({ difference }) => difference !== "other" || !change.gray);
   const isReplaced =
     configs.length === config_count &&
-    configs.every((one) => one.changed_since) &&
+    configs.every((config) => config.changed_since) &&
     !instances?.have &&
     !instances?.incomplete;
-  const mayRollBack = scopes.every((key) => may("edit_draft", placeOfConfig(parseKey(key))));
+  const canRollBack = scopes.every((address) => can("edit_draft", configScope(parseAddress(address))));
   const isHarmful =
     failure !== undefined && !failure.changed_since && !["gray.abandon", "gray.change"].includes(action);
   // The row shows all that a rollback would change, and it would delete no config.
@@ -144,8 +144,8 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
   const target = { revision, scope: scope_count === 1 ? scopes[0] : undefined };
   return (
     <li className={classes.change} data-harmful={isHarmful || undefined} aria-label={t("revision", { revision })}>
-      <div className={classes.who}>
-        <Time at={change.time} />
+      <div className={classes.author}>
+        <RelativeTime at={change.time} />
         <AnchorLink
           from="/"
           to="/"
@@ -160,18 +160,18 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
           {t("revision", { revision })}
         </Text>
       </div>
-      <Stack gap={4} className={classes.what}>
+      <Stack gap={4} className={classes.summary}>
         <Group gap="4px 10px">
-          <Where change={change} />
-          <Marks change={change} />
+          <ChangeScope change={change} />
+          <ChangeBadges change={change} />
         </Group>
-        {failure && <Failed action={action} failure={failure} />}
-        {why && (
-          <Text inherit lineClamp={2} title={why}>
-            {why}
+        {failure && <FailureMessage action={action} failure={failure} />}
+        {reason && (
+          <Text inherit lineClamp={2} title={reason}>
+            {reason}
           </Text>
         )}
-        {compared.length > 0 && <KeyChanges configs={compared} most={5} />}
+        {compared.length > 0 && <KeyChanges configs={compared} limit={5} />}
         {config_count > configs.length && compared.some(({ keys }) => keys.length > 0) && (
           <Text size="xs" c="dimmed">
             {t("keys_of_first", { count: configs.length })}
@@ -197,15 +197,15 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
           >
             {t("instances", { have: instances.have, count: instances.total })} {instances.incomplete && t("incomplete")}
           </Text>
-          <States counts={instances.states} />
+          <StateSummary counts={instances.states} />
         </div>
       )}
-      {mayRollBack &&
-        canBeRolledBack(action) &&
+      {canRollBack &&
+        isRevertibleAction(action) &&
         (isHarmful && isPlain ? (
-          <RollBackNow target={target} count={config_count} open={() => rollBack(target)} />
+          <QuickRollbackButton target={target} count={config_count} onOpen={() => onRollBack(target)} />
         ) : (
-          <RollBackButton revision={revision} open={() => rollBack(target)} size="xs" className={classes.action} />
+          <RollbackButton revision={revision} onOpen={() => onRollBack(target)} size="xs" className={classes.action} />
         ))}
     </li>
   );

@@ -1,10 +1,10 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../api/client";
+import { api, unwrap, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
 import { minutesAgo } from "../../components/TimeInput";
 
-export type Change = Schemas["RecentChange"];
+export type RecentChange = Schemas["RecentChange"];
 
 export const periods = { "1h": 60, "24h": 24 * 60, "7d": 7 * 24 * 60 }; // minutes
 
@@ -18,7 +18,7 @@ export interface Filters {
 }
 
 // Newest first, a page at a time.
-export function useChanges(filters: Filters) {
+export function useRecentChanges(filters: Filters) {
   const { environment, application, author, since, only } = filters;
   return useInfiniteQuery({
     queryKey: ["recent changes", filters],
@@ -32,7 +32,7 @@ export function useChanges(filters: Filters) {
         limit: 20,
         cursor,
       };
-      return ask(api.GET("/v1/changes", { params: { query }, signal }));
+      return unwrap(api.GET("/v1/changes", { params: { query }, signal }));
     },
     initialPageParam: undefined as string | undefined,
     getNextPageParam: (page) => page.next,

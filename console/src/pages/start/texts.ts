@@ -1,6 +1,6 @@
-import { defineTexts } from "../../i18n";
+import { defineMessages } from "../../i18n";
 
-export const texts = defineTexts("start", {
+export const messages = defineMessages("start", {
   en: {
     title: "Recent changes",
     back_to_time: "Restore to a point in time",
@@ -22,9 +22,9 @@ export const texts = defineTexts("start", {
     only_by: "Only changes by {{author}}",
     clear: "Clear filters",
     none: "No changes yet",
-    none_advice: "Each publish is listed here. Open an application to create its first config.",
+    none_help: "Each publish is listed here. Open an application to create its first config.",
     applications: "Go to applications",
-    none_so: "No changes match these filters",
+    no_matches: "No changes match these filters",
     older: "Show older changes",
     revision: "Revision {{revision}}",
     request: "Change request {{number}}",
@@ -70,9 +70,9 @@ export const texts = defineTexts("start", {
     only_by: "只看 {{author}} 的变更",
     clear: "清除筛选",
     none: "还没有变更",
-    none_advice: "每次发布都会显示在这里。请打开一个应用，创建第一个配置。",
+    none_help: "每次发布都会显示在这里。请打开一个应用，创建第一个配置。",
     applications: "前往应用列表",
-    none_so: "没有符合筛选条件的变更",
+    no_matches: "没有符合筛选条件的变更",
     older: "显示更早的变更",
     revision: "修订号 {{revision}}",
     request: "变更申请 {{number}}",

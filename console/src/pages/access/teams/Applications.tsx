@@ -2,55 +2,55 @@ import { useState } from "react";
 import { Autocomplete, Button, Group } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { applicationsQuery, useMay, useMayEverywhere } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { Items } from "./Items";
-import { texts } from "./texts";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { applicationsQuery, useCan, useCanEverywhere } from "../../../api/rights";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { PillList } from "./Items";
+import { messages } from "./texts";
 
 const setTeam = (app: string, team: string) =>
-  ask(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body: { team } }));
+  unwrap(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body: { team } }));
 
-export function Applications({ team, runs }: { team: Schemas["Team"]; runs: boolean }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function TeamApplications({ team, isTeamAdmin }: { team: Schemas["Team"]; isTeamAdmin: boolean }) {
+  const t = useMessages(messages);
+  const can = useCan();
   // The administrator of only this team could not take an application back.
-  const removes = useMayEverywhere()("manage_applications");
+  const canRemove = useCanEverywhere()("manage_applications");
   const others = (useQuery(applicationsQuery).data ?? []).filter(
-    (one) => one.team !== team.name && may("manage_applications", { application: one.name }),
+    (item) => item.team !== team.name && can("manage_applications", { application: item.name }),
   );
-  const [typed, setTyped] = useState("");
-  const add = useMutation({ mutationFn: () => setTeam(typed.trim(), team.name), onSuccess: () => setTyped("") });
+  const [input, setInput] = useState("");
+  const add = useMutation({ mutationFn: () => setTeam(input.trim(), team.name), onSuccess: () => setInput("") });
   const items = team.applications.map((name) => ({
     label: name,
     remove: async () => {
       await setTeam(name, "");
-      notifyDone(t("removed", { name }), {
+      notifySuccess(t("removed", { name }), {
         label: t("undo"),
-        act: () => void setTeam(name, team.name).catch(notifyFailed),
+        onClick: () => void setTeam(name, team.name).catch(notifyError),
       });
     },
   }));
   return (
     <>
-      <Items items={items} removable={removes} />
-      {runs && (
+      <PillList items={items} removable={canRemove} />
+      {isTeamAdmin && (
         <Group align="end">
           <Autocomplete
             label={t("application")}
-            data={others.map((one) => one.name)}
-            value={typed}
-            onChange={setTyped}
+            data={others.map((item) => item.name)}
+            value={input}
+            onChange={setInput}
             limit={50}
           />
-          <Button onClick={() => add.mutate()} loading={add.isPending} disabled={!typed.trim()}>
+          <Button onClick={() => add.mutate()} loading={add.isPending} disabled={!input.trim()}>
             {t("add")}
           </Button>
         </Group>
       )}
-      {add.error && <Failure error={add.error} />}
+      {add.error && <ErrorAlert error={add.error} />}
     </>
   );
 }

@@ -2,57 +2,57 @@ import { useState } from "react";
 import { Button, Group, MultiSelect, Select } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/rights";
 import { useApplicationLabel } from "../../../components/ApplicationName";
 import { useNotifyDependents } from "../../../components/dependents";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { roles, roleTexts } from "../roles";
-import { useGrantName } from "../users/grants";
-import { Items } from "./Items";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { roles, roleMessages } from "../roles";
+import { useFormatGrant } from "../users/grants";
+import { PillList } from "./Items";
+import { messages } from "./texts";
 
 const grant = (name: string, body: Schemas["TeamGrantRequest"]) =>
-  ask(api.POST("/v1/teams/{name}/grants", { params: { path: { name } }, body }));
+  unwrap(api.POST("/v1/teams/{name}/grants", { params: { path: { name } }, body }));
 
-function Add({ team }: { team: string }) {
-  const t = useTexts(texts);
-  const tRole = useTexts(roleTexts);
+function AddForm({ team }: { team: string }) {
+  const t = useMessages(messages);
+  const tRole = useMessages(roleMessages);
   const applicationLabel = useApplicationLabel();
-  const may = useMay();
-  const everywhere = useMayEverywhere()("manage_users");
+  const can = useCan();
+  const canEverywhere = useCanEverywhere()("manage_users");
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = (useQuery(applicationsQuery).data ?? []).filter(({ name }) =>
-    may("manage_users", { application: name }),
+    can("manage_users", { application: name }),
   );
   const [role, setRole] = useState<Schemas["Role"]>("developer");
-  const [chosen, setChosen] = useState<string[]>([]);
-  const [place, setPlace] = useState("own"); // or "all", or "a:" and an application
+  const [selected, setSelected] = useState<string[]>([]);
+  const [selectedScope, setSelectedScope] = useState("own"); // or "all", or "a:" and an application
   const add = useMutation({
     mutationFn: async () => {
-      const scope = { team: place === "own" ? team : "", application: place.startsWith("a:") ? place.slice(2) : "" };
-      for (const environment of chosen.length > 0 ? chosen : [""]) await grant(team, { role, environment, ...scope });
+      const scope = { team: selectedScope === "own" ? team : "", application: selectedScope.startsWith("a:") ? selectedScope.slice(2) : "" };
+      for (const environment of selected.length > 0 ? selected : [""]) await grant(team, { role, environment, ...scope });
     },
-    onSuccess: () => setChosen([]),
+    onSuccess: () => setSelected([]),
   });
   return (
     <>
       <Group align="end">
         <Select
           label={t("role")}
-          data={roles.map((one) => ({ value: one, label: tRole(one) }))}
+          data={roles.map((role) => ({ value: role, label: tRole(role) }))}
           value={role}
           onChange={(value) => value && setRole(value as Schemas["Role"])}
           allowDeselect={false}
         />
         <MultiSelect
           label={t("environments")}
-          placeholder={chosen.length > 0 ? undefined : t("environments_all")}
-          data={environments.map((one) => one.name)}
-          value={chosen}
-          onChange={setChosen}
+          placeholder={selected.length > 0 ? undefined : t("environments_all")}
+          data={environments.map((environment) => environment.name)}
+          value={selected}
+          onChange={setSelected}
           hidePickedOptions
           w={240}
         />
@@ -60,11 +60,11 @@ function Add({ team }: { team: string }) {
           label={t("applies_to")}
           data={[
             { value: "own", label: t("applications_own") },
-            ...(everywhere ? [{ value: "all", label: t("applications_all") }] : []),
+            ...(canEverywhere ? [{ value: "all", label: t("applications_all") }] : []),
             ...applications.map(({ name }) => ({ value: `a:${name}`, label: applicationLabel(name) })),
           ]}
-          value={place}
-          onChange={(value) => value && setPlace(value)}
+          value={selectedScope}
+          onChange={(value) => value && setSelectedScope(value)}
           allowDeselect={false}
           searchable
           limit={50}
@@ -73,30 +73,30 @@ function Add({ team }: { team: string }) {
           {t("grant")}
         </Button>
       </Group>
-      {add.error && <Failure error={add.error} />}
+      {add.error && <ErrorAlert error={add.error} />}
     </>
   );
 }
 
-export function Grants({ team, runs }: { team: Schemas["Team"]; runs: boolean }) {
-  const t = useTexts(texts);
-  const nameOf = useGrantName();
+export function TeamGrants({ team, isTeamAdmin }: { team: Schemas["Team"]; isTeamAdmin: boolean }) {
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
   const notifyDependents = useNotifyDependents();
   const items = team.grants.map((body) => ({
-    label: nameOf(body),
+    label: formatGrant(body),
     remove: async () => {
-      const after = await ask(api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }));
-      notifyDependents(nameOf(body), after?.dependents);
-      notifyDone(t("removed", { name: nameOf(body) }), {
+      const after = await unwrap(api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }));
+      notifyDependents(formatGrant(body), after?.dependents);
+      notifySuccess(t("removed", { name: formatGrant(body) }), {
         label: t("undo"),
-        act: () => void grant(team.name, body).catch(notifyFailed),
+        onClick: () => void grant(team.name, body).catch(notifyError),
       });
     },
   }));
   return (
     <>
-      <Items items={items} removable={runs} />
-      {runs && <Add team={team.name} />}
+      <PillList items={items} removable={isTeamAdmin} />
+      {isTeamAdmin && <AddForm team={team.name} />}
     </>
   );
 }

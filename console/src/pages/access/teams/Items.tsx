@@ -1,16 +1,16 @@
 import { Group, Pill, Text } from "@mantine/core";
 
-import { notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
 interface Props {
   items: { label: string; remove: () => Promise<unknown> }[];
   removable: boolean;
 }
 
-export function Items({ items, removable }: Props) {
-  const t = useTexts(texts);
+export function PillList({ items, removable }: Props) {
+  const t = useMessages(messages);
   if (items.length === 0) {
     return (
       <Text size="sm" c="dimmed">
@@ -25,7 +25,7 @@ export function Items({ items, removable }: Props) {
           key={label}
           size="md"
           withRemoveButton={removable}
-          onRemove={() => void remove().catch(notifyFailed)}
+          onRemove={() => void remove().catch(notifyError)}
           removeButtonProps={{ "aria-label": t("remove", { name: label }), "aria-hidden": false, tabIndex: 0 }}
         >
           {label}

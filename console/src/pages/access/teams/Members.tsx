@@ -2,27 +2,27 @@ import { useState } from "react";
 import { Button, Checkbox, Group, MultiSelect, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
+import { api, unwrap, type Schemas } from "../../../api/client";
 import { usersQuery } from "../../../api/users";
 import { useNotifyDependents } from "../../../components/dependents";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { Items } from "./Items";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { PillList } from "./Items";
+import { messages } from "./texts";
 
 type Member = Schemas["TeamMemberRequest"];
 
 const addMember = (name: string, body: Member) =>
-  ask(api.POST("/v1/teams/{name}/members", { params: { path: { name } }, body }));
+  unwrap(api.POST("/v1/teams/{name}/members", { params: { path: { name } }, body }));
 
-function Add({ team }: { team: string }) {
-  const t = useTexts(texts);
+function AddForm({ team }: { team: string }) {
+  const t = useMessages(messages);
   const known = useQuery(usersQuery).data ?? [];
   const [users, setUsers] = useState<string[]>([]);
-  const [typed, setTyped] = useState("");
+  const [input, setInput] = useState("");
   const [admin, setAdmin] = useState(false);
-  const group = typed.trim();
+  const group = input.trim();
   const add = useMutation({
     mutationFn: async () => {
       for (const user of users) await addMember(team, { user, admin });
@@ -30,7 +30,7 @@ function Add({ team }: { team: string }) {
     },
     onSuccess: () => {
       setUsers([]);
-      setTyped("");
+      setInput("");
       setAdmin(false);
     },
   });
@@ -47,7 +47,7 @@ function Add({ team }: { team: string }) {
           hidePickedOptions
           w={240}
         />
-        <TextInput label={t("group")} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
+        <TextInput label={t("group")} value={input} onChange={(event) => setInput(event.currentTarget.value)} />
         <Checkbox
           label={t("admin")}
           checked={admin}
@@ -58,23 +58,23 @@ function Add({ team }: { team: string }) {
           {t("add")}
         </Button>
       </Group>
-      {add.error && <Failure error={add.error} />}
+      {add.error && <ErrorAlert error={add.error} />}
     </>
   );
 }
 
-export function Members({ team, runs }: { team: Schemas["Team"]; runs: boolean }) {
-  const t = useTexts(texts);
+export function TeamMembers({ team, isTeamAdmin }: { team: Schemas["Team"]; isTeamAdmin: boolean }) {
+  const t = useMessages(messages);
   const notifyDependents = useNotifyDependents();
   const item = (name: string, body: Member) => ({
     label: body.admin ? t("admin_of", { name }) : name,
     remove: async () => {
       const params = { path: { name: team.name } };
-      const after = await ask(api.DELETE("/v1/teams/{name}/members", { params, body }));
+      const after = await unwrap(api.DELETE("/v1/teams/{name}/members", { params, body }));
       notifyDependents(name, after?.dependents);
-      notifyDone(t("removed", { name }), {
+      notifySuccess(t("removed", { name }), {
         label: t("undo"),
-        act: () => void addMember(team.name, body).catch(notifyFailed),
+        onClick: () => void addMember(team.name, body).catch(notifyError),
       });
     },
   });
@@ -84,8 +84,8 @@ export function Members({ team, runs }: { team: Schemas["Team"]; runs: boolean }
   ];
   return (
     <>
-      <Items items={items} removable={runs} />
-      {runs && <Add team={team.name} />}
+      <PillList items={items} removable={isTeamAdmin} />
+      {isTeamAdmin && <AddForm team={team.name} />}
     </>
   );
 }

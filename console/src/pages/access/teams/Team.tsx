@@ -3,33 +3,33 @@ import { useState, type ReactNode } from "react";
 import { Anchor, Button, Group, Paper, Stack, Table, Text, TextInput, Title } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { environmentsQuery, useMayEverywhere } from "../../../api/rights";
-import { useRunsTeam } from "../../../api/teams";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { environmentsQuery, useCanEverywhere } from "../../../api/rights";
+import { useIsTeamAdmin } from "../../../api/teams";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { Freezes } from "../../settings/environments/Freezes";
+import { notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { FreezeEditor } from "../../settings/environments/Freezes";
 import { RequiredSteps } from "../../settings/environments/RequiredSteps";
-import { Approvals } from "../../settings/environments/Rules";
-import { Applications } from "./Applications";
-import { Grants } from "./Grants";
-import { Members } from "./Members";
-import { texts } from "./texts";
+import { ApprovalsSelect } from "../../settings/environments/Rules";
+import { TeamApplications } from "./Applications";
+import { TeamGrants } from "./Grants";
+import { TeamMembers } from "./Members";
+import { messages } from "./texts";
 
 interface Props {
   team: Schemas["Team"];
 }
 
-function Section({ title, advice, children }: { title: string; advice: string; children: ReactNode }) {
+function Section({ title, description, children }: { title: string; description: string; children: ReactNode }) {
   return (
     <Paper withBorder p="md" component="section" aria-label={title}>
       <Title order={3} size="h5">
         {title}
       </Title>
       <Text size="xs" c="dimmed" mb="sm">
-        {advice}
+        {description}
       </Text>
       <Stack gap="sm">{children}</Stack>
     </Paper>
@@ -37,14 +37,14 @@ function Section({ title, advice, children }: { title: string; advice: string; c
 }
 
 function Rules({ team }: Props) {
-  const t = useTexts(texts);
-  const runs = useRunsTeam();
+  const t = useMessages(messages);
+  const isTeamAdmin = useIsTeamAdmin();
   const environments = useQuery(environmentsQuery).data ?? [];
   const row = (env: string) => {
-    const rules = team.rules.find((one) => one.environment === env);
-    const ruled = { ...rules, name: t("team_in", { team: team.name, env }), ofTeam: { name: team.name, env } };
-    const cells = runs(team.name, env)
-      ? { approvals: <Approvals {...ruled} />, freezes: <Freezes {...ruled} />, steps: <RequiredSteps {...ruled} /> }
+    const rules = team.rules.find((rule) => rule.environment === env);
+    const target = { ...rules, name: t("team_in", { team: team.name, env }), team: { name: team.name, env } };
+    const cells = isTeamAdmin(team.name, env)
+      ? { approvals: <ApprovalsSelect {...target} />, freezes: <FreezeEditor {...target} />, steps: <RequiredSteps {...target} /> }
       : { approvals: rules?.approvals, freezes: rules?.freezes?.length, steps: rules?.steps && t("required") };
     return (
       <Table.Tr key={env}>
@@ -66,59 +66,59 @@ function Rules({ team }: Props) {
           ))}
         </Table.Tr>
       </Table.Thead>
-      <Table.Tbody>{environments.map((one) => row(one.name))}</Table.Tbody>
+      <Table.Tbody>{environments.map((environment) => row(environment.name))}</Table.Tbody>
     </Table>
   );
 }
 
-function Delete({ team: { name, applications }, close }: Props & { close: () => void }) {
-  const t = useTexts(texts);
-  const [asked, setAsked] = useState(false);
+function DeleteButton({ team: { name, applications }, onClose }: Props & { onClose: () => void }) {
+  const t = useMessages(messages);
+  const [isConfirming, setConfirming] = useState(false);
   const remove = useMutation({
-    mutationFn: () => ask(api.DELETE("/v1/teams/{name}", { params: { path: { name } } })),
-    onSuccess: close,
-    onError: notifyFailed,
+    mutationFn: () => unwrap(api.DELETE("/v1/teams/{name}", { params: { path: { name } } })),
+    onSuccess: onClose,
+    onError: notifyError,
   });
   const isEmpty = applications.length === 0;
   return (
     <ConfirmPopover
-      opened={asked}
-      close={() => setAsked(false)}
-      question={t(isEmpty ? "delete_question" : "delete_applications", { name })}
-      action={isEmpty ? t("delete") : ""}
-      act={() => remove.mutate()}
-      isBusy={remove.isPending}
+      opened={isConfirming}
+      onClose={() => setConfirming(false)}
+      message={t(isEmpty ? "delete_question" : "delete_applications", { name })}
+      confirmLabel={isEmpty ? t("delete") : ""}
+      onConfirm={() => remove.mutate()}
+      isLoading={remove.isPending}
     >
-      <Button variant="default" onClick={() => setAsked(true)}>
+      <Button variant="default" onClick={() => setConfirming(true)}>
         {t("delete")}
       </Button>
     </ConfirmPopover>
   );
 }
 
-export function Team({ team, close }: Props & { close: () => void }) {
-  const t = useTexts(texts);
-  const runs = useRunsTeam()(team.name);
-  const deletes = useMayEverywhere()("manage_users");
+export function TeamDetails({ team, onClose }: Props & { onClose: () => void }) {
+  const t = useMessages(messages);
+  const isTeamAdmin = useIsTeamAdmin()(team.name);
+  const canDelete = useCanEverywhere()("manage_users");
   const describe = (description: string) => {
     if (description === team.description) return;
     const params = { path: { name: team.name } };
-    ask(api.PUT("/v1/teams/{name}", { params, body: { description } })).catch(notifyFailed);
+    unwrap(api.PUT("/v1/teams/{name}", { params, body: { description } })).catch(notifyError);
   };
   return (
     <Stack gap="md">
       <Group justify="space-between">
         <div>
-          <Anchor component="button" size="sm" onClick={close}>
+          <Anchor component="button" size="sm" onClick={onClose}>
             {t("all")}
           </Anchor>
           <Title order={2} size="h3">
             {team.name}
           </Title>
         </div>
-        {deletes && <Delete team={team} close={close} />}
+        {canDelete && <DeleteButton team={team} onClose={onClose} />}
       </Group>
-      {runs ? (
+      {isTeamAdmin ? (
         <TextInput
           key={team.description}
           label={t("description")}
@@ -128,16 +128,16 @@ export function Team({ team, close }: Props & { close: () => void }) {
       ) : (
         <Text size="sm">{team.description}</Text>
       )}
-      <Section title={t("members")} advice={t("members_advice")}>
-        <Members team={team} runs={runs} />
+      <Section title={t("members")} description={t("members_help")}>
+        <TeamMembers team={team} isTeamAdmin={isTeamAdmin} />
       </Section>
-      <Section title={t("roles")} advice={t("roles_advice")}>
-        <Grants team={team} runs={runs} />
+      <Section title={t("roles")} description={t("roles_help")}>
+        <TeamGrants team={team} isTeamAdmin={isTeamAdmin} />
       </Section>
-      <Section title={t("applications")} advice={t("applications_advice")}>
-        <Applications team={team} runs={runs} />
+      <Section title={t("applications")} description={t("applications_help")}>
+        <TeamApplications team={team} isTeamAdmin={isTeamAdmin} />
       </Section>
-      <Section title={t("rules")} advice={t("rules_advice")}>
+      <Section title={t("rules")} description={t("rules_help")}>
         <Rules team={team} />
       </Section>
     </Stack>

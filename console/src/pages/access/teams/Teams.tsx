@@ -4,45 +4,45 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { useMayEverywhere } from "../../../api/rights";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { useCanEverywhere } from "../../../api/rights";
 import { teamsQuery } from "../../../api/teams";
 import { DataTable, type Column } from "../../../components/DataTable";
-import { Failure } from "../../../components/Failure";
-import { notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { Team } from "./Team";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { TeamDetails } from "./Team";
+import { messages } from "./texts";
 
 const route = getRouteApi("/access");
 
-function NewTeam({ taken, open }: { taken: string[]; open: (name: string) => void }) {
-  const t = useTexts(texts);
+function NewTeam({ taken, onOpen }: { taken: string[]; onOpen: (name: string) => void }) {
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const [typed, setTyped] = useState("");
-  const name = typed.trim();
+  const [input, setInput] = useState("");
+  const name = input.trim();
   const isTaken = taken.includes(name);
   const create = useMutation({
-    mutationFn: () => ask(api.PUT("/v1/teams/{name}", { params: { path: { name } }, body: {} })),
+    mutationFn: () => unwrap(api.PUT("/v1/teams/{name}", { params: { path: { name } }, body: {} })),
     onSuccess: async () => {
       await client.invalidateQueries({ queryKey: teamsQuery.queryKey });
-      open(name);
+      onOpen(name);
     },
-    onError: notifyFailed,
+    onError: notifyError,
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (name && !isTaken) create.mutate();
   };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Group align="start" mb="md">
         <TextInput
           aria-label={t("new_name")}
           placeholder={t("new_name")}
           error={isTaken && !create.isPending && t("name_taken")}
-          value={typed}
-          onChange={(event) => setTyped(event.currentTarget.value)}
+          value={input}
+          onChange={(event) => setInput(event.currentTarget.value)}
           maxLength={128}
         />
         <Button type="submit" variant="default" leftSection={<IconPlus size={16} />} loading={create.isPending}>
@@ -54,23 +54,23 @@ function NewTeam({ taken, open }: { taken: string[]; open: (name: string) => voi
 }
 
 export function Teams() {
-  const t = useTexts(texts);
-  const creates = useMayEverywhere()("manage_users");
-  const wanted = route.useSearch({ select: (search) => search.team });
+  const t = useMessages(messages);
+  const canCreate = useCanEverywhere()("manage_users");
+  const requested = route.useSearch({ select: (search) => search.team });
   const navigate = route.useNavigate();
   const teams = useQuery(teamsQuery);
   const open = (team?: string) => void navigate({ search: { tab: "teams", team } });
 
-  if (teams.error) return <Failure error={teams.error} retry={() => void teams.refetch()} />;
+  if (teams.error) return <ErrorAlert error={teams.error} onRetry={() => void teams.refetch()} />;
   if (!teams.data) return <Skeleton h={320} />;
-  const chosen = teams.data.find(({ name }) => name === wanted);
-  if (chosen) return <Team key={chosen.name} team={chosen} close={() => open()} />;
+  const selected = teams.data.find(({ name }) => name === requested);
+  if (selected) return <TeamDetails key={selected.name} team={selected} onClose={() => open()} />;
 
   const columns: Column<Schemas["Team"]>[] = [
     {
       id: "name",
       title: t("team"),
-      sort: (team) => team.name,
+      sortValue: (team) => team.name,
       cell: ({ name }) => (
         <Anchor component="button" size="sm" fw={600} onClick={() => open(name)}>
           {name}
@@ -80,21 +80,21 @@ export function Teams() {
     {
       id: "members",
       title: t("members"),
-      cell: ({ members, groups }) => [...members, ...groups].map((one) => one.name).join(", "),
+      cell: ({ members, groups }) => [...members, ...groups].map((member) => member.name).join(", "),
     },
-    { id: "applications", title: t("applications"), wide: true, cell: (team) => team.applications.join(", ") },
-    { id: "description", title: t("description"), wide: true, cell: (team) => team.description },
+    { id: "applications", title: t("applications"), hideOnMobile: true, cell: (team) => team.applications.join(", ") },
+    { id: "description", title: t("description"), hideOnMobile: true, cell: (team) => team.description },
   ];
   return (
     <>
-      {creates && <NewTeam taken={teams.data.map((one) => one.name)} open={open} />}
+      {canCreate && <NewTeam taken={teams.data.map((item) => item.name)} onOpen={open} />}
       {teams.data.length > 0 ? (
         <DataTable
           label={t("title")}
           columns={columns}
           rows={teams.data}
           id={(team) => team.name}
-          open={(team) => open(team.name)}
+          onRowClick={(team) => open(team.name)}
         />
       ) : (
         <Text c="dimmed" ta="center" p="xl">

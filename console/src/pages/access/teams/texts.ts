@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("access.teams", {
+export const messages = defineMessages("access.teams", {
   en: {
     title: "Teams",
     team: "Team",
@@ -19,7 +19,7 @@ export const texts = defineTexts("access.teams", {
     removed: "Removed {{name}}",
     undo: "Undo",
     members: "Members",
-    members_advice:
+    members_help:
       "Users, or groups from your directory or identity provider. Administrators manage the team and its applications.",
     users: "Users",
     group: "Group",
@@ -27,7 +27,7 @@ export const texts = defineTexts("access.teams", {
     admin: "Administrator",
     admin_of: "{{name}} (administrator)",
     roles: "Roles",
-    roles_advice: "All members have these roles.",
+    roles_help: "All members have these roles.",
     role: "Role",
     environments: "Environments",
     environments_all: "All environments",
@@ -36,10 +36,10 @@ export const texts = defineTexts("access.teams", {
     applications_all: "All applications",
     grant: "Grant",
     applications: "Applications",
-    applications_advice: "Enter a new name to create an application.",
+    applications_help: "Enter a new name to create an application.",
     application: "Application",
     rules: "Rules",
-    rules_advice: "These apply to the team’s applications, on top of each environment’s rules.",
+    rules_help: "These apply to the team’s applications, on top of each environment’s rules.",
     team_in: "{{team}} in {{env}}",
     environment: "Environment",
     approvals: "Approvals",
@@ -65,14 +65,14 @@ export const texts = defineTexts("access.teams", {
     removed: "已移除 {{name}}",
     undo: "撤销",
     members: "成员",
-    members_advice: "用户，以及目录或身份提供方的用户组。管理员负责管理团队及其应用。",
+    members_help: "用户，以及目录或身份提供方的用户组。管理员负责管理团队及其应用。",
     users: "用户",
     group: "用户组",
     group_of: "用户组 {{name}}",
     admin: "管理员",
     admin_of: "{{name}}（管理员）",
     roles: "角色",
-    roles_advice: "所有成员都拥有这些角色。",
+    roles_help: "所有成员都拥有这些角色。",
     role: "角色",
     environments: "环境",
     environments_all: "所有环境",
@@ -81,10 +81,10 @@ export const texts = defineTexts("access.teams", {
     applications_all: "所有应用",
     grant: "授权",
     applications: "应用",
-    applications_advice: "输入新名称即可创建应用。",
+    applications_help: "输入新名称即可创建应用。",
     application: "应用",
     rules: "规则",
-    rules_advice: "这些规则适用于团队的应用，与各环境的规则同时生效。",
+    rules_help: "这些规则适用于团队的应用，与各环境的规则同时生效。",
     team_in: "{{env}} 中的 {{team}}",
     environment: "环境",
     approvals: "审批人数",

@@ -3,15 +3,15 @@ import { Box, Button, MultiSelect, Paper, Select, Text } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../../api/client";
-import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/rights";
 import { teamsQuery } from "../../../api/teams";
 import { useApplicationLabel } from "../../../components/ApplicationName";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { language, useTexts } from "../../../i18n";
-import { roles, roleTexts, useRoleMeaning } from "../roles";
-import { addGrant, isSame, revokeGrant, type Grant } from "./grants";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { getLanguage, useMessages } from "../../../i18n";
+import { roles, roleMessages, useRoleDescription } from "../roles";
+import { addGrant, isSameGrant, revokeGrant, type Grant } from "./grants";
+import { messages } from "./texts";
 import classes from "./Users.module.css";
 
 type User = Schemas["User"];
@@ -19,86 +19,86 @@ type User = Schemas["User"];
 const orAll = (names: string[]) => (names.length > 0 ? names : [""]);
 
 // "a:order-service" and "t:trade": an application and a team may have the same name.
-const placeOf = (value: string) => ({
+const parseScope = (value: string) => ({
   application: value.startsWith("a:") ? value.slice(2) : "",
   team: value.startsWith("t:") ? value.slice(2) : "",
 });
 
 interface Props {
   users: User[];
-  people: string[];
-  setPeople: (names: string[]) => void;
+  usernames: string[];
+  setUsernames: (names: string[]) => void;
 }
 
 // Several people, environments and applications in one go.
-export function GrantRow({ users, people, setPeople }: Props) {
-  const t = useTexts(texts);
+export function GrantForm({ users, usernames, setUsernames }: Props) {
+  const t = useMessages(messages);
   const applicationLabel = useApplicationLabel();
-  const tRole = useTexts(roleTexts);
-  const meaning = useRoleMeaning();
-  const may = useMay();
-  const everywhere = useMayEverywhere()("manage_users");
+  const tRole = useMessages(roleMessages);
+  const describeRole = useRoleDescription();
+  const can = useCan();
+  const canEverywhere = useCanEverywhere()("manage_users");
   const environments = (useQuery(environmentsQuery).data ?? []).filter(({ name }) =>
-    may("manage_users", { environment: name }),
+    can("manage_users", { environment: name }),
   );
   const applications = (useQuery(applicationsQuery).data ?? []).filter(({ name }) =>
-    may("manage_users", { application: name }),
+    can("manage_users", { application: name }),
   );
-  const teams = (useQuery(teamsQuery).data ?? []).map((one) => one.name);
+  const teams = (useQuery(teamsQuery).data ?? []).map((item) => item.name);
   const [role, setRole] = useState<Schemas["Role"]>("viewer");
-  const [chosen, setChosen] = useState<string[]>([]);
-  const [places, setPlaces] = useState<string[]>([]);
+  const [selected, setSelected] = useState<string[]>([]);
+  const [scopes, setScopes] = useState<string[]>([]);
 
   const add = useMutation({
     mutationFn: async () => {
-      const grants: Grant[] = orAll(chosen).flatMap((environment) =>
-        orAll(places).map((place) => ({ role, environment, ...placeOf(place) })),
+      const grants: Grant[] = orAll(selected).flatMap((environment) =>
+        orAll(scopes).map((scope) => ({ role, environment, ...parseScope(scope) })),
       );
-      const missing = people.flatMap((name) => {
-        const had = users.find((user) => user.name === name)?.grants ?? [];
-        return grants.filter((grant) => !had.some((one) => isSame(one, grant))).map((grant) => ({ name, grant }));
+      const missing = usernames.flatMap((name) => {
+        const existingGrants = users.find((user) => user.name === name)?.grants ?? [];
+        return grants.filter((grant) => !existingGrants.some((candidate) => isSameGrant(candidate, grant))).map((grant) => ({ name, grant }));
       });
       for (const { name, grant } of missing) await addGrant(name, grant);
       return missing;
     },
     onSuccess: (added) => {
-      const names = new Intl.ListFormat(language(), { style: "short" }).format(people);
+      const names = new Intl.ListFormat(getLanguage(), { style: "short" }).format(usernames);
       const undo = async () => {
         for (const { name, grant } of added) await revokeGrant(name, grant);
       };
-      notifyDone(t("granted", { role: tRole(role), people: names }), {
+      notifySuccess(t("granted", { role: tRole(role), people: names }), {
         label: t("undo"),
-        act: () => void undo().catch(notifyFailed),
+        onClick: () => void undo().catch(notifyError),
       });
-      setPeople([]);
+      setUsernames([]);
       setRole("viewer");
-      setChosen([]);
-      setPlaces([]);
+      setSelected([]);
+      setScopes([]);
     },
   });
 
-  const production = environments.filter((one) => one.production && (chosen.length === 0 || chosen.includes(one.name)));
-  const isStrong = role === "publisher" || role === "admin" || role === "secrets";
-  const isReady = people.length > 0 && (everywhere || chosen.length > 0 || places.length > 0);
+  const production = environments.filter((environment) => environment.production && (selected.length === 0 || selected.includes(environment.name)));
+  const isPrivileged = role === "publisher" || role === "admin" || role === "secrets";
+  const isReady = usernames.length > 0 && (canEverywhere || selected.length > 0 || scopes.length > 0);
   return (
     <Paper withBorder p="md" mb="lg" component="section" aria-label={t("grant")}>
       <Box className={classes.grant}>
         <MultiSelect
           label={t("people")}
-          placeholder={people.length === 0 ? t("people_some") : undefined}
+          placeholder={usernames.length === 0 ? t("people_some") : undefined}
           data={users.map((user) => ({
             value: user.name,
             label: user.display_name ? `${user.name} (${user.display_name})` : user.name,
           }))}
-          value={people}
-          onChange={setPeople}
+          value={usernames}
+          onChange={setUsernames}
           searchable
           limit={50}
           hidePickedOptions
         />
         <Select
           label={t("role")}
-          data={roles.map((one) => ({ value: one, label: tRole(one) }))}
+          data={roles.map((role) => ({ value: role, label: tRole(role) }))}
           value={role}
           onChange={(value) => value && setRole(value as Schemas["Role"])}
           allowDeselect={false}
@@ -108,23 +108,23 @@ export function GrantRow({ users, people, setPeople }: Props) {
             <Box>
               <Text size="sm">{option.label}</Text>
               <Text size="xs" c="dimmed">
-                {meaning(option.value)}
+                {describeRole(option.value)}
               </Text>
             </Box>
           )}
         />
         <MultiSelect
           label={t("environments")}
-          placeholder={chosen.length > 0 ? undefined : everywhere ? t("environments_all") : t("places_none")}
-          data={environments.map((one) => one.name)}
-          value={chosen}
-          onChange={setChosen}
+          placeholder={selected.length > 0 ? undefined : canEverywhere ? t("environments_all") : t("scopes_none")}
+          data={environments.map((environment) => environment.name)}
+          value={selected}
+          onChange={setSelected}
           searchable
           hidePickedOptions
         />
         <MultiSelect
           label={t(teams.length > 0 ? "places" : "application")}
-          placeholder={places.length > 0 ? undefined : t("places_all")}
+          placeholder={scopes.length > 0 ? undefined : t("scopes_all")}
           data={[
             { group: t("team"), items: teams.map((name) => ({ value: `t:${name}`, label: name })) },
             {
@@ -132,8 +132,8 @@ export function GrantRow({ users, people, setPeople }: Props) {
               items: applications.map(({ name }) => ({ value: `a:${name}`, label: applicationLabel(name) })),
             },
           ]}
-          value={places}
-          onChange={setPlaces}
+          value={scopes}
+          onChange={setScopes}
           searchable
           limit={50}
           hidePickedOptions
@@ -143,14 +143,14 @@ export function GrantRow({ users, people, setPeople }: Props) {
         </Button>
       </Box>
       <Text size="xs" c="dimmed" mt="xs">
-        {t("may", { role: tRole(role), permissions: meaning(role) })}{" "}
-        {isStrong && isReady && production.length > 0 && (
+        {t("may", { role: tRole(role), permissions: describeRole(role) })}{" "}
+        {isPrivileged && isReady && production.length > 0 && (
           <Text span inherit fw={600} c="var(--mantine-color-text)">
-            {t("with_production", { names: production.map((one) => one.name).join(", ") })}
+            {t("with_production", { names: production.map((item) => item.name).join(", ") })}
           </Text>
         )}
       </Text>
-      {add.error && <Failure error={add.error} />}
+      {add.error && <ErrorAlert error={add.error} />}
     </Paper>
   );
 }

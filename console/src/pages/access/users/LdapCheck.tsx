@@ -2,13 +2,13 @@ import { useState, type FormEvent } from "react";
 import { Badge, Button, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 
-import { api, ask } from "../../../api/client";
-import { messageOf } from "../../../api/errors";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { loadErrors } from "../../../i18n/errors";
-import { useGrantName } from "./grants";
-import { texts } from "./texts";
+import { api, unwrap } from "../../../api/client";
+import { formatError } from "../../../api/errors";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { loadErrorMessages } from "../../../i18n/errors";
+import { useFormatGrant } from "./grants";
+import { messages } from "./texts";
 
 const titles = {
   server: "ldap_server",
@@ -22,7 +22,7 @@ const titles = {
 const isKnown = (step: string): step is keyof typeof titles => step in titles;
 
 function Step({ title, ok, lines }: { title: string; ok: boolean; lines: string[] }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <div>
       <Group gap="xs">
@@ -40,25 +40,25 @@ function Step({ title, ok, lines }: { title: string; ok: boolean; lines: string[
   );
 }
 
-export function LdapCheck({ close }: { close: () => void }) {
-  const t = useTexts(texts);
-  const nameOf = useGrantName();
+export function LdapCheckDialog({ onClose }: { onClose: () => void }) {
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
   const [name, setName] = useState("");
   const check = useMutation({
     mutationFn: async () => {
       const query = { name: name.trim() };
-      const [result] = await Promise.all([ask(api.GET("/v1/ldap/check", { params: { query } })), loadErrors()]);
+      const [result] = await Promise.all([unwrap(api.GET("/v1/ldap/check", { params: { query } })), loadErrorMessages()]);
       return result;
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     check.mutate();
   };
   const result = check.data;
   return (
-    <Modal opened onClose={close} title={t("ldap_check")} size="lg">
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("ldap_check")} size="lg">
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           <Group align="end">
             <TextInput
@@ -74,20 +74,20 @@ export function LdapCheck({ close }: { close: () => void }) {
               {t("ldap_run")}
             </Button>
           </Group>
-          {check.error && <Failure error={check.error} />}
-          {result?.steps.map((step, at) => (
+          {check.error && <ErrorAlert error={check.error} />}
+          {result?.steps.map((step, index) => (
             <Step
-              key={at}
+              key={index}
               title={isKnown(step.name) ? t(titles[step.name]) : step.name}
               ok={!step.error}
-              lines={step.error ? [messageOf(step.error)] : step.name === "groups" ? result.groups : [step.found]}
+              lines={step.error ? [formatError(step.error)] : step.name === "groups" ? result.groups : [step.found]}
             />
           ))}
           {result?.can_log_in && (
             <Step
               title={t("roles")}
               ok
-              lines={result.grants.length > 0 ? result.grants.map((grant) => nameOf(grant)) : [t("no_roles")]}
+              lines={result.grants.length > 0 ? result.grants.map((grant) => formatGrant(grant)) : [t("no_roles")]}
             />
           )}
         </Stack>

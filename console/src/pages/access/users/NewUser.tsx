@@ -2,47 +2,47 @@ import { useState, type FormEvent } from "react";
 import { Button, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../../../api/client";
+import { api, unwrap } from "../../../api/client";
 import { usersQuery } from "../../../api/users";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { makePassword } from "./password";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { generatePassword } from "./password";
+import { messages } from "./texts";
 
 interface Props {
-  close: () => void;
-  made: (name: string, password: string) => void;
+  onClose: () => void;
+  onCreated: (name: string, password: string) => void;
 }
 
-export function NewUser({ close, made }: Props) {
-  const t = useTexts(texts);
+export function NewUserDialog({ onClose, onCreated }: Props) {
+  const t = useMessages(messages);
   const users = useQuery(usersQuery).data ?? [];
   const [name, setName] = useState("");
   const [displayName, setDisplayName] = useState("");
   const isTaken = users.some((user) => user.name === name.trim());
   const create = useMutation({
     mutationFn: async () => {
-      const password = makePassword();
+      const password = generatePassword();
       const body = { password, display_name: displayName.trim() || undefined };
-      const user = await ask(api.PUT("/v1/users/{name}", { params: { path: { name: name.trim() } }, body }));
+      const user = await unwrap(api.PUT("/v1/users/{name}", { params: { path: { name: name.trim() } }, body }));
       return { name: user.name, password };
     },
     onSuccess: ({ name, password }) => {
-      made(name, password);
-      close();
+      onCreated(name, password);
+      onClose();
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (!isTaken) create.mutate();
   };
   return (
-    <Modal opened onClose={close} title={t("new")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("new")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           <TextInput
             label={t("name")}
-            description={t("name_advice")}
+            description={t("name_help")}
             error={isTaken && t("name_taken")}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
@@ -58,11 +58,11 @@ export function NewUser({ close, made }: Props) {
             autoComplete="off"
           />
           <Text size="sm" c="dimmed">
-            {t("password_advice")}
+            {t("password_help")}
           </Text>
-          {create.error && <Failure error={create.error} />}
+          {create.error && <ErrorAlert error={create.error} />}
           <Group justify="end" mt="xs">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={create.isPending}>

@@ -4,16 +4,16 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { IconDots, IconHistory, IconLock, IconLockOpen, IconPassword, IconTrash } from "@tabler/icons-react";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { useMay, useMayEverywhere } from "../../../api/rights";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { useCan, useCanEverywhere } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { useNotifyDependents } from "../../../components/dependents";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { makePassword } from "./password";
-import { texts } from "./texts";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { generatePassword } from "./password";
+import { messages } from "./texts";
 
 type User = Schemas["User"];
 
@@ -23,52 +23,52 @@ interface Props {
 }
 
 export function UserMenu({ user, showPassword }: Props) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const notifyDependents = useNotifyDependents();
   const navigate = useNavigate();
   const client = useQueryClient();
-  const [asksDelete, setAsksDelete] = useState(false);
-  const manages = useMayEverywhere()("manage_users");
-  const audits = useMay()("read_audit");
-  const isOneself = useUser().name === user.name;
+  const [isConfirmingDelete, setConfirmingDelete] = useState(false);
+  const canManage = useCanEverywhere()("manage_users");
+  const canReadAudit = useCan()("read_audit");
+  const isSelf = useUser().name === user.name;
   const { name } = user;
   const params = { path: { name } };
 
   const setDisabled = async (disabled: boolean) => {
-    const changed = await ask(api.PUT("/v1/users/{name}", { params, body: { disabled } }));
+    const changed = await unwrap(api.PUT("/v1/users/{name}", { params, body: { disabled } }));
     notifyDependents(name, changed?.dependents);
-    notifyDone(t(disabled ? "is_disabled" : "is_enabled", { user: name }), {
+    notifySuccess(t(disabled ? "is_disabled" : "is_enabled", { user: name }), {
       label: t("undo"),
-      act: () => void ask(api.PUT("/v1/users/{name}", { params, body: { disabled: !disabled } })).catch(notifyFailed),
+      onClick: () => void unwrap(api.PUT("/v1/users/{name}", { params, body: { disabled: !disabled } })).catch(notifyError),
     });
   };
   const unlock = async () => {
-    await ask(api.POST("/v1/users/{name}/unlock", { params }));
+    await unwrap(api.POST("/v1/users/{name}/unlock", { params }));
     await client.invalidateQueries(usersQuery);
-    notifyDone(t("is_unlocked", { user: name }));
+    notifySuccess(t("is_unlocked", { user: name }));
   };
   const resetPassword = async () => {
-    const password = makePassword();
-    await ask(api.PUT("/v1/users/{name}/password", { params, body: { password } }));
+    const password = generatePassword();
+    await unwrap(api.PUT("/v1/users/{name}/password", { params, body: { password } }));
     showPassword(name, password);
   };
   const remove = useMutation({
-    mutationFn: () => ask(api.DELETE("/v1/users/{name}", { params })),
+    mutationFn: () => unwrap(api.DELETE("/v1/users/{name}", { params })),
     onSuccess: (deleted) => {
-      notifyDone(t("deleted", { user: name }));
+      notifySuccess(t("deleted", { user: name }));
       notifyDependents(name, deleted?.dependents);
     },
-    onError: notifyFailed,
+    onError: notifyError,
   });
 
   return (
     <ConfirmPopover
-      opened={asksDelete}
-      close={() => setAsksDelete(false)}
-      question={t("delete_question", { user: name })}
-      action={t("delete")}
-      act={() => remove.mutate()}
-      isBusy={remove.isPending}
+      opened={isConfirmingDelete}
+      onClose={() => setConfirmingDelete(false)}
+      message={t("delete_question", { user: name })}
+      confirmLabel={t("delete")}
+      onConfirm={() => remove.mutate()}
+      isLoading={remove.isPending}
     >
       <Box display="inline-block">
         <Menu position="bottom-end">
@@ -78,7 +78,7 @@ export function UserMenu({ user, showPassword }: Props) {
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {audits && (
+            {canReadAudit && (
               <Menu.Item
                 leftSection={<IconHistory size={15} />}
                 onClick={() => void navigate({ to: "/audit", search: { actor: name } })}
@@ -86,26 +86,26 @@ export function UserMenu({ user, showPassword }: Props) {
                 {t("did", { user: name })}
               </Menu.Item>
             )}
-            {manages && user.locked_until && (
-              <Menu.Item leftSection={<IconLockOpen size={15} />} onClick={() => void unlock().catch(notifyFailed)}>
+            {canManage && user.locked_until && (
+              <Menu.Item leftSection={<IconLockOpen size={15} />} onClick={() => void unlock().catch(notifyError)}>
                 {t("unlock")}
               </Menu.Item>
             )}
-            {manages && !isOneself && (
+            {canManage && !isSelf && (
               <>
                 <Menu.Item
                   leftSection={<IconPassword size={15} />}
-                  onClick={() => void resetPassword().catch(notifyFailed)}
+                  onClick={() => void resetPassword().catch(notifyError)}
                 >
                   {t("password")}
                 </Menu.Item>
                 <Menu.Item
                   leftSection={user.disabled ? <IconLockOpen size={15} /> : <IconLock size={15} />}
-                  onClick={() => void setDisabled(!user.disabled).catch(notifyFailed)}
+                  onClick={() => void setDisabled(!user.disabled).catch(notifyError)}
                 >
                   {t(user.disabled ? "enable" : "disable")}
                 </Menu.Item>
-                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsksDelete(true)}>
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setConfirmingDelete(true)}>
                   {t("delete")}
                 </Menu.Item>
               </>

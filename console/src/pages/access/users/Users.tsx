@@ -5,21 +5,21 @@ import { IconPlus, IconSearch } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import type { Schemas } from "../../../api/client";
-import { useMay, useMayEverywhere } from "../../../api/rights";
+import { useCan, useCanEverywhere } from "../../../api/rights";
 import { useHasLdap, useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { ShownOnce, useSecrets } from "../../../components/ShownOnce";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { GrantRow } from "./GrantRow";
-import { addGrant, revokeGrant, useGrantName, type Grant } from "./grants";
-import { LdapCheck } from "./LdapCheck";
-import { NewUser } from "./NewUser";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { OneTimeSecrets, useOneTimeSecrets } from "../../../components/ShownOnce";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { GrantForm } from "./GrantRow";
+import { addGrant, revokeGrant, useFormatGrant, type Grant } from "./grants";
+import { LdapCheckDialog } from "./LdapCheck";
+import { NewUserDialog } from "./NewUser";
+import { messages } from "./texts";
 import { UserMenu } from "./UserMenu";
 import classes from "./Users.module.css";
 
@@ -27,14 +27,14 @@ const route = getRouteApi("/access");
 
 type User = Schemas["User"];
 
-const most = 8;
+const maxVisibleGrants = 8;
 
 function Grants({ user }: { user: User }) {
-  const t = useTexts(texts);
-  const nameOf = useGrantName();
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
   const notifyDependents = useNotifyDependents();
-  const [withAll, setWithAll] = useState(false);
-  const mayRevoke = useMay()("manage_users");
+  const [showAll, setShowAll] = useState(false);
+  const canRevoke = useCan()("manage_users");
   const teams = user.teams && <Text size="sm">{t("member_of", { names: user.teams.join(", ") })}</Text>;
   if (user.grants.length === 0 && !teams) {
     return (
@@ -45,22 +45,22 @@ function Grants({ user }: { user: User }) {
   }
   const revoke = async (grant: Grant) => {
     notifyDependents(user.name, (await revokeGrant(user.name, grant))?.dependents);
-    notifyDone(t("revoked", { user: user.name, grant: nameOf(grant) }), {
+    notifySuccess(t("revoked", { user: user.name, grant: formatGrant(grant) }), {
       label: t("undo"),
-      act: () => void addGrant(user.name, grant).catch(notifyFailed),
+      onClick: () => void addGrant(user.name, grant).catch(notifyError),
     });
   };
-  const left = user.grants.length - most;
+  const left = user.grants.length - maxVisibleGrants;
   return (
     <Box className={classes.grants}>
-      {user.grants.slice(0, withAll ? undefined : most).map((grant) => {
-        const name = nameOf(grant);
+      {user.grants.slice(0, showAll ? undefined : maxVisibleGrants).map((grant) => {
+        const name = formatGrant(grant);
         return (
           <Pill
             key={name}
             className={classes.role}
-            withRemoveButton={mayRevoke}
-            onRemove={() => void revoke(grant).catch(notifyFailed)}
+            withRemoveButton={canRevoke}
+            onRemove={() => void revoke(grant).catch(notifyError)}
             removeButtonProps={{
               "aria-label": t("revoke", { grant: name, user: user.name }),
               "aria-hidden": false,
@@ -72,8 +72,8 @@ function Grants({ user }: { user: User }) {
         );
       })}
       {teams}
-      {!withAll && left > 0 && (
-        <Anchor component="button" size="sm" onClick={() => setWithAll(true)}>
+      {!showAll && left > 0 && (
+        <Anchor component="button" size="sm" onClick={() => setShowAll(true)}>
           {t("more", { count: left })}
         </Anchor>
       )}
@@ -82,26 +82,26 @@ function Grants({ user }: { user: User }) {
 }
 
 function useColumns(showPassword: (name: string, password: string) => void): Column<User>[] {
-  const t = useTexts(texts);
-  const { name: oneself } = useUser();
+  const t = useMessages(messages);
+  const { name: currentUser } = useUser();
   return [
     {
       id: "name",
       title: t("user"),
       width: "max(130px, 18vw)",
-      sort: (user) => user.name,
+      sortValue: (user) => user.name,
       cell: (user) => (
         <>
           <Text size="sm" fw={600} truncate title={user.name}>
             {user.name}
-            {user.name === oneself && ` (${t("you")})`}
+            {user.name === currentUser && ` (${t("you")})`}
           </Text>
           <Text size="xs" c="dimmed" truncate title={user.display_name}>
             {user.display_name}
           </Text>
           {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "ldap_left" : "disabled")}</Badge>}
           {user.locked_until && (
-            <Badge color="caution" title={t("locked_why")}>
+            <Badge color="caution" title={t("locked_explanation")}>
               {t("locked")}
             </Badge>
           )}
@@ -113,9 +113,9 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
       id: "created",
       title: t("created"),
       width: 140,
-      wide: true,
-      sort: (user) => user.created,
-      cell: (user) => <Time at={user.created} />,
+      hideOnMobile: true,
+      sortValue: (user) => user.created,
+      cell: (user) => <RelativeTime at={user.created} />,
     },
     {
       id: "actions",
@@ -128,42 +128,42 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
 }
 
 export function Users() {
-  const t = useTexts(texts);
-  const nameOf = useGrantName();
-  const manages = useMayEverywhere()("manage_users");
-  const mayGrant = useMay()("manage_users");
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
+  const canManage = useCanEverywhere()("manage_users");
+  const canGrant = useCan()("manage_users");
   const { q = "", new: adding } = route.useSearch();
   const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
-  const [people, setPeople] = useState<string[]>([]);
+  const [usernames, setUsernames] = useState<string[]>([]);
   const hasLdap = useHasLdap();
-  const [checksLdap, setChecksLdap] = useState(false);
+  const [isCheckingLdap, setCheckingLdap] = useState(false);
   const setNew = (isNew: boolean) =>
     void navigate({ search: (before) => ({ ...before, new: isNew ? "user" : undefined }), replace: true });
-  const { secrets, show, done } = useSecrets();
+  const { secrets, show, onDismiss } = useOneTimeSecrets();
   const showPassword = (name: string, password: string) =>
     show({ id: name, title: t("password_of", { user: name }), value: password });
   const columns = useColumns(showPassword);
 
-  if (users.error) return <Failure error={users.error} retry={() => void users.refetch()} />;
+  if (users.error) return <ErrorAlert error={users.error} onRetry={() => void users.refetch()} />;
   if (!users.data) return <Skeleton h={320} />;
   const words = q.toLowerCase().split(/\s+/);
   const rows = users.data.filter((user) => {
-    const text = [user.name, user.display_name, ...user.grants.flatMap((grant) => [nameOf(grant), grant.role])]
+    const text = [user.name, user.display_name, ...user.grants.flatMap((grant) => [formatGrant(grant), grant.role])]
       .join(" ")
       .toLowerCase();
     return words.every((word) => text.includes(word));
   });
   return (
     <>
-      <ShownOnce
+      <OneTimeSecrets
         secrets={secrets}
-        copy={t("copy_password")}
-        copied={t("passed_on")}
-        leave={t("password_leave")}
-        done={done}
+        copyLabel={t("copy_password")}
+        dismissLabel={t("passed_on")}
+        leavePrompt={t("password_leave")}
+        onDismiss={onDismiss}
       />
-      {mayGrant && <GrantRow users={users.data} people={people} setPeople={setPeople} />}
+      {canGrant && <GrantForm users={users.data} usernames={usernames} setUsernames={setUsernames} />}
       <Group justify="space-between" mb="xs">
         <TextInput
           aria-label={t("find")}
@@ -177,12 +177,12 @@ export function Users() {
           w={320}
           maw="100%"
         />
-        {manages && hasLdap && (
-          <Button variant="default" ml="auto" onClick={() => setChecksLdap(true)}>
+        {canManage && hasLdap && (
+          <Button variant="default" ml="auto" onClick={() => setCheckingLdap(true)}>
             {t("ldap_check")}
           </Button>
         )}
-        {manages && (
+        {canManage && (
           <Button variant="default" leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
             {t("new")}
           </Button>
@@ -194,20 +194,20 @@ export function Users() {
           columns={columns}
           rows={rows}
           id={(user) => user.name}
-          fade={(user) => user.disabled}
+          isDimmed={(user) => user.disabled}
         />
       ) : (
         <Text c="dimmed" ta="center" p="xl">
           {t("none")}
         </Text>
       )}
-      {checksLdap && <LdapCheck close={() => setChecksLdap(false)} />}
-      {adding && manages && (
-        <NewUser
-          close={() => setNew(false)}
-          made={(name, password) => {
+      {isCheckingLdap && <LdapCheckDialog onClose={() => setCheckingLdap(false)} />}
+      {adding && canManage && (
+        <NewUserDialog
+          onClose={() => setNew(false)}
+          onCreated={(name, password) => {
             showPassword(name, password);
-            setPeople([name]);
+            setUsernames([name]);
           }}
         />
       )}

@@ -2,7 +2,7 @@
 const letters = "abcdefghjkmnpqrstuvwxyz23456789";
 
 // 20 characters, in groups that one can read out. Every letter is equally likely: what is beyond 248 = 8 × 31 is drawn again.
-export function makePassword(): string {
+export function generatePassword(): string {
   let text = "";
   while (text.length < 20) {
     const [byte = 255] = crypto.getRandomValues(new Uint8Array(1));

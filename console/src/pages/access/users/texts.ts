@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("access.users", {
+export const messages = defineMessages("access.users", {
   en: {
     // granting
     grant: "Grant a role",
@@ -10,8 +10,8 @@ export const texts = defineTexts("access.users", {
     environments: "Environments",
     environments_all: "All environments",
     places: "Applications or teams",
-    places_all: "All applications",
-    places_none: "Select",
+    scopes_all: "All applications",
+    scopes_none: "Select",
     application: "Applications",
     team: "Teams",
     add: "Add",
@@ -48,7 +48,7 @@ export const texts = defineTexts("access.users", {
     ldap_entry: "Entry",
     ldap_groups: "Groups",
     locked: "locked",
-    locked_why: "Too many failed logins. The addresses they came from are temporarily blocked.",
+    locked_explanation: "Too many failed logins. The addresses they came from are temporarily blocked.",
     more: "{{count}} more",
     none: "No matching users",
     you: "you",
@@ -69,10 +69,10 @@ export const texts = defineTexts("access.users", {
 
     // a new one
     name: "Username",
-    name_advice: "Used to log in. Cannot be changed later.",
+    name_help: "Used to log in. Cannot be changed later.",
     name_taken: "This username is already taken",
     display_name: "Display name",
-    password_advice: "A password will be generated for you to give to the user.",
+    password_help: "A password will be generated for you to give to the user.",
     create: "Create",
     cancel: "Cancel",
     password_of: "Password for {{user}}. Copy it now: it will not be shown again.",
@@ -88,8 +88,8 @@ export const texts = defineTexts("access.users", {
     environments: "环境",
     environments_all: "所有环境",
     places: "应用或团队",
-    places_all: "所有应用",
-    places_none: "请选择",
+    scopes_all: "所有应用",
+    scopes_none: "请选择",
     application: "应用",
     team: "团队",
     add: "添加",
@@ -125,7 +125,7 @@ export const texts = defineTexts("access.users", {
     ldap_entry: "条目",
     ldap_groups: "用户组",
     locked: "已锁定",
-    locked_why: "多次输入错误密码，暂时不能从相应地址登录",
+    locked_explanation: "多次输入错误密码，暂时不能从相应地址登录",
     more: "还有 {{count}} 项",
     none: "没有符合条件的用户",
     you: "您",
@@ -144,10 +144,10 @@ export const texts = defineTexts("access.users", {
     deleted: "已删除 {{user}}",
 
     name: "用户名",
-    name_advice: "用于登录，创建后不能修改。",
+    name_help: "用于登录，创建后不能修改。",
     name_taken: "该用户名已存在",
     display_name: "显示名称",
-    password_advice: "系统会生成一个密码，请转交给用户。",
+    password_help: "系统会生成一个密码，请转交给用户。",
     create: "创建",
     cancel: "取消",
     password_of: "{{user}} 的密码：请立即复制，之后不会再次显示",

@@ -4,33 +4,33 @@ import { useDebouncedValue } from "@mantine/hooks";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconDownload } from "@tabler/icons-react";
 
-import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
 import { dependsOn } from "../../../api/dependencies";
-import { environmentsQuery, useMay } from "../../../api/rights";
+import { environmentsQuery, useCan } from "../../../api/rights";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
-import { notifyFailed } from "../../../components/notify";
-import { csvText, saveFile } from "../../../components/saveFile";
-import { useTexts } from "../../../i18n";
-import { useGrantName } from "../../access/users/grants";
-import { AnonymousRead } from "./AnonymousRead";
-import { GrantRow } from "./GrantRow";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifyError } from "../../../components/notify";
+import { toCsv, saveFile } from "../../../components/saveFile";
+import { useMessages } from "../../../i18n";
+import { useFormatGrant } from "../../access/users/grants";
+import { AnonymousReadForm } from "./AnonymousRead";
+import { GrantForm } from "./GrantRow";
+import { messages } from "./texts";
 
 type Entry = Schemas["AccessEntry"];
 type Reason = Schemas["AccessReason"];
 
-function TakeAway({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
-  const t = useTexts(texts);
-  const grantName = useGrantName();
+function RevokeButton({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
   const notifyDependents = useNotifyDependents();
   const remove = useMutation({
-    mutationFn: () => ask(api.DELETE("/v1/users/{name}/grants", { params: { path: { name } }, body: grant })),
+    mutationFn: () => unwrap(api.DELETE("/v1/users/{name}/grants", { params: { path: { name } }, body: grant })),
     onSuccess: (changed) => notifyDependents(name, changed?.dependents),
-    onError: notifyFailed,
+    onError: notifyError,
   });
   return (
     <Button
@@ -39,7 +39,7 @@ function TakeAway({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
       color="gray"
       loading={remove.isPending}
       onClick={() => remove.mutate()}
-      aria-label={t("remove_name", { name, role: grantName(grant) })}
+      aria-label={t("remove_name", { name, role: formatGrant(grant) })}
     >
       {t("remove")}
     </Button>
@@ -47,17 +47,17 @@ function TakeAway({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
 }
 
 // Who can read, reveal and publish here, and why. The node computes it.
-export default function Access({ app, isShared }: { app: string; isShared: boolean }) {
-  const t = useTexts(texts);
-  const grantName = useGrantName();
-  const may = useMay();
+export default function AccessTab({ app, isShared }: { app: string; isShared: boolean }) {
+  const t = useMessages(messages);
+  const formatGrant = useFormatGrant();
+  const can = useCan();
   const [environment, setEnvironment] = useState<string | null>(null);
-  const [typed, setTyped] = useState("");
-  const [config] = useDebouncedValue(typed.trim(), 300);
+  const [input, setInput] = useState("");
+  const [config] = useDebouncedValue(input.trim(), 300);
   const report = useQuery({
     queryKey: ["access", app, environment, config],
     queryFn: () =>
-      askAll((cursor) =>
+      fetchAllPages((cursor) =>
         api.GET("/v1/applications/{app}/access", {
           params: {
             path: { app },
@@ -67,21 +67,21 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       ),
     meta: dependsOn(["key"]),
   });
-  const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
-  const where = (permission: Schemas["Permission"]) =>
-    environments.filter((one) => may(permission, { environment: one, application: app }));
-  const mayGrant = may("manage_users", { application: app });
-  const users = useQuery({ ...usersQuery, enabled: mayGrant }).data;
+  const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
+  const allowedEnvironments = (permission: Schemas["Permission"]) =>
+    environments.filter((environment) => can(permission, { environment, application: app }));
+  const canGrant = can("manage_users", { application: app });
+  const users = useQuery({ ...usersQuery, enabled: canGrant }).data;
 
-  const why = (entry: Entry, { source, grant, team = "", group = "" }: Reason) =>
+  const formatReason = (entry: Entry, { source, grant, team = "", group = "" }: Reason) =>
     source === "own"
-      ? grantName(grant)
-      : t(source, { role: grantName(grant), team, group, creator: entry.created_by ?? "" });
-  const whyAnonymous = (entry: Entry) => t(entry.reasons.length === 0 ? "anonymous" : "is_open");
-  const mayRevoke = ({ source, grant }: Reason) =>
+      ? formatGrant(grant)
+      : t(source, { role: formatGrant(grant), team, group, creator: entry.created_by ?? "" });
+  const formatAnonymousReason = (entry: Entry) => t(entry.reasons.length === 0 ? "anonymous" : "is_open");
+  const canRevoke = ({ source, grant }: Reason) =>
     source === "own" &&
     grant.application === app &&
-    may("manage_users", { environment: grant.environment, application: app });
+    can("manage_users", { environment: grant.environment, application: app });
   const save = (entries: Entry[]) => {
     const head = ["application", "kind", "name", "description", "read", "reveal", "publish", "why"];
     const rows = entries.map((entry) => [
@@ -90,18 +90,18 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       entry.name,
       entry.description,
       ...[entry.read, entry.reveal, entry.publish].map((names) => names.join(", ")),
-      entry.kind === "anonymous" ? whyAnonymous(entry) : entry.reasons.map((reason) => why(entry, reason)).join("; "),
+      entry.kind === "anonymous" ? formatAnonymousReason(entry) : entry.reasons.map((reason) => formatReason(entry, reason)).join("; "),
     ]);
-    saveFile(`access-${app}.csv`, "text/csv;charset=utf-8", csvText([head, ...rows]));
+    saveFile(`access-${app}.csv`, "text/csv;charset=utf-8", toCsv([head, ...rows]));
   };
 
   const permissionColumn = (id: "read" | "reveal" | "publish"): Column<Entry> => ({
     id,
     title: t(id),
     width: "max(110px, 12vw)",
-    wide: true,
+    hideOnMobile: true,
     wrap: true,
-    sort: (entry) => -entry[id].length,
+    sortValue: (entry) => -entry[id].length,
     cell: (entry) => (
       <Group gap={4}>
         {environments
@@ -117,7 +117,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       id: "who",
       title: t("who"),
       width: "max(130px, 16vw)",
-      sort: (entry) => entry.name,
+      sortValue: (entry) => entry.name,
       cell: ({ name, description }) => (
         <>
           <Text size="sm" truncate title={name}>
@@ -135,10 +135,10 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       wrap: true,
       cell: (entry) =>
         entry.kind === "anonymous"
-          ? whyAnonymous(entry)
+          ? formatAnonymousReason(entry)
           : entry.reasons.map((reason) => (
               <div key={JSON.stringify(reason)}>
-                {why(entry, reason)} {mayRevoke(reason) && <TakeAway name={entry.name} grant={reason.grant} />}
+                {formatReason(entry, reason)} {canRevoke(reason) && <RevokeButton name={entry.name} grant={reason.grant} />}
               </div>
             )),
     },
@@ -149,13 +149,13 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
 
   return (
     <>
-      {mayGrant && users && <GrantRow app={app} users={users} environments={where("manage_users")} />}
-      {mayGrant && <AnonymousRead app={app} environments={where("manage_users")} />}
+      {canGrant && users && <GrantForm app={app} users={users} environments={allowedEnvironments("manage_users")} />}
+      {canGrant && <AnonymousReadForm app={app} environments={allowedEnvironments("manage_users")} />}
       <Group mb="xs">
         <Select
           aria-label={t("only_environment")}
           placeholder={t("every")}
-          data={where("inspect")}
+          data={allowedEnvironments("inspect")}
           value={environment}
           onChange={setEnvironment}
           clearable
@@ -164,8 +164,8 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
           <TextInput
             aria-label={t("only_config")}
             placeholder={t("only_config")}
-            value={typed}
-            onChange={(event) => setTyped(event.currentTarget.value)}
+            value={input}
+            onChange={(event) => setInput(event.currentTarget.value)}
           />
         )}
         <Button
@@ -178,7 +178,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
           {t("export")}
         </Button>
       </Group>
-      {report.error && <Failure error={report.error} retry={() => void report.refetch()} />}
+      {report.error && <ErrorAlert error={report.error} onRetry={() => void report.refetch()} />}
       {!report.data && !report.error && <Skeleton h={200} />}
       {report.data && <DataTable label={t("title")} columns={columns} rows={report.data} id={(entry) => entry.name} />}
     </>

@@ -2,17 +2,17 @@ import { useState, type FormEvent } from "react";
 import { Button, Group, MultiSelect, Select, Text } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { roleTexts, useRoleMeaning } from "../../access/roles";
-import { texts } from "./texts";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { roleMessages, useRoleDescription } from "../../access/roles";
+import { messages } from "./texts";
 
 const roles = ["viewer", "developer", "publisher", "secrets", "keys", "admin"] as const;
 type Role = (typeof roles)[number];
 
 // One role for several people in several environments, with one click.
-export function GrantRow({
+export function GrantForm({
   app,
   users,
   environments,
@@ -21,17 +21,17 @@ export function GrantRow({
   users: Schemas["User"][];
   environments: string[];
 }) {
-  const t = useTexts(texts);
-  const roleName = useTexts(roleTexts);
-  const meaning = useRoleMeaning();
-  const [people, setPeople] = useState<string[]>([]);
+  const t = useMessages(messages);
+  const roleName = useMessages(roleMessages);
+  const describeRole = useRoleDescription();
+  const [usernames, setUsernames] = useState<string[]>([]);
   const [role, setRole] = useState<Role>("developer");
-  const [where, setWhere] = useState<string[]>([]);
+  const [selectedEnvironments, setSelectedEnvironments] = useState<string[]>([]);
   const grant = useMutation({
     mutationFn: async () => {
-      for (const name of people) {
-        for (const environment of where.length > 0 ? where : [undefined])
-          await ask(
+      for (const name of usernames) {
+        for (const environment of selectedEnvironments.length > 0 ? selectedEnvironments : [undefined])
+          await unwrap(
             api.POST("/v1/users/{name}/grants", {
               params: { path: { name } },
               body: { role, application: app, environment },
@@ -39,37 +39,37 @@ export function GrantRow({
           );
       }
     },
-    onSuccess: () => setPeople([]),
+    onSuccess: () => setUsernames([]),
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
-    if (people.length > 0) grant.mutate();
+    if (usernames.length > 0) grant.mutate();
   };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Group align="end" gap="sm" mb="md">
         <MultiSelect
           label={t("people")}
-          placeholder={people.length === 0 ? t("people_advice") : undefined}
+          placeholder={usernames.length === 0 ? t("people_help") : undefined}
           data={users.map(({ name, display_name }) => ({
             value: name,
             label: display_name ? `${display_name} (${name})` : name,
           }))}
-          value={people}
-          onChange={setPeople}
+          value={usernames}
+          onChange={setUsernames}
           searchable
           flex="2 1 240px"
         />
         <Select
           label={t("role")}
-          data={roles.map((one) => ({ value: one, label: roleName(one) }))}
+          data={roles.map((role) => ({ value: role, label: roleName(role) }))}
           value={role}
           onChange={(value) => value && setRole(value as Role)}
           renderOption={({ option }) => (
             <div>
               <Text size="sm">{option.label}</Text>
               <Text size="xs" c="dimmed">
-                {meaning(option.value)}
+                {describeRole(option.value)}
               </Text>
             </div>
           )}
@@ -78,17 +78,17 @@ export function GrantRow({
         />
         <MultiSelect
           label={t("environments")}
-          placeholder={where.length === 0 ? t("every") : undefined}
+          placeholder={selectedEnvironments.length === 0 ? t("every") : undefined}
           data={environments}
-          value={where}
-          onChange={setWhere}
+          value={selectedEnvironments}
+          onChange={setSelectedEnvironments}
           flex="1 1 200px"
         />
-        <Button type="submit" loading={grant.isPending} disabled={people.length === 0}>
+        <Button type="submit" loading={grant.isPending} disabled={usernames.length === 0}>
           {t("add")}
         </Button>
       </Group>
-      {grant.error && <Failure error={grant.error} mb="md" />}
+      {grant.error && <ErrorAlert error={grant.error} mb="md" />}
     </form>
   );
 }

@@ -1,10 +1,10 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("application-access", {
+export const messages = defineMessages("application-access", {
   en: {
     title: "Permissions for this application",
     people: "Users",
-    people_advice: "Select one or more",
+    people_help: "Select one or more",
     role: "Role",
     environments: "Environments",
     every: "All environments",
@@ -24,7 +24,7 @@ export const texts = defineTexts("application-access", {
     anonymous: "The security.anonymous_read setting",
     is_open: "This application allows anonymous reads",
     open: "Allow anonymous reads in",
-    open_advice: "Applies to anyone who can reach a node. Secret and shared configs stay private.",
+    open_help: "Applies to anyone who can reach a node. Secret and shared configs stay private.",
     save: "Save",
     remove: "Revoke",
     remove_name: "Revoke {{role}} from {{name}}",
@@ -32,7 +32,7 @@ export const texts = defineTexts("application-access", {
   zh: {
     title: "此应用的权限",
     people: "用户",
-    people_advice: "可选择多人",
+    people_help: "可选择多人",
     role: "角色",
     environments: "环境",
     every: "所有环境",
@@ -52,7 +52,7 @@ export const texts = defineTexts("application-access", {
     anonymous: "security.anonymous_read 设置",
     is_open: "此应用允许匿名读取",
     open: "允许匿名读取的范围",
-    open_advice: "对所有能访问节点的人生效，不包括机密配置和共享配置。",
+    open_help: "对所有能访问节点的人生效，不包括机密配置和共享配置。",
     save: "保存",
     remove: "收回",
     remove_name: "收回 {{name}} 的“{{role}}”角色",

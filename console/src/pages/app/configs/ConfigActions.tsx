@@ -15,26 +15,26 @@ import {
 import { getRouteApi } from "@tanstack/react-router";
 
 import { encodePath } from "../../../api/client";
-import { useMay } from "../../../api/rights";
+import { useCan } from "../../../api/rights";
 import { MenuLink } from "../../../components/links";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
-import type { Matrix } from "./useMatrix";
-import { root } from "../../../api/root";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
+import type { ConfigMatrix } from "./useMatrix";
+import { basePath } from "../../../api/root";
 
 const route = getRouteApi("/apps/$app");
 
-const BackToTime = lazy(() => import("../../../rollback/BackToTime"));
-const DeleteApplication = lazy(() => import("./DeleteApplication"));
-const Import = lazy(() => import("../../../import/Import"));
-const NewConfig = lazy(() => import("./NewConfig"));
-const PublishDrafts = lazy(() => import("./PublishDrafts"));
-const Promote = lazy(() => import("../../../promote/Promote"));
+const PointInTimeRollbackDialog = lazy(() => import("../../../rollback/BackToTime"));
+const DeleteApplicationDialog = lazy(() => import("./DeleteApplication"));
+const ImportDialog = lazy(() => import("../../../import/Import"));
+const NewConfigDialog = lazy(() => import("./NewConfig"));
+const PublishDraftsDialog = lazy(() => import("./PublishDrafts"));
+const PromoteDialog = lazy(() => import("../../../promote/Promote"));
 
 // What can be done with the configs as a whole; beside the page's title.
-export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function ConfigActions({ app, matrix }: { app: string; matrix: ConfigMatrix }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const { cluster = "default" } = route.useSearch();
   const { environments, rows, drafts } = matrix;
   const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "back" | "promote" | "delete">();
@@ -42,11 +42,11 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
 
   const filled = environments.filter((environment) => rows.some((row) => row.cells[environment]?.config));
   const [from, to] = filled.slice(-2);
-  const mayDelete = may("manage_applications", { environment: "", application: app });
+  const canDelete = can("manage_applications", { environment: "", application: app });
 
   return (
     <>
-      {drafts.length > 0 && may("edit_draft", { application: app }) && (
+      {drafts.length > 0 && can("edit_draft", { application: app }) && (
         <Button
           variant="light"
           color="caution"
@@ -56,7 +56,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
           {t("drafts", { count: drafts.length })}
         </Button>
       )}
-      {(filled.length > 0 || mayDelete) && (
+      {(filled.length > 0 || canDelete) && (
         <Menu position="bottom-end">
           <Menu.Target>
             <ActionIcon variant="default" size="lg" aria-label={t("more")}>
@@ -64,7 +64,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {filled.length > 0 && environments.length > 1 && may("edit_draft", { application: app }) && (
+            {filled.length > 0 && environments.length > 1 && can("edit_draft", { application: app }) && (
               <Menu.Item leftSection={<IconArrowUpRight size={15} />} onClick={() => setDialog("promote")}>
                 {t("promote")}
               </Menu.Item>
@@ -81,7 +81,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
             <MenuLink to="/" search={{ application: app }} leftSection={<IconActivity size={15} />}>
               {t("recent_changes")}
             </MenuLink>
-            {may("edit_draft", { application: app }) && (
+            {can("edit_draft", { application: app }) && (
               <Menu.Item leftSection={<IconHistory size={15} />} onClick={() => setDialog("back")}>
                 {t("back_to_time")}
               </Menu.Item>
@@ -90,14 +90,14 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
               <Menu.Item
                 key={environment}
                 component="a"
-                href={`${root}/v1/export/${encodePath(environment)}/${encodePath(app)}`}
+                href={`${basePath}/v1/export/${encodePath(environment)}/${encodePath(app)}`}
                 download
                 leftSection={<IconDownload size={15} />}
               >
                 {t("export", { environment })}
               </Menu.Item>
             ))}
-            {mayDelete && (
+            {canDelete && (
               <>
                 <Menu.Divider />
                 <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
@@ -108,23 +108,23 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
           </Menu.Dropdown>
         </Menu>
       )}
-      {may("publish", { application: app }) && (
+      {can("publish", { application: app }) && (
         <Button variant="default" leftSection={<IconUpload size={16} />} onClick={() => setDialog("import")}>
           {t("import")}
         </Button>
       )}
-      {may("edit_draft", { application: app }) && (
+      {can("edit_draft", { application: app }) && (
         <Button leftSection={<IconPlus size={16} />} onClick={() => setDialog("new")}>
           {t("new")}
         </Button>
       )}
       <Suspense fallback={null}>
-        {dialog === "new" && <NewConfig app={app} matrix={matrix} cluster={cluster} close={close} />}
-        {dialog === "back" && <BackToTime application={app} close={close} />}
-        {dialog === "delete" && <DeleteApplication app={app} close={close} />}
-        {dialog === "import" && <Import app={app} close={close} />}
-        {dialog === "promote" && <Promote app={app} cluster={cluster} close={close} />}
-        {dialog === "drafts" && <PublishDrafts items={drafts} close={close} />}
+        {dialog === "new" && <NewConfigDialog app={app} matrix={matrix} cluster={cluster} onClose={close} />}
+        {dialog === "back" && <PointInTimeRollbackDialog application={app} onClose={close} />}
+        {dialog === "delete" && <DeleteApplicationDialog app={app} onClose={close} />}
+        {dialog === "import" && <ImportDialog app={app} onClose={close} />}
+        {dialog === "promote" && <PromoteDialog app={app} cluster={cluster} onClose={close} />}
+        {dialog === "drafts" && <PublishDraftsDialog items={drafts} onClose={close} />}
       </Suspense>
     </>
   );

@@ -13,52 +13,52 @@ import {
 import { IconArrowUpRight, IconFileCode, IconSearch, IconTrash } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useMay } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { useGroups } from "../values/useGroups";
+import { useCan } from "../../../api/rights";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { useConfigGroups } from "../values/useGroups";
 import { ValueTable } from "../values/ValueTable";
 import { rowId } from "./matrix";
-import { texts } from "./texts";
-import type { Matrix } from "./useMatrix";
+import { messages } from "./texts";
+import type { ConfigMatrix } from "./useMatrix";
 
 const route = getRouteApi("/apps/$app");
 
-const DeleteConfigs = lazy(() => import("./DeleteConfigs"));
-const Promote = lazy(() => import("../../../promote/Promote"));
+const DeleteConfigsDialog = lazy(() => import("./DeleteConfigs"));
+const PromoteDialog = lazy(() => import("../../../promote/Promote"));
 
-const nothing: ReadonlySet<string> = new Set();
+const emptySelection: ReadonlySet<string> = new Set();
 
 // The application's values, with their filters and the actions for selected configs.
-export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export function ConfigsTab({ app, matrix }: { app: string; matrix: ConfigMatrix }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const navigate = route.useNavigate();
   const { cluster = "default", only, q = "" } = route.useSearch();
-  const [typed, setTyped] = useState(q);
-  const text = useDeferredValue(typed.trim().toLowerCase());
-  const [selected, select] = useState(nothing);
+  const [input, setInput] = useState(q);
+  const text = useDeferredValue(input.trim().toLowerCase());
+  const [selected, select] = useState(emptySelection);
   const [dialog, setDialog] = useState<"delete" | "promote">();
-  const { rows, isReady, error, retry } = matrix;
-  const { environments, clusters, groups, shared } = useGroups(app, cluster, matrix);
-  const chosen = useMemo(() => rows.filter((row) => selected.has(rowId(row))), [rows, selected]);
+  const { rows, isReady, error, refetch } = matrix;
+  const { environments, clusters, groups, shared } = useConfigGroups(app, cluster, matrix);
+  const selection = useMemo(() => rows.filter((row) => selected.has(rowId(row))), [rows, selected]);
 
   const show = (search: { cluster?: string; only?: typeof only; q?: string }) =>
     void navigate({ search: (before) => ({ ...before, ...search }), replace: true });
   const filter = (value: string) => {
-    setTyped(value);
+    setInput(value);
     show({ q: value || undefined });
   };
   const switchTo = (value: string | null) => {
-    select(nothing);
+    select(emptySelection);
     show({ cluster: value === "default" ? undefined : (value ?? undefined) });
   };
   const closeDialog = () => setDialog(undefined);
 
-  if (error) return <Failure error={error} retry={retry} />;
+  if (error) return <ErrorAlert error={error} onRetry={refetch} />;
   if (!isReady) return <Skeleton h={240} />;
   const empty = rows.length === 0 && (
-    <EmptyState my="xl" icon={<IconFileCode size={36} />} title={t("empty")} description={t("empty_advice")} />
+    <EmptyState my="xl" icon={<IconFileCode size={36} />} title={t("empty")} description={t("empty_help")} />
   );
   if (empty && groups.length === 0) return empty;
 
@@ -71,10 +71,10 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
   return (
     <>
       {empty}
-      {shared.error && <Failure error={shared.error} retry={() => void shared.refetch()} mb="md" />}
+      {shared.error && <ErrorAlert error={shared.error} onRetry={() => void shared.refetch()} mb="md" />}
       <Group mb="md" gap="sm">
         <TextInput
-          value={typed}
+          value={input}
           onChange={(event) => filter(event.currentTarget.value)}
           placeholder={t("filter")}
           aria-label={t("filter")}
@@ -105,12 +105,12 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
       </Group>
       <ValueTable
         key={[cluster, ...environments].join("/")}
-        {...{ app, cluster, environments, groups, text, only, select }}
-        selected={may("edit_draft", { application: app }) ? selected : undefined}
+        {...{ app, cluster, environments, groups, text, only, onSelect: select }}
+        selected={can("edit_draft", { application: app }) ? selected : undefined}
       />
-      <ActionBar opened={chosen.length > 0} onClose={() => select(nothing)} aria-label={t("actions")}>
+      <ActionBar opened={selection.length > 0} onClose={() => select(emptySelection)} aria-label={t("actions")}>
         <Text size="sm" px="xs">
-          {t("selected", { count: chosen.length })}
+          {t("selected", { count: selection.length })}
         </Text>
         <Button
           size="xs"
@@ -120,7 +120,7 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
         >
           {t("promote")}
         </Button>
-        {may("remove", { application: app }) && (
+        {can("remove", { application: app }) && (
           <Button size="xs" variant="default" leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
             {t("delete")}
           </Button>
@@ -129,15 +129,15 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
       </ActionBar>
       <Suspense fallback={null}>
         {dialog === "promote" && (
-          <Promote app={app} cluster={cluster} configs={chosen.map(({ name }) => name)} close={closeDialog} />
+          <PromoteDialog app={app} cluster={cluster} configs={selection.map(({ name }) => name)} onClose={closeDialog} />
         )}
         {dialog === "delete" && (
-          <DeleteConfigs
+          <DeleteConfigsDialog
             app={app}
-            rows={chosen}
+            rows={selection}
             environments={environments}
-            close={closeDialog}
-            done={() => select(nothing)}
+            onClose={closeDialog}
+            onDeleted={() => select(emptySelection)}
           />
         )}
       </Suspense>

@@ -3,21 +3,21 @@ import { Alert, Anchor, Button, Group, List, Modal, Skeleton, Stack, Text, TextI
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { api, ask } from "../../../api/client";
+import { api, unwrap } from "../../../api/client";
 import { ApiError } from "../../../api/errors";
-import { useMay } from "../../../api/rights";
+import { useCan } from "../../../api/rights";
 import { emergencyHeader } from "../../../api/rules";
-import { useDependentText } from "../../../components/dependents";
-import { Failure } from "../../../components/Failure";
-import { notifyDone } from "../../../components/notify";
-import { defineTexts, useTexts } from "../../../i18n";
+import { useFormatDependent } from "../../../components/dependents";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess } from "../../../components/notify";
+import { defineMessages, useMessages } from "../../../i18n";
 
-const texts = defineTexts("delete_application", {
+const messages = defineMessages("delete_application", {
   en: {
     title: "Delete application {{app}}",
-    goes_with_it: "This also deletes",
+    also_deleted: "This also deletes",
     kept: "Not deleted: {{names}}",
-    advice: "The history is kept. A rollback can restore the configs, but nothing else.",
+    help: "The history is kept. A rollback can restore the configs, but nothing else.",
     in_use_one: "{{count}} instance would lose {{key}}",
     in_use_other: "{{count}} instances would lose {{key}}",
     may_have_more: "There may be more instances: a node did not respond, or just started.",
@@ -32,9 +32,9 @@ const texts = defineTexts("delete_application", {
   },
   zh: {
     title: "删除应用 {{app}}",
-    goes_with_it: "以下内容将一并删除",
+    also_deleted: "以下内容将一并删除",
     kept: "不会删除：{{names}}",
-    advice: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
+    help: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
     in_use_other: "{{count}} 个实例将失去 {{key}}",
     may_have_more: "可能还有更多实例：有节点未响应，或刚刚启动。",
     protected: "其配置所在的某个环境要求审批或分批发布，或处于封网时间。请先删除该环境中的配置。",
@@ -48,21 +48,21 @@ const texts = defineTexts("delete_application", {
 });
 
 // The rules of an environment, which an emergency bypasses.
-const isRule = (error: unknown) =>
+const isRuleViolation = (error: unknown) =>
   error instanceof ApiError &&
   ["change_request_required", "environment_frozen", "steps_cannot_delete"].includes(error.reason ?? "");
 
 // Shows all that goes with the application. The server refuses the deletion if there is more by then.
-export default function DeleteApplication({ app, close }: { app: string; close: () => void }) {
-  const t = useTexts(texts);
-  const textOf = useDependentText();
-  const may = useMay();
+export default function DeleteApplicationDialog({ app, onClose }: { app: string; onClose: () => void }) {
+  const t = useMessages(messages);
+  const formatDependent = useFormatDependent();
+  const can = useCan();
   const navigate = useNavigate();
-  const [typed, setTyped] = useState("");
+  const [input, setInput] = useState("");
   const [emergency, setEmergency] = useState<string>(); // its reason
   const isEmergency = emergency !== undefined;
   const send = (query: { dry_run?: boolean; previewed?: number }, reason: string | undefined) =>
-    ask(
+    unwrap(
       api.DELETE("/v1/applications/{app}", {
         params: { path: { app }, query: { with_configs: true, ...query } },
         headers: emergencyHeader(reason),
@@ -78,22 +78,22 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
   const remove = useMutation({
     mutationFn: (previewed: number) => send({ previewed }, emergency),
     onSuccess: () => {
-      notifyDone(t("done", { app }));
+      notifySuccess(t("done", { app }));
       return navigate({ to: "/apps" });
     },
     onError: () => preview.refetch(),
   });
-  const shown = preview.error ? undefined : preview.data;
+  const previewData = preview.error ? undefined : preview.data;
   const error = preview.error ?? remove.error;
-  const isRefused = isRule(error);
-  const deleted = shown?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
-  const kept = shown?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
+  const isRejected = isRuleViolation(error);
+  const deleted = previewData?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
+  const retained = previewData?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
   const warnings = [
-    ...(shown?.in_use ?? []).map(({ address: key, instances }) => t("in_use", { key, count: instances })),
-    ...(shown?.may_have_more_instances ? [t("may_have_more")] : []),
+    ...(previewData?.in_use ?? []).map(({ address, instances }) => t("in_use", { key: address, count: instances })),
+    ...(previewData?.may_have_more_instances ? [t("may_have_more")] : []),
   ];
   return (
-    <Modal opened onClose={close} title={t("title", { app })} size="lg">
+    <Modal opened onClose={onClose} title={t("title", { app })} size="lg">
       <Stack gap="md" style={{ overflowWrap: "anywhere" }}>
         {preview.isLoading && <Skeleton h={120} />}
         {warnings.length > 0 && (
@@ -104,24 +104,24 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
         {deleted.length > 0 && (
           <div>
             <Text size="sm" fw={600} mb={4}>
-              {t("goes_with_it")}
+              {t("also_deleted")}
             </Text>
-            <List size="sm" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={t("goes_with_it")}>
-              {deleted.map(textOf).map((line) => (
+            <List size="sm" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={t("also_deleted")}>
+              {deleted.map(formatDependent).map((line) => (
                 <List.Item key={line}>{line}</List.Item>
               ))}
             </List>
           </div>
         )}
-        {kept.length > 0 && <Text size="sm">{t("kept", { names: kept.map(textOf).join(", ") })}</Text>}
+        {retained.length > 0 && <Text size="sm">{t("kept", { names: retained.map(formatDependent).join(", ") })}</Text>}
         <Text size="sm" c="dimmed">
-          {t("advice")}
+          {t("help")}
         </Text>
-        {error && !isRefused && <Failure error={error} />}
-        {isRefused && !isEmergency && (
+        {error && !isRejected && <ErrorAlert error={error} />}
+        {isRejected && !isEmergency && (
           <Alert py="xs">
             {t("protected")}
-            {may("emergency", { application: app }) && (
+            {can("emergency", { application: app }) && (
               <Anchor component="button" size="sm" display="block" mt={4} onClick={() => setEmergency("")}>
                 {t("emergency")}
               </Anchor>
@@ -137,16 +137,16 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
             onChange={(event) => setEmergency(event.currentTarget.value)}
           />
         )}
-        <TextInput label={t("confirm")} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
+        <TextInput label={t("confirm")} value={input} onChange={(event) => setInput(event.currentTarget.value)} />
         <Group justify="end">
-          <Button variant="default" onClick={close}>
+          <Button variant="default" onClick={onClose}>
             {t("cancel")}
           </Button>
           <Button
             color="caution"
-            disabled={!shown || typed !== app || emergency?.trim() === ""}
+            disabled={!previewData || input !== app || emergency?.trim() === ""}
             loading={remove.isPending}
-            onClick={() => shown && remove.mutate(shown.revision)}
+            onClick={() => previewData && remove.mutate(previewData.revision)}
           >
             {t("delete")}
           </Button>

@@ -3,64 +3,64 @@ import { Button, Checkbox, Group, List, Modal, Stack, Text } from "@mantine/core
 import { useMutation } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { openRequest } from "../../../api/changeRequests";
-import { api, ask } from "../../../api/client";
-import { parseKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { useRules } from "../../../api/rules";
+import { createChangeRequest } from "../../../api/changeRequests";
+import { api, unwrap } from "../../../api/client";
+import { parseAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { usePublishRules } from "../../../api/rules";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { announceCommit } from "./announce";
-import { texts } from "./changeTexts";
-import { rowId, type Row } from "./matrix";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { notifyCommitted } from "./announce";
+import { messages } from "./changeTexts";
+import { rowId, type MatrixRow } from "./matrix";
 
 interface Props {
   app: string;
-  rows: Row[];
+  rows: MatrixRow[];
   environments: string[];
-  close: () => void;
-  done: () => void;
+  onClose: () => void;
+  onDeleted: () => void;
 }
 
 // From the environments that are ticked here; none is beforehand. Where changes need approvals, by a change request.
-export default function DeleteConfigs({ app, rows, environments, close, done }: Props) {
-  const t = useTexts(texts);
-  const may = useMay();
+export default function DeleteConfigsDialog({ app, rows, environments, onClose, onDeleted }: Props) {
+  const t = useMessages(messages);
+  const can = useCan();
   const navigate = useNavigate();
-  const rulesOf = useRules();
+  const getRules = usePublishRules();
   const [from, setFrom] = useState<string[]>([]);
   const configsIn = (environment: string) => rows.flatMap((row) => row.cells[environment]?.config ?? []);
-  const offered = environments.filter(
-    (environment) => configsIn(environment).length > 0 && may("remove", { environment, application: app }),
+  const available = environments.filter(
+    (environment) => configsIn(environment).length > 0 && can("remove", { environment, application: app }),
   );
-  const needsRequest = from.some((environment) => rulesOf(environment, app).isBlocked);
-  const chosen = from.flatMap(configsIn);
-  const configs = chosen.map(({ address, revision }) => ({ address, delete: true, if_match: revision }));
+  const needsRequest = from.some((environment) => getRules(environment, app).isBlocked);
+  const selected = from.flatMap(configsIn);
+  const configs = selected.map(({ address, revision }) => ({ address, delete: true, if_match: revision }));
 
   const remove = useMutation({
     mutationFn: () =>
-      ask(
+      unwrap(
         api.POST("/v1/configs", {
           body: { configs },
         }),
       ),
     onSuccess: ({ revision, published }) => {
-      announceCommit("deleted", revision, published.length);
-      done();
-      close();
+      notifyCommitted("deleted", revision, published.length);
+      onDeleted();
+      onClose();
     },
   });
 
-  const names = chosen.map(({ address }) => parseKey(address).name).join(", ");
+  const names = selected.map(({ address }) => parseAddress(address).name).join(", ");
   const request = useMutation({
-    mutationFn: () => openRequest(`${t("delete_title")}: ${names.slice(0, 60)}`, "", configs),
+    mutationFn: () => createChangeRequest(`${t("delete_title")}: ${names.slice(0, 60)}`, "", configs),
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
   });
   const error = remove.error ?? request.error;
 
   return (
-    <Modal opened onClose={close} title={t("delete_title")}>
+    <Modal opened onClose={onClose} title={t("delete_title")}>
       <Stack gap="md">
         <List
           size="sm"
@@ -74,9 +74,9 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
           ))}
           {rows.length > 100 && <List.Item>…</List.Item>}
         </List>
-        <Checkbox.Group label={t("delete_where")} value={from} onChange={setFrom}>
+        <Checkbox.Group label={t("delete_environments")} value={from} onChange={setFrom}>
           <Group mt="xs" gap="lg">
-            {offered.map((environment) => (
+            {available.map((environment) => (
               <Checkbox
                 key={environment}
                 value={environment}
@@ -90,11 +90,11 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
           </Group>
         </Checkbox.Group>
         <Text size="sm" c="dimmed">
-          {t("delete_advice")}
+          {t("delete_help")}
         </Text>
-        {error && <Failure error={error} />}
+        {error && <ErrorAlert error={error} />}
         <Group justify="end">
-          <Button variant="default" onClick={close}>
+          <Button variant="default" onClick={onClose}>
             {t("cancel")}
           </Button>
           {needsRequest ? (
@@ -111,9 +111,9 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
               color="caution"
               onClick={() => remove.mutate()}
               loading={remove.isPending}
-              disabled={chosen.length === 0}
+              disabled={selected.length === 0}
             >
-              {chosen.length === 0 ? t("remove") : t("delete", { count: chosen.length, environments: from.join(", ") })}
+              {selected.length === 0 ? t("remove") : t("delete", { count: selected.length, environments: from.join(", ") })}
             </Button>
           )}
         </Group>

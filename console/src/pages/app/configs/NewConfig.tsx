@@ -3,24 +3,24 @@ import { Autocomplete, Button, Group, Modal, Select, Stack, TextInput } from "@m
 import { useMutation } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { api, ask } from "../../../api/client";
-import { linkTo } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { defineTexts, useTexts } from "../../../i18n";
-import { formatOf } from "../../config/formats";
-import { clustersOf } from "./matrix";
-import type { Matrix } from "./useMatrix";
+import { api, unwrap } from "../../../api/client";
+import { configRouteParams } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { ErrorAlert } from "../../../components/Failure";
+import { defineMessages, useMessages } from "../../../i18n";
+import { detectFormat } from "../../config/formats";
+import { listClusters } from "./matrix";
+import type { ConfigMatrix } from "./useMatrix";
 
-const texts = defineTexts("new-config", {
+const messages = defineMessages("new-config", {
   en: {
     title: "New config",
     name: "Name",
-    name_advice: "Include the extension. Apollo calls this a namespace, and Nacos a Data ID.",
+    name_help: "Include the extension. Apollo calls this a namespace, and Nacos a Data ID.",
     format: "Format",
     environment: "Environment",
     cluster: "Cluster",
-    cluster_advice: "Keep “default” unless this config is for one site only",
+    cluster_help: "Keep “default” unless this config is for one site only",
     exists: "A config with this name already exists in {{environment}}.",
     create: "Create and edit",
     cancel: "Cancel",
@@ -29,11 +29,11 @@ const texts = defineTexts("new-config", {
   zh: {
     title: "新建配置",
     name: "名称",
-    name_advice: "包含扩展名。相当于 Apollo 的 Namespace、Nacos 的 Data ID。",
+    name_help: "包含扩展名。相当于 Apollo 的 Namespace、Nacos 的 Data ID。",
     format: "格式",
     environment: "环境",
     cluster: "集群",
-    cluster_advice: "某个机房专用的配置；其他机房使用 default",
+    cluster_help: "某个机房专用的配置；其他机房使用 default",
     exists: "{{environment}} 环境中已有同名配置。",
     create: "创建并编辑",
     cancel: "取消",
@@ -53,50 +53,50 @@ const formats = {
 type Format = keyof typeof formats;
 
 // Creates an empty draft and opens the editor. Clients see nothing before the draft is published.
-export default function NewConfig({
+export default function NewConfigDialog({
   app,
   matrix,
-  cluster: given,
-  close,
+  cluster: initialCluster,
+  onClose,
 }: {
   app: string;
-  matrix: Matrix;
+  matrix: ConfigMatrix;
   cluster: string;
-  close: () => void;
+  onClose: () => void;
 }) {
-  const t = useTexts(texts);
-  const may = useMay();
+  const t = useMessages(messages);
+  const can = useCan();
   const navigate = useNavigate();
   const environments = matrix.environments.filter((environment) =>
-    may("edit_draft", { environment, application: app }),
+    can("edit_draft", { environment, application: app }),
   );
   const [name, setName] = useState("");
-  const [chosenFormat, setFormat] = useState<Format>();
+  const [selectedFormat, setFormat] = useState<Format>();
   const [env, setEnv] = useState(environments[0] ?? "");
-  const [cluster, setCluster] = useState(given);
-  const format = chosenFormat ?? formatOf(name);
+  const [cluster, setCluster] = useState(initialCluster);
+  const format = selectedFormat ?? detectFormat(name);
   const exists = matrix.rows.some((row) => row.cluster === cluster && row.name === name.trim() && row.cells[env]);
 
   const create = useMutation({
     mutationFn: async () => {
       const key = { env, app, cluster: cluster.trim() || "default", name: name.trim() };
       const params = { path: { ...key }, query: { format, empty: true }, header: { "If-None-Match": "*" as const } };
-      await ask(api.PUT("/v1/drafts/{env}/{app}/{cluster}/{name}", { params, body: "", bodySerializer: String }));
-      await navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(key) });
+      await unwrap(api.PUT("/v1/drafts/{env}/{app}/{cluster}/{name}", { params, body: "", bodySerializer: String }));
+      await navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(key) });
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (name.trim() && !exists) create.mutate();
   };
 
   return (
-    <Modal opened onClose={close} title={t("title")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("title")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           <TextInput
             label={t("name")}
-            description={t("name_advice")}
+            description={t("name_help")}
             placeholder="application.yaml"
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
@@ -123,14 +123,14 @@ export default function NewConfig({
           </Group>
           <Autocomplete
             label={t("cluster")}
-            description={t("cluster_advice")}
-            data={clustersOf(matrix.rows)}
+            description={t("cluster_help")}
+            data={listClusters(matrix.rows)}
             value={cluster}
             onChange={setCluster}
           />
-          {create.error && <Failure error={create.error} />}
+          {create.error && <ErrorAlert error={create.error} />}
           <Group justify="end" mt="xs">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={create.isPending} disabled={!name.trim() || exists}>

@@ -3,40 +3,40 @@ import { Alert, Badge, Box, Button, Checkbox, Group, Modal, Skeleton, Stack, Tex
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { openRequest } from "../../../api/changeRequests";
-import { api, ask } from "../../../api/client";
+import { createChangeRequest } from "../../../api/changeRequests";
+import { api, unwrap } from "../../../api/client";
 import { readDraft, readPublished } from "../../../api/contents";
-import { parseKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { useRules } from "../../../api/rules";
+import { parseAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { usePublishRules } from "../../../api/rules";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
-import { StepsNotice, useFollowRollout } from "../../../components/gray/rollouts";
-import { Time } from "../../../components/Time";
-import { Difference } from "../../../editor/Difference";
-import { useTexts } from "../../../i18n";
-import { announceCommit } from "./announce";
-import type { Drafted } from "./matrix";
-import { texts } from "./changeTexts";
+import { ErrorAlert } from "../../../components/Failure";
+import { StepsNotice, useAnnounceRollout } from "../../../components/gray/rollouts";
+import { RelativeTime } from "../../../components/Time";
+import { Diff } from "../../../editor/Difference";
+import { useMessages } from "../../../i18n";
+import { notifyCommitted } from "./announce";
+import type { DraftItem } from "./matrix";
+import { messages } from "./changeTexts";
 
-function DraftDifference({ draft, config }: Drafted) {
-  const t = useTexts(texts);
-  const key = parseKey(draft.address);
+function DraftDiff({ draft, config }: DraftItem) {
+  const t = useMessages(messages);
+  const address = parseAddress(draft.address);
   const both = useQuery({
     queryKey: ["draft and published", draft.address, draft.revision, config?.revision],
-    queryFn: () => Promise.all([config ? readPublished(key) : null, readDraft(key)]),
+    queryFn: () => Promise.all([config ? readPublished(address) : null, readDraft(address)]),
     staleTime: Infinity,
     meta: { live: false },
   });
-  if (both.error) return <Failure error={both.error} />;
+  if (both.error) return <ErrorAlert error={both.error} />;
   if (!both.data) return <Skeleton h={80} />;
   const [published, saved] = both.data;
   return (
-    <Difference
+    <Diff
       before={published?.content ?? ""}
       after={saved?.content ?? ""}
       format={draft.format}
-      beforeLabel={{ name: config ? t("published_version", { version: config.release }) : t("nothing_published") }}
+      beforeLabel={{ name: config ? t("published_release", { version: config.release }) : t("nothing_published") }}
       afterLabel={{ name: t("draft_of", { author: draft.author }) }}
       height="22rem"
     />
@@ -44,33 +44,33 @@ function DraftDifference({ draft, config }: Drafted) {
 }
 
 // What was looked at: a draft that is saved again meanwhile is not ticked any more.
-const idOf = ({ draft, config }: Drafted) => `${draft.address}@${draft.revision}@${config?.revision ?? 0}`;
+const draftId = ({ draft, config }: DraftItem) => `${draft.address}@${draft.revision}@${config?.revision ?? 0}`;
 
 // Several drafts become live together, in one revision, or none does; at once, or when others have approved it.
-export default function PublishDrafts({ items, close }: { items: Drafted[]; close: () => void }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export default function PublishDraftsDialog({ items, onClose }: { items: DraftItem[]; onClose: () => void }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const navigate = useNavigate();
-  const rulesOf = useRules();
-  const followRollout = useFollowRollout();
-  const mayOn = (permission: "publish" | "edit_draft", { draft }: Drafted) => {
-    const { env, app } = parseKey(draft.address);
-    return may(permission, { environment: env, application: app });
+  const getRules = usePublishRules();
+  const announceRollout = useAnnounceRollout();
+  const hasPermission = (permission: "publish" | "edit_draft", { draft }: DraftItem) => {
+    const { env, app } = parseAddress(draft.address);
+    return can(permission, { environment: env, application: app });
   };
-  const isAllowed = (item: Drafted) => mayOn("publish", item) || mayOn("edit_draft", item);
+  const isAllowed = (item: DraftItem) => hasPermission("publish", item) || hasPermission("edit_draft", item);
   // Drafts of a second environment are published only if the user selects them.
-  const isOneEnvironment = new Set(items.map(({ draft }) => parseKey(draft.address).env)).size === 1;
-  const [ticked, setTicked] = useState<ReadonlySet<string>>(
-    () => new Set(isOneEnvironment ? items.filter(isAllowed).map(idOf) : []),
+  const isOneEnvironment = new Set(items.map(({ draft }) => parseAddress(draft.address).env)).size === 1;
+  const [checked, setChecked] = useState<ReadonlySet<string>>(
+    () => new Set(isOneEnvironment ? items.filter(isAllowed).map(draftId) : []),
   );
   const [comment, setComment] = useState("");
-  const chosen = items.filter((item) => ticked.has(idOf(item)));
-  const targets = [...new Set(chosen.map(({ draft }) => parseKey(draft.address).env))];
-  const needsRequest = chosen.some((item) => {
-    const key = parseKey(item.draft.address);
-    return !mayOn("publish", item) || rulesOf(key.env, key.app).isBlocked;
+  const selected = items.filter((item) => checked.has(draftId(item)));
+  const targets = [...new Set(selected.map(({ draft }) => parseAddress(draft.address).env))];
+  const needsRequest = selected.some((item) => {
+    const address = parseAddress(item.draft.address);
+    return !hasPermission("publish", item) || getRules(address.env, address.app).isBlocked;
   });
-  const configs = chosen.map(({ draft, config }) => ({
+  const configs = selected.map(({ draft, config }) => ({
     address: draft.address,
     draft_revision: draft.revision,
     if_match: config?.revision ?? 0,
@@ -78,38 +78,38 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
 
   const publish = useMutation({
     mutationFn: () =>
-      ask(api.POST("/v1/configs", { params: { query: { comment: comment || undefined } }, body: { configs } })),
+      unwrap(api.POST("/v1/configs", { params: { query: { comment: comment || undefined } }, body: { configs } })),
     onSuccess: ({ revision, published, rollout }) => {
-      if (!rollout) announceCommit("published", revision, published.length);
-      followRollout({ rollout, published });
-      close();
+      if (!rollout) notifyCommitted("published", revision, published.length);
+      announceRollout({ rollout, published });
+      onClose();
     },
   });
-  const names = chosen.map(({ draft }) => parseKey(draft.address).name).join(", ");
+  const names = selected.map(({ draft }) => parseAddress(draft.address).name).join(", ");
   const request = useMutation({
-    mutationFn: () => openRequest(comment.trim() || names.slice(0, 100), "", configs),
+    mutationFn: () => createChangeRequest(comment.trim() || names.slice(0, 100), "", configs),
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
   });
   const error = publish.error ?? request.error;
   const toggle = (id: string) => {
-    const next = new Set(ticked);
+    const next = new Set(checked);
     if (!next.delete(id)) next.add(id);
-    setTicked(next);
+    setChecked(next);
   };
 
   return (
-    <Modal opened onClose={close} title={t("publish_title")} size="min(70rem, 95vw)" centered={false}>
+    <Modal opened onClose={onClose} title={t("publish_title")} size="min(70rem, 95vw)" centered={false}>
       <Stack gap="lg">
         {items.map((item) => {
           const { draft, config } = item;
-          const { env, cluster, name } = parseKey(draft.address);
+          const { env, cluster, name } = parseAddress(draft.address);
           return (
             <Box key={draft.address} component="section" aria-label={`${env} ${name}`}>
               <Group gap="xs" mb={6} wrap="nowrap">
                 <Checkbox
-                  checked={ticked.has(idOf(item))}
+                  checked={checked.has(draftId(item))}
                   disabled={!isAllowed(item)}
-                  onChange={() => toggle(idOf(item))}
+                  onChange={() => toggle(draftId(item))}
                   aria-label={t("tick", { name, environment: env })}
                 />
                 <EnvironmentBadge name={env} />
@@ -118,18 +118,18 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
                   {name}
                 </Text>
                 <Text size="xs" c="dimmed" className="ellipsis">
-                  {draft.author} · <Time at={draft.time} />
+                  {draft.author} · <RelativeTime at={draft.time} />
                 </Text>
                 {config && draft.base_release < config.release && (
                   <Badge color="caution">{t("old_base", { version: draft.base_release })}</Badge>
                 )}
               </Group>
-              {config?.secret ? <Alert py="xs">{t("secret_hidden")}</Alert> : <DraftDifference {...item} />}
+              {config?.secret ? <Alert py="xs">{t("secret_hidden")}</Alert> : <DraftDiff {...item} />}
             </Box>
           );
         })}
-        <StepsNotice environments={targets} apps={chosen.map(({ draft }) => parseKey(draft.address).app)} />
-        {error && <Failure error={error} />}
+        <StepsNotice environments={targets} apps={selected.map(({ draft }) => parseAddress(draft.address).app)} />
+        {error && <ErrorAlert error={error} />}
         <Group
           justify="end"
           align="end"
@@ -157,10 +157,10 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
             {t("open_request")}
           </Button>
           {!needsRequest && (
-            <Button onClick={() => publish.mutate()} loading={publish.isPending} disabled={chosen.length === 0}>
-              {chosen.length === 0
+            <Button onClick={() => publish.mutate()} loading={publish.isPending} disabled={selected.length === 0}>
+              {selected.length === 0
                 ? t("publish")
-                : t("publish_to", { count: chosen.length, environments: targets.join(", ") })}
+                : t("publish_to", { count: selected.length, environments: targets.join(", ") })}
             </Button>
           )}
         </Group>

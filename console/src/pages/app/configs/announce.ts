@@ -1,16 +1,16 @@
-import { api, ask } from "../../../api/client";
-import { notifyDone, notifyFailed } from "../../../components/notify";
+import { api, unwrap } from "../../../api/client";
+import { notifySuccess, notifyError } from "../../../components/notify";
 import { translate } from "../../../i18n";
-import { texts } from "./changeTexts";
+import { messages } from "./changeTexts";
 
-const t = translate(texts);
+const t = translate(messages);
 
-const takeBack = (revision: number) =>
-  ask(api.POST("/v1/revisions/{revision}/rollback", { params: { path: { revision } } })).then(
-    () => notifyDone(t("taken_back")),
-    notifyFailed,
+const undoRevision = (revision: number) =>
+  unwrap(api.POST("/v1/revisions/{revision}/rollback", { params: { path: { revision } } })).then(
+    () => notifySuccess(t("undone")),
+    notifyError,
   );
 
 // One line that says what a commit has done; it can be taken back whole.
-export const announceCommit = (what: "published" | "deleted", revision: number, count: number) =>
-  notifyDone(t(what, { count }), { label: t("take_back"), act: () => void takeBack(revision) });
+export const notifyCommitted = (action: "published" | "deleted", revision: number, count: number) =>
+  notifySuccess(t(action, { count }), { label: t("undo"), onClick: () => void undoRevision(revision) });

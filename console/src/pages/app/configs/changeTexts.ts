@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("changes", {
+export const messages = defineMessages("changes", {
   en: {
     publish_title: "Publish drafts",
     publish: "Publish",
@@ -8,7 +8,7 @@ export const texts = defineTexts("changes", {
     publish_to_other: "Publish {{count}} configs to {{environments}}",
     open_request: "Open a change request",
     one_environment: "A change request can only cover one environment",
-    published_version: "Release {{version}}",
+    published_release: "Release {{version}}",
     nothing_published: "Nothing published",
     draft_of: "Draft by {{author}}",
     old_base: "based on release {{version}}",
@@ -20,12 +20,12 @@ export const texts = defineTexts("changes", {
     published_other: "{{count}} configs published",
     deleted_one: "{{count}} config deleted",
     deleted_other: "{{count}} configs deleted",
-    take_back: "Undo",
-    taken_back: "Change undone",
+    undo: "Undo",
+    undone: "Change undone",
 
     delete_title: "Delete configs",
-    delete_where: "Environments",
-    delete_advice:
+    delete_environments: "Environments",
+    delete_help:
       "Applications will no longer be able to read these configs. Their history is kept, so you can undo this.",
     delete_one: "Delete {{count}} config from {{environments}}",
     delete_other: "Delete {{count}} configs from {{environments}}",
@@ -38,7 +38,7 @@ export const texts = defineTexts("changes", {
     publish_to_other: "发布 {{count}} 个配置到 {{environments}}",
     open_request: "提交变更申请",
     one_environment: "一个变更申请只能包含同一环境的配置",
-    published_version: "版本 {{version}}",
+    published_release: "版本 {{version}}",
     nothing_published: "尚未发布",
     draft_of: "{{author}} 的草稿",
     old_base: "基于版本 {{version}}",
@@ -48,12 +48,12 @@ export const texts = defineTexts("changes", {
 
     published_other: "已发布 {{count}} 个配置",
     deleted_other: "已删除 {{count}} 个配置",
-    take_back: "撤销",
-    taken_back: "已撤销此次变更",
+    undo: "撤销",
+    undone: "已撤销此次变更",
 
     delete_title: "删除配置",
-    delete_where: "环境",
-    delete_advice: "删除后，程序将读不到这些配置。发布历史会保留，删除可以撤销。",
+    delete_environments: "环境",
+    delete_help: "删除后，程序将读不到这些配置。发布历史会保留，删除可以撤销。",
     delete_other: "从 {{environments}} 删除 {{count}} 个配置",
     remove: "删除",
     cancel: "取消",

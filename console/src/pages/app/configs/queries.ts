@@ -1,15 +1,15 @@
-import { api, askAll } from "../../../api/client";
+import { api, fetchAllPages } from "../../../api/client";
 import { dependsOn } from "../../../api/dependencies";
 
 export const configsQuery = (application: string) => ({
   queryKey: ["configs", { application }],
   queryFn: () =>
-    askAll((cursor) => api.GET("/v1/configs", { params: { query: { application, limit: 1000, cursor } } })),
+    fetchAllPages((cursor) => api.GET("/v1/configs", { params: { query: { application, limit: 1000, cursor } } })),
   meta: dependsOn(["config"], { app: application }),
 });
 
 export const draftsQuery = (application: string) => ({
   queryKey: ["drafts", { application }],
-  queryFn: () => askAll((cursor) => api.GET("/v1/drafts", { params: { query: { application, limit: 1000, cursor } } })),
+  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/drafts", { params: { query: { application, limit: 1000, cursor } } })),
   meta: dependsOn(["config"], { app: application }),
 });

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("matrix", {
+export const messages = defineMessages("matrix", {
   en: {
     recent_changes: "Recent changes",
     back_to_time: "Restore to a point in time",
@@ -12,7 +12,7 @@ export const texts = defineTexts("matrix", {
     show: "Show",
 
     empty: "No configs yet",
-    empty_advice:
+    empty_help:
       "A config is a file that the application reads, such as application.yaml. Each environment has its own copy.",
     new: "New config",
     import: "Import",
@@ -41,7 +41,7 @@ export const texts = defineTexts("matrix", {
     show: "显示",
 
     empty: "还没有配置",
-    empty_advice: "配置是应用读取的文件，例如 application.yaml，在每个环境中内容可以不同。",
+    empty_help: "配置是应用读取的文件，例如 application.yaml，在每个环境中内容可以不同。",
     new: "新建配置",
     import: "导入",
     more: "更多",

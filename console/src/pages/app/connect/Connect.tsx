@@ -3,32 +3,32 @@ import { Alert, Button, Group, NativeSelect, Stack, Tabs, Text, Title } from "@m
 import { skipToken, useMutation, useQuery } from "@tanstack/react-query";
 import { IconKey } from "@tabler/icons-react";
 
-import { api, ask, type Schemas } from "../../../api/client";
+import { api, unwrap, type Schemas } from "../../../api/client";
 import { readPublished } from "../../../api/contents";
-import { parseKey } from "../../../api/keys";
-import { environmentsQuery, useMay } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { useSecrets } from "../../../components/ShownOnce";
-import { language, useTexts } from "../../../i18n";
-import { entriesOf } from "../../config/table/entries";
+import { parseAddress } from "../../../api/keys";
+import { environmentsQuery, useCan } from "../../../api/rights";
+import { ErrorAlert } from "../../../components/Failure";
+import { useOneTimeSecrets } from "../../../components/ShownOnce";
+import { getLanguage, useMessages } from "../../../i18n";
+import { parseEntries } from "../../config/table/entries";
 import { configsQuery } from "../configs/queries";
-import { NewKeysShown } from "../keys/NewKeysShown";
-import { FirstRequest } from "./FirstRequest";
-import { fill, isPlain, obstacleOf, sections, stemOf, written } from "./guide";
-import { Lines } from "./Lines";
-import { Refusals } from "./Refusals";
-import { texts } from "./texts";
-import { root } from "../../../api/root";
+import { NewKeySecrets } from "../keys/NewKeysShown";
+import { ConnectionStatus } from "./FirstRequest";
+import { renderSnippet, isShellSafe, findBlocker, guideSections, fileStem, placeholders } from "./guide";
+import { GuideBlocks } from "./Lines";
+import { DeniedRequests } from "./Refusals";
+import { messages } from "./texts";
+import { basePath } from "../../../api/root";
 
 // A key that the config has, so that the pasted program prints a value. Secret configs are not read for this.
-function useKeyOf(config: Schemas["Config"] | undefined): string | undefined {
+function useSampleKey(config: Schemas["Config"] | undefined): string | undefined {
   const { data } = useQuery({
     queryKey: ["first key", config?.address, config?.revision],
     queryFn:
       config && !config.secret
         ? async () => {
-            const text = await readPublished(parseKey(config.address));
-            const entries = await entriesOf(text?.content ?? "", config.format);
+            const text = await readPublished(parseAddress(config.address));
+            const entries = await parseEntries(text?.content ?? "", config.format);
             return entries.find(({ key }) => /^[a-z][\w.-]*$/i.test(key))?.key ?? null;
           }
         : skipToken,
@@ -39,46 +39,46 @@ function useKeyOf(config: Schemas["Config"] | undefined): string | undefined {
 }
 
 // All that a program needs to read its first config, ready to paste.
-export default function Connect({ app }: { app: string }) {
-  const t = useTexts(texts);
-  const may = useMay();
-  const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
+export default function ConnectTab({ app }: { app: string }) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
   const configs = useQuery(configsQuery(app)).data;
-  const [chosen, setChosen] = useState<string>();
+  const [selected, setSelected] = useState<string>();
   const environment =
-    chosen ?? environments.find((one) => configs?.some((each) => each.environment === one)) ?? environments[0] ?? "";
-  const offered = (configs ?? []).filter(
-    (one) => one.environment === environment && one.cluster === "default" && isPlain(one.name),
+    selected ?? environments.find((environment) => configs?.some((config) => config.environment === environment)) ?? environments[0] ?? "";
+  const available = (configs ?? []).filter(
+    (config) => config.environment === environment && config.cluster === "default" && isShellSafe(config.name),
   );
-  const [chosenConfig, setChosenConfig] = useState<string>();
+  const [selectedConfig, setSelectedConfig] = useState<string>();
   const config =
-    offered.find(({ name }) => name === chosenConfig) ??
-    offered.find(({ name }) => stemOf(name) === "application") ??
-    offered.find(({ name }) => stemOf(name)) ??
-    offered[0];
-  const place = {
-    server: new URL(window.location.origin + root),
+    available.find(({ name }) => name === selectedConfig) ??
+    available.find(({ name }) => fileStem(name) === "application") ??
+    available.find(({ name }) => fileStem(name)) ??
+    available[0];
+  const snippetParams = {
+    server: new URL(window.location.origin + basePath),
     environment,
     application: app,
-    config: config?.name ?? written.config,
-    key: useKeyOf(config) ?? written.key,
+    config: config?.name ?? placeholders.config,
+    key: useSampleKey(config) ?? placeholders.key,
   };
-  const guide = sections(language());
+  const guide = guideSections(getLanguage());
 
-  const { secrets, show, done } = useSecrets();
+  const { secrets, show, onDismiss } = useOneTimeSecrets();
   const key = useMutation({
     mutationFn: () =>
-      ask(api.POST("/v1/keys", { body: { application: app, environment, description: t("key_description") } })),
-    onSuccess: (made) =>
+      unwrap(api.POST("/v1/keys", { body: { application: app, environment, description: t("key_description") } })),
+    onSuccess: (created) =>
       show({
-        id: made.environment,
-        title: t("once", { environment: made.environment }),
-        value: `export CONFIG_CENTER_TOKEN='${made.key}'`,
+        id: created.environment,
+        title: t("once", { environment: created.environment }),
+        value: `export CONFIG_CENTER_TOKEN='${created.key}'`,
       }),
   });
   const isShown = secrets.some(({ id }) => id === environment);
   const changeTo = (value: string) => {
-    setChosen(value);
+    setSelected(value);
     key.reset(); // the error is of the other environment
   };
 
@@ -95,9 +95,9 @@ export default function Connect({ app }: { app: string }) {
         {config && (
           <NativeSelect
             label={t("config")}
-            data={offered.map(({ name }) => name)}
+            data={available.map(({ name }) => name)}
             value={config.name}
-            onChange={(event) => setChosenConfig(event.currentTarget.value)}
+            onChange={(event) => setSelectedConfig(event.currentTarget.value)}
             w={280}
           />
         )}
@@ -106,8 +106,8 @@ export default function Connect({ app }: { app: string }) {
         <Title order={2} size="h3" mb={4}>
           {t("key")}
         </Title>
-        <NewKeysShown secrets={secrets} done={done} />
-        {isShown ? null : may("manage_keys", { application: app, environment }) ? (
+        <NewKeySecrets secrets={secrets} onDismiss={onDismiss} />
+        {isShown ? null : can("manage_keys", { application: app, environment }) ? (
           <Group gap="md">
             <Button
               variant="default"
@@ -118,13 +118,13 @@ export default function Connect({ app }: { app: string }) {
               {t("make")}
             </Button>
             <Text size="sm" c="dimmed">
-              {t("key_advice", { app, environment })}
+              {t("key_help", { app, environment })}
             </Text>
           </Group>
         ) : (
           <Text size="sm">{t("ask")}</Text>
         )}
-        {key.error && <Failure error={key.error} />}
+        {key.error && <ErrorAlert error={key.error} />}
       </section>
       <section>
         <Title order={2} size="h3" mb="xs">
@@ -132,29 +132,29 @@ export default function Connect({ app }: { app: string }) {
         </Title>
         {configs && !config && (
           <Alert color="yellow" mb="sm" role="note">
-            {t("no_config", { app, environment, name: written.config })}
+            {t("no_config", { app, environment, name: placeholders.config })}
           </Alert>
         )}
         <Tabs defaultValue="0" variant="pills">
           <Tabs.List mb="md">
-            {guide.map(({ title }, at) => (
-              <Tabs.Tab key={title} value={String(at)}>
+            {guide.map(({ title }, index) => (
+              <Tabs.Tab key={title} value={String(index)}>
                 {title}
               </Tabs.Tab>
             ))}
           </Tabs.List>
-          {guide.map((section, at) => {
-            const obstacle = config && obstacleOf(section, config);
+          {guide.map((section, index) => {
+            const blocker = config && findBlocker(section, config);
             return (
-              <Tabs.Panel key={section.title} value={String(at)}>
-                {obstacle && (
+              <Tabs.Panel key={section.title} value={String(index)}>
+                {blocker && (
                   <Alert color="yellow" mb="sm" role="note">
-                    {t(obstacle, { name: place.config })}
+                    {t(blocker, { name: snippetParams.config })}
                   </Alert>
                 )}
-                {obstacle !== "no_keys" && (
-                  <Lines
-                    parts={section.parts.map(({ text, code }) => (code ? { code: fill(code, place) } : { text }))}
+                {blocker !== "no_keys" && (
+                  <GuideBlocks
+                    parts={section.parts.map(({ text, code }) => (code ? { code: renderSnippet(code, snippetParams) } : { text }))}
                   />
                 )}
               </Tabs.Panel>
@@ -162,8 +162,8 @@ export default function Connect({ app }: { app: string }) {
           })}
         </Tabs>
       </section>
-      <FirstRequest app={app} environment={environment} />
-      <Refusals app={app} environment={environment} />
+      <ConnectionStatus app={app} environment={environment} />
+      <DeniedRequests app={app} environment={environment} />
     </Stack>
   );
 }

@@ -1,25 +1,25 @@
 import { Alert, Loader, Text } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
 
-import { countStates, programsOf, useInstances } from "../../../api/instances";
-import { parseKey } from "../../../api/keys";
-import { States } from "../../../components/instances/States";
-import { useMissingNodes } from "../../../components/MissingNodes";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { countStates, uniqueProcesses, useInstances } from "../../../api/instances";
+import { parseAddress } from "../../../api/keys";
+import { StateSummary } from "../../../components/instances/States";
+import { useMissingNodesMessage } from "../../../components/MissingNodes";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
 // Whether the lines work is seen here, not in the program's log.
-export function FirstRequest({ app, environment }: { app: string; environment: string }) {
-  const t = useTexts(texts);
+export function ConnectionStatus({ app, environment }: { app: string; environment: string }) {
+  const t = useMessages(messages);
   const { data } = useInstances({ application: app, environment });
-  const incomplete = useMissingNodes(data?.missing, data?.isFilling);
+  const incomplete = useMissingNodesMessage(data?.missingNodes, data?.isFilling);
   if (!data) return null;
-  const found = data.items.filter(({ state }) => state !== "lost");
-  const last = found.reduce((a, b) => (a && a.seen > b.seen ? a : b), found[0]);
+  const result = data.items.filter(({ state }) => state !== "lost");
+  const last = result.reduce((a, b) => (a && a.seen > b.seen ? a : b), result[0]);
   if (!last) {
     return (
       <Alert color="gray" icon={<Loader size={18} color="gray" />} title={t("waiting")} role="status">
-        {t("waiting_advice", { app, environment })} {incomplete}
+        {t("waiting_help", { app, environment })} {incomplete}
       </Alert>
     );
   }
@@ -27,13 +27,13 @@ export function FirstRequest({ app, environment }: { app: string; environment: s
     <Alert
       color="teal"
       icon={<IconCircleCheck />}
-      title={t("connected", { count: programsOf(found).length })}
+      title={t("connected", { count: uniqueProcesses(result).length })}
       role="status"
     >
       <Text size="sm">
-        {t("last", { address: last.ip, name: parseKey(last.address).name, version: last.release })} {incomplete}
+        {t("last", { address: last.ip, name: parseAddress(last.address).name, version: last.release })} {incomplete}
       </Text>
-      <States counts={countStates(programsOf(found))} />
+      <StateSummary counts={countStates(uniqueProcesses(result))} />
     </Alert>
   );
 }

@@ -1,13 +1,13 @@
 import { Box, Code, Group, Text } from "@mantine/core";
 
 import { CopyButton } from "../../../components/CopyButton";
-import { useTexts } from "../../../i18n";
-import type { Part } from "./guide";
+import { useMessages } from "../../../i18n";
+import type { GuideBlock } from "./guide";
 import classes from "./Lines.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 function CodeLines({ code }: { code: string }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   return (
     <Group gap={0} mb="sm" wrap="nowrap" align="start" className={classes.lines}>
       <Code block tabIndex={0} fz="sm" bg="transparent" flex={1} miw={0}>
@@ -21,13 +21,13 @@ function CodeLines({ code }: { code: string }) {
 }
 
 // Of Markdown there is only `code` in the prose.
-export function Lines({ parts }: { parts: Part[] }) {
-  return parts.map(({ text = "", code }, at) =>
+export function GuideBlocks({ parts }: { parts: GuideBlock[] }) {
+  return parts.map(({ text = "", code }, index) =>
     code ? (
-      <CodeLines key={at} code={code} />
+      <CodeLines key={index} code={code} />
     ) : (
-      <Text key={at} size="sm" mb="xs">
-        {text.split("`").map((piece, index) => (index % 2 === 1 ? <Code key={index}>{piece}</Code> : piece))}
+      <Text key={index} size="sm" mb="xs">
+        {text.split("`").map((chunk, index) => (index % 2 === 1 ? <Code key={index}>{chunk}</Code> : chunk))}
       </Text>
     ),
   );

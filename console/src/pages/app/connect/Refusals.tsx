@@ -1,20 +1,20 @@
 import { Alert, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
-import { useMay, useMayEverywhere } from "../../../api/rights";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { useCan, useCanEverywhere } from "../../../api/rights";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
-const recent = 5 * 60_000; // ms
+const lookbackMs = 5 * 60_000; // ms
 
 function useLatestRecord(filter: { action: string; outcome?: string; target?: string }, enabled: boolean) {
   return useQuery({
     queryKey: ["audit", "latest", filter],
     queryFn: async () => {
-      const query = { ...filter, from: new Date(Date.now() - recent).toISOString(), limit: 1 };
-      return ((await ask(api.GET("/v1/audit", { params: { query } }))) as Schemas["AuditPage"]).items[0] ?? null;
+      const query = { ...filter, from: new Date(Date.now() - lookbackMs).toISOString(), limit: 1 };
+      return ((await unwrap(api.GET("/v1/audit", { params: { query } }))) as Schemas["AuditPage"]).items[0] ?? null;
     },
     enabled,
     refetchInterval: 5000, // a refusal is recorded without a commit
@@ -23,27 +23,27 @@ function useLatestRecord(filter: { action: string; outcome?: string; target?: st
 }
 
 // Why a program may be missing: the latest refusals in the audit log, as far as the user may read it.
-export function Refusals({ app, environment }: { app: string; environment: string }) {
-  const t = useTexts(texts);
-  const may = useMay();
-  const place = { environment, application: app };
+export function DeniedRequests({ app, environment }: { app: string; environment: string }) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const scope = { environment, application: app };
   const denied = useLatestRecord(
     { action: "config.read", outcome: "permission_denied", target: `${environment}/${app}` },
-    environment !== "" && (may("read_audit", place) || may("publish", place)),
+    environment !== "" && (can("read_audit", scope) || can("publish", scope)),
   );
   // These records do not name an application.
-  const unknown = useLatestRecord({ action: "authenticate" }, useMayEverywhere()("read_audit"));
+  const unknown = useLatestRecord({ action: "authenticate" }, useCanEverywhere()("read_audit"));
   if (!denied && !unknown) return null;
   return (
     <Alert color="yellow" title={t("refused")} role="note">
       {denied && (
         <Text size="sm">
-          <Time at={denied.time} /> · {t("denied", { address: denied.address, actor: denied.actor, app, environment })}
+          <RelativeTime at={denied.time} /> · {t("denied", { address: denied.address, actor: denied.actor, app, environment })}
         </Text>
       )}
       {unknown && (
         <Text size="sm">
-          <Time at={unknown.time} /> · {t("unknown_key", { address: unknown.address })}
+          <RelativeTime at={unknown.time} /> · {t("unknown_key", { address: unknown.address })}
         </Text>
       )}
     </Alert>

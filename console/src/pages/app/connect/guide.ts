@@ -5,44 +5,44 @@ import chinese from "../../../../../docs/zh/users/connect.md?raw";
 import type { Language } from "../../../i18n";
 
 // Prose, or code to paste.
-export interface Part {
+export interface GuideBlock {
   text?: string;
   code?: string;
 }
 
-export interface Section {
+export interface GuideSection {
   title: string;
-  parts: Part[];
+  parts: GuideBlock[];
 }
 
-const isPart = ({ text, code }: Part) => Boolean(text ?? code);
+const isPart = ({ text, code }: GuideBlock) => Boolean(text ?? code);
 
 // The links of the page lead to other pages of the documentation.
 const withoutLinks = (text: string) => text.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
 
 // Of "```yaml\n…\n```" the "…"; what stands between is prose.
-const partsOf = (body: string): Part[] =>
+const parseBlocks = (body: string): GuideBlock[] =>
   body
     .split(/^```/m)
-    .map((part, at): Part =>
-      at % 2 === 1
+    .map((part, index): GuideBlock =>
+      index % 2 === 1
         ? { code: part.slice(part.indexOf("\n") + 1).trimEnd() }
         : { text: withoutLinks(part.trim()) || undefined },
     )
     .filter(isPart);
 
 // One for each language: the sections that have something to paste.
-export const sections = (language: Language): Section[] =>
+export const guideSections = (language: Language): GuideSection[] =>
   (language === "zh" ? chinese : english)
     .split(/^## /m)
     .slice(1)
     .map((section) => {
       const end = section.indexOf("\n");
-      return { title: section.slice(0, end), parts: partsOf(section.slice(end)) };
+      return { title: section.slice(0, end), parts: parseBlocks(section.slice(end)) };
     })
     .filter(({ parts }) => parts.some((part) => part.code));
 
-export interface Place {
+export interface SnippetParams {
   server: URL;
   environment: string;
   application: string;
@@ -51,29 +51,29 @@ export interface Place {
 }
 
 // What the page is written for.
-export const written = { config: "application.properties", key: "greeting" };
+export const placeholders = { config: "application.properties", key: "greeting" };
 
 // Other names would need quotation marks in each language, and could run commands in a shell.
-export const isPlain = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.test(name);
+export const isShellSafe = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.test(name);
 
 // The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
-export const stemOf = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
+export const fileStem = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
 
-const mentions = ({ parts }: Section, text: string) => parts.some(({ code }) => code?.toLowerCase().includes(text));
+const mentions = ({ parts }: GuideSection, text: string) => parts.some(({ code }) => code?.toLowerCase().includes(text));
 
 const formatsWithKeys = ["properties", "yaml", "json", "toml", "env"];
 
 // Why the code of a section does not get this config, as the name of a text.
-export function obstacleOf(section: Section, { name, format }: { name: string; format: string }) {
+export function findBlocker(section: GuideSection, { name, format }: { name: string; format: string }) {
   // Our libraries name only the application, and get all its configs with keys.
   if (mentions(section, '"prod/shop"')) return formatsWithKeys.includes(format) ? undefined : "no_keys";
-  if (mentions(section, written.key)) return stemOf(name) ? undefined : "no_keys";
+  if (mentions(section, placeholders.key)) return fileStem(name) ? undefined : "no_keys";
   if (!mentions(section, "configserver:")) return undefined;
-  if (!stemOf(name)) return "no_keys";
+  if (!fileStem(name)) return "no_keys";
   return /^application[.-]/.test(name) ? undefined : "needs_import";
 }
 
-export function fill(code: string, { server, environment, application, config, key }: Place): string {
+export function renderSnippet(code: string, { server, environment, application, config, key }: SnippetParams): string {
   const port = server.port || (server.protocol === "https:" ? "443" : "80");
   const path = server.pathname.replace(/\/$/, "");
   const replacements: Record<string, string> = {
@@ -82,12 +82,12 @@ export function fill(code: string, { server, environment, application, config, k
     "127.0.0.1:8848": `${server.hostname}:${port}${path && `\n    context-path: ${path}/nacos`}`,
     prod: environment,
     shop: application,
-    [`=${written.config}`]: `=${config.split("/").at(-1)}`, // a local file
-    [written.config]: config,
-    '"application"': `"${stemOf(config) ?? config}"`,
-    [`["${written.key}"]`]: `["${key.replaceAll(".", ":")}"]`, // .NET
-    [written.key]: key,
-    [written.key.toUpperCase()]: key.toUpperCase().replaceAll("-", "").replaceAll(".", "_"),
+    [`=${placeholders.config}`]: `=${config.split("/").at(-1)}`, // a local file
+    [placeholders.config]: config,
+    '"application"': `"${fileStem(config) ?? config}"`,
+    [`["${placeholders.key}"]`]: `["${key.replaceAll(".", ":")}"]`, // .NET
+    [placeholders.key]: key,
+    [placeholders.key.toUpperCase()]: key.toUpperCase().replaceAll("-", "").replaceAll(".", "_"),
   };
   // In one pass: the name of a config may contain "prod".
   const patterns = Object.keys(replacements).map((text) =>

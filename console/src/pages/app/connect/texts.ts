@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("connect", {
+export const messages = defineMessages("connect", {
   en: {
     environment: "Environment",
     config: "Config",
@@ -14,7 +14,7 @@ export const texts = defineTexts("connect", {
     denied: "{{address}} used {{actor}}, which cannot read {{app}} in {{environment}}.",
     unknown_key: "{{address}} did not send a valid access key. This may be a different application.",
     key: "Access key",
-    key_advice: "Gives read-only access to {{app}} in {{environment}}.",
+    key_help: "Gives read-only access to {{app}} in {{environment}}.",
     make: "Create an access key",
     ask: "Ask an administrator of this application for an access key, and set it as CONFIG_CENTER_TOKEN.",
     key_description: "Created on the Connect tab",
@@ -22,7 +22,7 @@ export const texts = defineTexts("connect", {
     language: "Code to paste",
     copy: "Copy the code",
     waiting: "Waiting for the first request…",
-    waiting_advice: "This turns green when {{app}} reads a config in {{environment}}.",
+    waiting_help: "This turns green when {{app}} reads a config in {{environment}}.",
     connected_one: "{{count}} instance is connected",
     connected_other: "{{count}} instances are connected",
     last: "Latest: {{address}} with {{name}}, release {{version}}",
@@ -39,7 +39,7 @@ export const texts = defineTexts("connect", {
     denied: "{{address}} 使用了 {{actor}}，它无权读取 {{environment}} 环境中的 {{app}}。",
     unknown_key: "{{address}} 未提供访问密钥，或访问密钥有误。该请求也可能来自其他应用。",
     key: "访问密钥",
-    key_advice: "可以读取 {{app}} 在 {{environment}} 环境中的配置，不能修改任何内容。",
+    key_help: "可以读取 {{app}} 在 {{environment}} 环境中的配置，不能修改任何内容。",
     make: "创建访问密钥",
     ask: "请向此应用的管理员索取访问密钥，并设置为环境变量 CONFIG_CENTER_TOKEN。",
     key_description: "在“接入”页面创建",
@@ -47,7 +47,7 @@ export const texts = defineTexts("connect", {
     language: "粘贴以下代码",
     copy: "复制代码",
     waiting: "正在等待第一个请求……",
-    waiting_advice: "{{app}} 在 {{environment}} 环境中读取配置后，这里会变为绿色。",
+    waiting_help: "{{app}} 在 {{environment}} 环境中读取配置后，这里会变为绿色。",
     connected_other: "已有 {{count}} 个实例接入",
     last: "最近一个：{{address}}，{{name}} 版本 {{version}}",
   },

@@ -4,26 +4,26 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { IconChevronDown, IconChevronRight, IconHelpCircle } from "@tabler/icons-react";
 
-import { api, ask } from "../../../api/client";
-import { environmentsQuery, useMay } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
+import { api, unwrap } from "../../../api/client";
+import { environmentsQuery, useCan } from "../../../api/rights";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
 import { Explanation } from "./Explanation";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const route = getRouteApi("/apps/$app");
 
-type Question = ReturnType<typeof route.useSearch> & { environment: string };
+type ExplainQuery = ReturnType<typeof route.useSearch> & { environment: string };
 
-function Form({ asked, environments }: { asked: Question; environments: string[] }) {
-  const t = useTexts(texts);
+function Form({ params, environments }: { params: ExplainQuery; environments: string[] }) {
+  const t = useMessages(messages);
   const navigate = route.useNavigate();
   const client = useQueryClient();
-  const [isApollo, setApollo] = useState(asked.namespace !== undefined);
-  const { cluster, profiles, configs, namespace, instance } = asked;
-  const [showsOptions, setShowsOptions] = useState([cluster, profiles, configs, namespace, instance].some(Boolean));
-  const [environment, setEnvironment] = useState(asked.environment);
-  const submit = (event: FormEvent<HTMLFormElement>) => {
+  const [isApollo, setApollo] = useState(params.namespace !== undefined);
+  const { cluster, profiles, configs, namespace, instance } = params;
+  const [showOptions, setShowOptions] = useState([cluster, profiles, configs, namespace, instance].some(Boolean));
+  const [environment, setEnvironment] = useState(params.environment);
+  const handleSubmit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     void client.invalidateQueries({ queryKey: ["explain"] }); // the question may be the same
     const fields = [...new FormData(event.currentTarget)].map(([name, value]) => [name, String(value).trim()]);
@@ -33,25 +33,25 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
     name,
     label: t(name),
     placeholder,
-    defaultValue: asked[name],
+    defaultValue: params[name],
     classNames: { input: name === "instance" ? undefined : "mono" },
     flex: "1 1 140px",
   });
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Group gap="sm" align="flex-end" mb="md">
         <TextInput {...field("key", "server.port")} maw={480} required withAsterisk={false} />
         <Button type="submit">{t("explain")}</Button>
         <Button
           variant="subtle"
-          leftSection={showsOptions ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
-          aria-expanded={showsOptions}
-          onClick={() => setShowsOptions(!showsOptions)}
+          leftSection={showOptions ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
+          aria-expanded={showOptions}
+          onClick={() => setShowOptions(!showOptions)}
         >
           {t("options", { environment })}
         </Button>
       </Group>
-      <Group gap="sm" align="flex-end" mb="lg" display={showsOptions ? undefined : "none"}>
+      <Group gap="sm" align="flex-end" mb="lg" display={showOptions ? undefined : "none"}>
         <NativeSelect
           name="environment"
           label={t("environment")}
@@ -74,7 +74,7 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
         {isApollo ? (
           <TextInput
             {...field("namespace", "")}
-            defaultValue={asked.namespace ?? "application"}
+            defaultValue={params.namespace ?? "application"}
             required
             withAsterisk={false}
           />
@@ -90,49 +90,49 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
   );
 }
 
-function Answer({ app, asked, name }: { app: string; asked: Question; name: string }) {
-  const { environment: env, cluster = "default", profiles, configs, namespace, instance } = asked;
+function ExplainResult({ app, params, name }: { app: string; params: ExplainQuery; name: string }) {
+  const { environment: env, cluster = "default", profiles, configs, namespace, instance } = params;
   const explain = (reveal?: true) => {
     const query = { key: name, profiles, configs, namespace, instance, reveal };
-    return ask(api.GET("/v1/explain/{env}/{app}/{cluster}", { params: { path: { env, app, cluster }, query } }));
+    return unwrap(api.GET("/v1/explain/{env}/{app}/{cluster}", { params: { path: { env, app, cluster }, query } }));
   };
   // Not after each commit: it reads the history.
-  const found = useQuery({
-    queryKey: ["explain", app, asked],
+  const result = useQuery({
+    queryKey: ["explain", app, params],
     queryFn: () => explain(),
     gcTime: 0,
     meta: { live: false },
   });
   // Each one is audited, so it is never repeated by itself.
   const revealed = useMutation({ mutationFn: () => explain(true), gcTime: 0 });
-  const error = revealed.error ?? found.error;
-  if (error) return <Failure error={error} retry={() => (revealed.reset(), void found.refetch())} />;
-  if (!found.data) return <Skeleton h={160} />;
-  return <Explanation found={revealed.data ?? found.data} reveal={() => revealed.mutate()} />;
+  const error = revealed.error ?? result.error;
+  if (error) return <ErrorAlert error={error} onRetry={() => (revealed.reset(), void result.refetch())} />;
+  if (!result.data) return <Skeleton h={160} />;
+  return <Explanation explanation={revealed.data ?? result.data} onReveal={() => revealed.mutate()} />;
 }
 
-export default function Explain({ app }: { app: string }) {
-  const t = useTexts(texts);
-  const may = useMay();
+export default function ExplainTab({ app }: { app: string }) {
+  const t = useMessages(messages);
+  const can = useCan();
   const search = route.useSearch();
   const environments = useQuery(environmentsQuery).data?.filter(({ name }) =>
-    may("read", { environment: name, application: app }),
+    can("read", { environment: name, application: app }),
   );
   if (!environments) return <Skeleton h={160} />;
-  const usual = environments.find(({ production }) => production) ?? environments[0];
-  const asked = { ...search, environment: search.environment ?? usual?.name ?? "" };
-  const id = JSON.stringify(asked);
+  const defaultEnvironment = environments.find(({ production }) => production) ?? environments[0];
+  const params = { ...search, environment: search.environment ?? defaultEnvironment?.name ?? "" };
+  const id = JSON.stringify(params);
   return (
     <>
-      <Form key={id} asked={asked} environments={environments.map(({ name }) => name)} />
-      {asked.key === undefined ? (
+      <Form key={id} params={params} environments={environments.map(({ name }) => name)} />
+      {params.key === undefined ? (
         <EmptyState
           icon={<IconHelpCircle size={36} stroke={1.5} />}
           title={t("start")}
-          description={t("start_advice")}
+          description={t("start_help")}
         />
       ) : (
-        <Answer key={`answer ${id}`} app={app} asked={asked} name={asked.key} />
+        <ExplainResult key={`answer ${id}`} app={app} params={params} name={params.key} />
       )}
     </>
   );

@@ -3,27 +3,27 @@ import { Alert, Badge, Button, Group, Paper, Stack, Text, Title } from "@mantine
 import { IconAlertTriangle, IconEye, IconLock } from "@tabler/icons-react";
 
 import type { Schemas } from "../../../api/client";
-import { parseKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
+import { parseAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { LastChange } from "../../../components/LastChange";
 import { AnchorLink, ConfigLink } from "../../../components/links";
-import { useTexts } from "../../../i18n";
+import { useMessages } from "../../../i18n";
 import classes from "./Explain.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 type Source = Schemas["KeySource"];
 
 const overriddenBy = { priority: "priority", list: "list", gray: "by_gray", cluster: "by_cluster" } as const;
-const unreadBecause = {
+const unreadReasons = {
   secret: "unread_secret",
   shared_application: "unread_shared",
   encrypted_directive: "unread_directive",
 } as const;
-const wordFor = <T,>(words: Record<string, T>, name = "") => words[name];
+const lookUp = <T,>(words: Record<string, T>, name = "") => words[name];
 
 export function Value({ value }: { value: string | undefined }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   if (value) return <span className={`mono ${classes.value}`}>{value}</span>;
   return value === "" ? (
     <Badge component="span" color="gray">
@@ -36,40 +36,40 @@ export function Value({ value }: { value: string | undefined }) {
   );
 }
 
-function Place({ source: { config, line, gray } }: { source: Source }) {
-  const t = useTexts(texts);
+function SourceLink({ source: { config, line, gray } }: { source: Source }) {
+  const t = useMessages(messages);
   return (
-    <ConfigLink to={parseKey(config)} {...(gray ? { tab: "gray" } : { line })} className={classes.value}>
+    <ConfigLink to={parseAddress(config)} {...(gray ? { tab: "gray" } : { line })} className={classes.value}>
       {t("line", { config, line })}
       {gray && ` · ${t("gray", { name: gray })}`}
     </ConfigLink>
   );
 }
 
-const Fact = ({ name, children }: { name: string; children: ReactNode }) => (
+const DetailItem = ({ name, children }: { name: string; children: ReactNode }) => (
   <>
     <dt>{name}</dt>
     <dd>{children}</dd>
   </>
 );
 
-export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; reveal: () => void }) {
-  const t = useTexts(texts);
-  const may = useMay();
-  const { key, source, changed, previous, origin, instance, overridden, similar, unread, configs } = found;
+export function Explanation({ explanation, onReveal }: { explanation: Schemas["Explanation"]; onReveal: () => void }) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const { key, source, changed, previous, origin, instance, overridden, similar, unread, configs } = explanation;
   const canReveal = [...(source ? [source] : []), ...overridden].some(({ value, config }) => {
-    const { env, app } = parseKey(config);
-    return value === undefined && may("reveal", { environment: env, application: app });
+    const { env, app } = parseAddress(config);
+    return value === undefined && can("reveal", { environment: env, application: app });
   });
   const columns: Column<Source>[] = [
     { id: "value", title: t("value"), width: "25%", wrap: true, cell: ({ value }) => <Value value={value} /> },
-    { id: "from", title: t("from"), wrap: true, cell: (one) => <Place source={one} /> },
+    { id: "from", title: t("from"), wrap: true, cell: (source) => <SourceLink source={source} /> },
     {
       id: "reason",
       title: t("reason"),
       width: "27%",
       wrap: true,
-      cell: ({ overridden_by }) => t(wordFor(overriddenBy, overridden_by) ?? "priority"),
+      cell: ({ overridden_by }) => t(lookUp(overriddenBy, overridden_by) ?? "priority"),
     },
   ];
   return (
@@ -78,7 +78,7 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
         <Alert color="yellow" icon={<IconAlertTriangle />} title={t("uncertain")}>
           {unread.map(({ name, reason }) => (
             <div key={name} className={classes.value}>
-              {t(wordFor(unreadBecause, reason) ?? "unread_secret", { name })}
+              {t(lookUp(unreadReasons, reason) ?? "unread_secret", { name })}
             </div>
           ))}
         </Alert>
@@ -96,40 +96,40 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
             )}
           </Title>
           {canReveal && (
-            <Button variant="light" size="compact-sm" leftSection={<IconEye size={16} />} onClick={reveal}>
+            <Button variant="light" size="compact-sm" leftSection={<IconEye size={16} />} onClick={onReveal}>
               {t("reveal")}
             </Button>
           )}
         </Group>
         <dl className={classes.facts}>
-          {!source && found.skipped && <Fact name={t("left_out")}>{found.skipped.join(", ")}</Fact>}
+          {!source && explanation.skipped && <DetailItem name={t("skipped")}>{explanation.skipped.join(", ")}</DetailItem>}
           {source && (
-            <Fact name={t("from")}>
-              <Place source={source} />
-            </Fact>
+            <DetailItem name={t("from")}>
+              <SourceLink source={source} />
+            </DetailItem>
           )}
           {changed && (
-            <Fact name={t("changed")}>
+            <DetailItem name={t("changed")}>
               <LastChange change={changed} />
-            </Fact>
+            </DetailItem>
           )}
           {previous !== undefined && (
-            <Fact name={t("previous")}>
+            <DetailItem name={t("previous")}>
               <Value value={previous} />
-            </Fact>
+            </DetailItem>
           )}
           {origin && (
-            <Fact name={t("origin")}>
+            <DetailItem name={t("origin")}>
               <LastChange change={origin} />
-            </Fact>
+            </DetailItem>
           )}
           {instance && (
-            <Fact name={t("instance")}>
+            <DetailItem name={t("instance")}>
               {instance.seen ? t("seen", { name: `${instance.name} ${instance.ip}`.trim() }) : t("not_seen")}
-            </Fact>
+            </DetailItem>
           )}
           {similar.length > 0 && (
-            <Fact name={t("similar")}>
+            <DetailItem name={t("similar")}>
               {similar.map((name) => (
                 <div key={name}>
                   <AnchorLink from="/apps/$app" to="." search={(now) => ({ ...now, key: name })} inherit>
@@ -138,16 +138,16 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
                 </div>
               ))}
               {source && t("spellings")}
-            </Fact>
+            </DetailItem>
           )}
-          <Fact name={t("searched")}>
+          <DetailItem name={t("searched")}>
             {configs.length === 0 && t("no_configs")}
             {configs.map((config) => (
               <Text key={config} inherit c="dimmed">
                 {config}
               </Text>
             ))}
-          </Fact>
+          </DetailItem>
         </dl>
       </Paper>
       {overridden.length > 0 && (
@@ -159,7 +159,7 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
             label={t("overrides")}
             columns={columns}
             rows={overridden}
-            id={(one) => String(overridden.indexOf(one))}
+            id={(source) => String(overridden.indexOf(source))}
           />
         </div>
       )}

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("explain", {
+export const messages = defineMessages("explain", {
   en: {
     key: "Key",
     environment: "Environment",
@@ -14,7 +14,7 @@ export const texts = defineTexts("explain", {
     instance_hint: "Name or IP address",
     explain: "Explain",
     start: "Where does a value come from?",
-    start_advice: "Enter a key to see its effective value, where it is set, what it overrides, and who changed it.",
+    start_help: "Enter a key to see its effective value, where it is set, what it overrides, and who changed it.",
     result: "Explanation",
     no_value: "{{key}} has no value",
     searched: "Searched",
@@ -40,7 +40,7 @@ export const texts = defineTexts("explain", {
     empty: "empty",
     reveal: "Reveal",
     uncertain: "The instance may get a different value",
-    left_out: "Not searched",
+    skipped: "Not searched",
     unread_secret: "{{name}} is secret, and you do not have permission to see it.",
     unread_shared: "You do not have access to the shared application ({{name}}).",
     unread_directive: "An encrypted value in {{name}} selects profiles or imports.",
@@ -59,7 +59,7 @@ export const texts = defineTexts("explain", {
     instance_hint: "名称或 IP 地址",
     explain: "查看来源",
     start: "这个值从哪里来？",
-    start_advice: "输入一个键，查看它的生效值、所在位置、覆盖了哪些值，以及修改人。",
+    start_help: "输入一个键，查看它的生效值、所在位置、覆盖了哪些值，以及修改人。",
     result: "值的来源",
     no_value: "{{key}} 没有值",
     searched: "查找范围",
@@ -85,7 +85,7 @@ export const texts = defineTexts("explain", {
     empty: "空",
     reveal: "显示明文",
     uncertain: "实例得到的值可能不同",
-    left_out: "未查找的配置",
+    skipped: "未查找的配置",
     unread_secret: "{{name}} 是机密配置，您无权查看。",
     unread_shared: "您无权读取共享应用（{{name}}）。",
     unread_directive: "{{name}} 中有加密的值用于选择 profile 或导入配置。",

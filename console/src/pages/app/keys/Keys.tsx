@@ -4,32 +4,32 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconKey, IconPlus } from "@tabler/icons-react";
 
 import { accessKeysQuery } from "../../../api/accessKeys";
-import { api, ask, type Schemas } from "../../../api/client";
-import { useMay } from "../../../api/rights";
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { useCan } from "../../../api/rights";
 import { ApplicationName } from "../../../components/ApplicationName";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/Failure";
 import { AnchorLink } from "../../../components/links";
-import { notifyFailed } from "../../../components/notify";
-import { useSecrets } from "../../../components/ShownOnce";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { NewKey } from "./NewKey";
-import { NewKeysShown } from "./NewKeysShown";
-import { texts } from "./texts";
+import { notifyError } from "../../../components/notify";
+import { useOneTimeSecrets } from "../../../components/ShownOnce";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { NewKeyDialog } from "./NewKey";
+import { NewKeySecrets } from "./NewKeysShown";
+import { messages } from "./texts";
 
 type Key = Schemas["AccessKey"];
 
 const isExpired = ({ expires_at }: Key) => expires_at !== undefined && Date.parse(expires_at) < Date.now();
 
 // Asks when the question opens: the list can be minutes old.
-function UseWarning({ id }: { id: string }) {
-  const t = useTexts(texts);
+function InUseWarning({ id }: { id: string }) {
+  const t = useMessages(messages);
   const { data } = useQuery({
     queryKey: ["keys", id, "revoking"],
-    queryFn: () => ask(api.DELETE("/v1/keys/{id}", { params: { path: { id }, query: { dry_run: true } } })),
+    queryFn: () => unwrap(api.DELETE("/v1/keys/{id}", { params: { path: { id }, query: { dry_run: true } } })),
     gcTime: 0,
     meta: { live: false },
   });
@@ -38,7 +38,7 @@ function UseWarning({ id }: { id: string }) {
     <Alert color="caution" p="xs" mb="sm">
       {data.in_use ? (
         <>
-          {t("in_use")} <Time at={data.last_used} />
+          {t("in_use")} <RelativeTime at={data.last_used} />
         </>
       ) : (
         t("nodes_missing")
@@ -47,13 +47,13 @@ function UseWarning({ id }: { id: string }) {
   );
 }
 
-function Revoke({ id }: Key) {
-  const t = useTexts(texts);
+function RevokeButton({ id }: Key) {
+  const t = useMessages(messages);
   const notifyDependents = useNotifyDependents();
   const revoke = useMutation({
-    mutationFn: () => ask(api.DELETE("/v1/keys/{id}", { params: { path: { id } } })),
+    mutationFn: () => unwrap(api.DELETE("/v1/keys/{id}", { params: { path: { id } } })),
     onSuccess: (revoked) => notifyDependents(id, revoked?.dependents),
-    onError: notifyFailed,
+    onError: notifyError,
   });
   return (
     <Popover width={260} position="bottom-end" withArrow shadow="md" trapFocus>
@@ -63,7 +63,7 @@ function Revoke({ id }: Key) {
         </Button>
       </Popover.Target>
       <Popover.Dropdown>
-        <UseWarning id={id} />
+        <InUseWarning id={id} />
         <Text size="sm" mb="sm">
           {t("revoke_question")}
         </Text>
@@ -76,7 +76,7 @@ function Revoke({ id }: Key) {
 }
 
 function Applications({ applications }: Key) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   if (applications.length === 0) return t("all_applications");
   return (
     <span title={applications.join(", ")}>
@@ -93,14 +93,14 @@ function Applications({ applications }: Key) {
 }
 
 function useColumns(withApplications: boolean): Column<Key>[] {
-  const t = useTexts(texts);
-  const may = useMay();
+  const t = useMessages(messages);
+  const can = useCan();
   const application: Column<Key> = {
     id: "application",
     title: t("application"),
     width: "max(110px, 13vw)",
     stacked: true,
-    sort: (key) => key.applications.join(),
+    sortValue: (key) => key.applications.join(),
     cell: (key) => <Applications {...key} />,
   };
   return [
@@ -141,7 +141,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
             </Badge>
           )}
           {paused && (
-            <Badge color="gray" display="flex" title={t("paused_why")}>
+            <Badge color="gray" display="flex" title={t("paused_explanation")}>
               {t("paused")}
             </Badge>
           )}
@@ -154,38 +154,38 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       width: 120,
       stacked: true,
       wrap: true,
-      sort: (key) => key.environment,
+      sortValue: (key) => key.environment,
       cell: ({ environment }) => (environment ? <EnvironmentBadge name={environment} /> : t("every")),
     },
     {
       id: "description",
       title: t("description"),
-      wide: true,
+      hideOnMobile: true,
       cell: ({ description }) => <span title={description}>{description}</span>,
     },
     {
       id: "addresses",
       title: t("addresses"),
-      wide: true,
+      hideOnMobile: true,
       cell: ({ addresses }) => <span title={addresses.join(", ")}>{addresses.join(", ") || t("any")}</span>,
     },
     {
       id: "expires",
       title: t("expires"),
-      wide: true,
+      hideOnMobile: true,
       width: 130,
-      sort: (key) => key.expires_at ?? "9",
-      cell: ({ expires_at }) => (expires_at ? <Time at={expires_at} /> : t("never")),
+      sortValue: (key) => key.expires_at ?? "9",
+      cell: ({ expires_at }) => (expires_at ? <RelativeTime at={expires_at} /> : t("never")),
     },
     {
       id: "created",
       title: t("created"),
-      wide: true,
+      hideOnMobile: true,
       width: 130,
-      sort: (key) => key.created,
+      sortValue: (key) => key.created,
       cell: ({ created, created_by }) => (
         <>
-          <Time at={created} />
+          <RelativeTime at={created} />
           <Text size="xs" c="dimmed" truncate title={created_by}>
             {t("by", { name: created_by })}
           </Text>
@@ -195,11 +195,11 @@ function useColumns(withApplications: boolean): Column<Key>[] {
     {
       id: "last_used",
       title: t("last_used"),
-      wide: true,
+      hideOnMobile: true,
       width: 130,
-      sort: (key) => key.last_used ?? "",
+      sortValue: (key) => key.last_used ?? "",
       cell: ({ last_used, missing_nodes }) =>
-        !last_used && missing_nodes ? t("use_unknown") : <Time at={last_used} />,
+        !last_used && missing_nodes ? t("use_unknown") : <RelativeTime at={last_used} />,
     },
     {
       id: "actions",
@@ -210,21 +210,21 @@ function useColumns(withApplications: boolean): Column<Key>[] {
         key.revoked || isExpired(key) ? (
           <Badge color="gray">{t(key.revoked ? "revoked" : "expired")}</Badge>
         ) : (
-          may("manage_keys", { environment: key.environment, application: key.applications[0] }) && <Revoke {...key} />
+          can("manage_keys", { environment: key.environment, application: key.applications[0] }) && <RevokeButton {...key} />
         ),
     },
   ];
 }
 
 // The keys that are valid for `app`; without it, all keys.
-export default function Keys({ app }: { app?: string }) {
-  const t = useTexts(texts);
+export default function AccessKeys({ app }: { app?: string }) {
+  const t = useMessages(messages);
   const keys = useQuery(accessKeysQuery);
-  const [withOld, setWithOld] = useState(false);
+  const [showInactive, setShowInactive] = useState(false);
   const [onlyToReplace, setOnlyToReplace] = useState(false);
-  const mayCreate = useMay()("manage_keys", { application: app });
+  const canCreate = useCan()("manage_keys", { application: app });
   const [isNew, setNew] = useState(false);
-  const { secrets, show, done } = useSecrets();
+  const { secrets, show, onDismiss } = useOneTimeSecrets();
   const all = keys.data?.filter(
     ({ applications }) => app === undefined || applications.length === 0 || applications.includes(app),
   );
@@ -232,16 +232,16 @@ export default function Keys({ app }: { app?: string }) {
   const rows =
     onlyToReplace && toReplace.length > 0
       ? toReplace
-      : all?.filter((key) => withOld || !(key.revoked || isExpired(key)));
+      : all?.filter((key) => showInactive || !(key.revoked || isExpired(key)));
   const columns = useColumns(app === undefined || (rows ?? []).some((key) => key.applications.length !== 1));
 
   return (
     <>
       <Group justify="space-between" mb="md">
         <Text size="sm" c="dimmed">
-          {t(app === undefined ? "advice_all" : "advice")}
+          {t(app === undefined ? "help_all" : "help")}
         </Text>
-        {mayCreate && (
+        {canCreate && (
           <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
             {t("new")}
           </Button>
@@ -256,8 +256,8 @@ export default function Keys({ app }: { app?: string }) {
           onChange={(event) => setOnlyToReplace(event.currentTarget.checked)}
         />
       )}
-      <NewKeysShown secrets={secrets} done={done} />
-      {keys.error && <Failure error={keys.error} retry={() => void keys.refetch()} />}
+      <NewKeySecrets secrets={secrets} onDismiss={onDismiss} />
+      {keys.error && <ErrorAlert error={keys.error} onRetry={() => void keys.refetch()} />}
       {!rows && !keys.error && <Skeleton h={160} />}
       {rows?.length === 0 && <EmptyState mt="xl" icon={<IconKey size={36} />} title={t("empty")} />}
       {rows && rows.length > 0 && (
@@ -268,12 +268,12 @@ export default function Keys({ app }: { app?: string }) {
           size="xs"
           mt="md"
           label={t("show_revoked")}
-          checked={withOld}
-          onChange={(event) => setWithOld(event.currentTarget.checked)}
+          checked={showInactive}
+          onChange={(event) => setShowInactive(event.currentTarget.checked)}
         />
       )}
       {isNew && (
-        <NewKey app={app} close={() => setNew(false)} made={(id, value) => show({ id, title: t("once"), value })} />
+        <NewKeyDialog app={app} onClose={() => setNew(false)} onCreated={(id, value) => show({ id, title: t("once"), value })} />
       )}
     </>
   );

@@ -2,48 +2,48 @@ import { useState, type FormEvent } from "react";
 import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 
-import { api, ask } from "../../../api/client";
-import { applicationsQuery, environmentsQuery, useMay } from "../../../api/rights";
+import { api, unwrap } from "../../../api/client";
+import { applicationsQuery, environmentsQuery, useCan } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { useApplicationOption } from "../../../components/ApplicationName";
-import { Failure } from "../../../components/Failure";
-import { dayOf } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { formatDate } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
-export function NewKey({
+export function NewKeyDialog({
   app: fixed,
-  close,
-  made,
+  onClose,
+  onCreated,
 }: {
   app?: string | undefined;
-  close: () => void;
-  made: (id: string, key: string) => void;
+  onClose: () => void;
+  onCreated: (id: string, key: string) => void;
 }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const applicationOption = useApplicationOption();
-  const may = useMay();
-  const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
+  const can = useCan();
+  const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
   const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
   const [app, setApp] = useState<string | null>(fixed ?? null);
   const [others, setOthers] = useState<string[]>([]);
-  const [wantsSecrets, setSecrets] = useState(true);
-  const [chosen, setEnvironment] = useState<string | null>(null);
+  const [includeSecrets, setSecrets] = useState(true);
+  const [selected, setEnvironment] = useState<string | null>(null);
   const isForAll = useUser().grants.some(
     ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
   );
-  const allowed = environments.filter((one) => may("manage_keys", { environment: one, application: app ?? undefined }));
-  const environment = chosen ?? (isForAll ? null : (allowed[0] ?? null));
+  const allowed = environments.filter((environment) => can("manage_keys", { environment, application: app ?? undefined }));
+  const environment = selected ?? (isForAll ? null : (allowed[0] ?? null));
   const [name, setName] = useState("");
   const [description, setDescription] = useState("");
   const [addresses, setAddresses] = useState<string[]>([]);
   const [expires, setExpires] = useState("");
   // A key gets no more than its creator has.
-  const mayAll = (permission: "reveal" | "manage_users") =>
-    (environment ? [environment] : environments).every((one) =>
-      [app ?? undefined, ...others].every((application) => may(permission, { environment: one, application })),
+  const canInAllScopes = (permission: "reveal" | "manage_users") =>
+    (environment ? [environment] : environments).every((environment) =>
+      [app ?? undefined, ...others].every((application) => can(permission, { environment, application })),
     );
-  const secrets = wantsSecrets && mayAll("reveal");
+  const secrets = includeSecrets && canInAllScopes("reveal");
 
   const create = useMutation({
     mutationFn: () => {
@@ -57,28 +57,28 @@ export function NewKey({
         addresses,
         expires_at,
       };
-      return ask(api.POST("/v1/keys", { body }));
+      return unwrap(api.POST("/v1/keys", { body }));
     },
     onSuccess: ({ id, key }) => {
-      made(id, key);
-      close();
+      onCreated(id, key);
+      onClose();
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     create.mutate();
   };
 
   return (
-    <Modal opened onClose={close} title={t("new")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t("new")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           {fixed === undefined && (
             <Select
               label={t("application")}
               data={applications
-                .map((one) => one.name)
-                .filter((one) => may("manage_keys", { application: one }))
+                .map((application) => application.name)
+                .filter((item) => can("manage_keys", { application: item }))
                 .map(applicationOption)}
               value={app}
               onChange={setApp}
@@ -99,7 +99,7 @@ export function NewKey({
           />
           <TagsInput
             label={t("others")}
-            description={t("others_advice")}
+            description={t("others_help")}
             value={others}
             onChange={setOthers}
             acceptValueOnBlur
@@ -107,25 +107,25 @@ export function NewKey({
           <Checkbox
             label={t("secrets")}
             checked={secrets}
-            disabled={!mayAll("reveal")}
-            description={mayAll("reveal") ? undefined : t("secrets_need_role")}
+            disabled={!canInAllScopes("reveal")}
+            description={canInAllScopes("reveal") ? undefined : t("secrets_need_role")}
             onChange={(event) => setSecrets(event.currentTarget.checked)}
           />
           <TextInput
             label={t("name")}
-            description={t("name_advice")}
+            description={t("name_help")}
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
           />
           <TextInput
             label={t("description")}
-            placeholder={t("description_advice")}
+            placeholder={t("description_help")}
             value={description}
             onChange={(event) => setDescription(event.currentTarget.value)}
           />
           <TagsInput
             label={t("addresses")}
-            description={t("addresses_advice")}
+            description={t("addresses_help")}
             value={addresses}
             onChange={setAddresses}
             splitChars={[",", " "]}
@@ -134,19 +134,19 @@ export function NewKey({
           <TextInput
             type="date"
             label={t("expires")}
-            description={t("expires_advice")}
+            description={t("expires_help")}
             value={expires}
-            min={dayOf(new Date())}
+            min={formatDate(new Date())}
             onChange={(event) => setExpires(event.currentTarget.value)}
           />
-          {!mayAll("manage_users") && (
+          {!canInAllScopes("manage_users") && (
             <Text size="xs" c="dimmed">
-              {t("delegated_advice")}
+              {t("delegated_help")}
             </Text>
           )}
-          {create.error && <Failure error={create.error} />}
+          {create.error && <ErrorAlert error={create.error} />}
           <Group justify="end" mt="xs">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={create.isPending}>

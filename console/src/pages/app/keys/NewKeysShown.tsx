@@ -1,8 +1,8 @@
-import { ShownOnce, type Secret } from "../../../components/ShownOnce";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { OneTimeSecrets, type OneTimeSecret } from "../../../components/ShownOnce";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
-export function NewKeysShown({ secrets, done }: { secrets: Secret[]; done: (secret: Secret) => void }) {
-  const t = useTexts(texts);
-  return <ShownOnce secrets={secrets} copy={t("copy")} copied={t("copied")} leave={t("leave")} done={done} />;
+export function NewKeySecrets({ secrets, onDismiss }: { secrets: OneTimeSecret[]; onDismiss: (secret: OneTimeSecret) => void }) {
+  const t = useMessages(messages);
+  return <OneTimeSecrets secrets={secrets} copyLabel={t("copy")} dismissLabel={t("copied")} leavePrompt={t("leave")} onDismiss={onDismiss} />;
 }

@@ -1,32 +1,32 @@
 import { IconArrowsDiff, IconGitPullRequest, IconPencil, IconPlus } from "@tabler/icons-react";
 
-import type { Gray } from "../../../api/gray";
-import { formatKey, parseKey, type ConfigKey } from "../../../api/keys";
-import { consoleRoot } from "../../../api/root";
-import { stepsOf } from "../../../components/gray/progress";
-import { useGrayWords } from "../../../components/gray/words";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { layersOf, type Place } from "./groups";
+import type { GrayRelease } from "../../../api/gray";
+import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/keys";
+import { consoleBasePath } from "../../../api/root";
+import { listSteps } from "../../../components/gray/progress";
+import { useGrayFormatters } from "../../../components/gray/words";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { getLayers, type ConfigSlot } from "./groups";
 import { compareHref, configHref } from "./plainLinks";
-import { texts } from "./texts";
-import type { Marks } from "./useMarks";
+import { messages } from "./texts";
+import type { PendingChanges } from "./useMarks";
 import classes from "./Values.module.css";
 
-function GrayLink({ gray }: { gray: Gray }) {
-  const t = useTexts(texts);
-  const { nameOf } = useGrayWords();
-  const steps = stepsOf(gray);
+function GrayLink({ gray }: { gray: GrayRelease }) {
+  const t = useMessages(messages);
+  const { formatName } = useGrayFormatters();
+  const steps = listSteps(gray);
   const step = t("step", { number: steps.findIndex(({ phase }) => phase === "present") + 1, all: steps.length });
   return (
     <a
-      href={`${configHref(parseKey(gray.address))}?tab=gray`}
+      href={`${configHref(parseAddress(gray.address))}?tab=gray`}
       className={classes.chip}
       data-kind="gray"
       title={gray.problem}
     >
-      <span className={classes.heard}>{t("gray")} </span>
-      {nameOf(gray)}
+      <span className={classes.visuallyHidden}>{t("gray")} </span>
+      {formatName(gray)}
       {gray.held && ` · ${t("paused")}`}
       {steps.length > 0 && (
         <span className={classes.steps} role="img" aria-label={step} title={step}>
@@ -40,31 +40,31 @@ function GrayLink({ gray }: { gray: Gray }) {
 }
 
 interface Props {
-  configKey: ConfigKey;
-  place: Place;
-  marks: ReadonlyMap<string, Marks>;
-  mayEdit: boolean;
+  address: ConfigAddress;
+  slot: ConfigSlot;
+  pendingChanges: ReadonlyMap<string, PendingChanges>;
+  canEdit: boolean;
 }
 
 // The release of a config in one environment, and the changes that are in progress.
-export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
-  const t = useTexts(texts);
-  const { config, draft, fallback, differs } = place;
-  const layers = layersOf(place);
-  const names = { name: configKey.name, environment: configKey.env };
+export function ConfigCell({ address, slot, pendingChanges, canEdit }: Props) {
+  const t = useMessages(messages);
+  const { config, draft, fallback, differs } = slot;
+  const layers = getLayers(slot);
+  const names = { name: address.name, environment: address.env };
   const compare = differs && t("compare", { ...names, other: differs });
   return (
-    <td data-environment={configKey.env}>
+    <td data-environment={address.env}>
       <div className={classes.status}>
         {config || draft ? (
-          <a href={configHref(configKey)}>
-            <span className={classes.heard}>{t("open", names)} </span>
+          <a href={configHref(address)}>
+            <span className={classes.visuallyHidden}>{t("open", names)} </span>
             {config ? (
               <span>
                 {t("release", { version: config.release })}
-                <span className={classes.when}>
+                <span className={classes.timestamp}>
                   {" "}
-                  · <Time at={config.time} />
+                  · <RelativeTime at={config.time} />
                 </span>
               </span>
             ) : (
@@ -72,9 +72,9 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
             )}
           </a>
         ) : layers[0] ? (
-          <a href={configHref(parseKey(layers[0].address))}>{t(fallback ? "default_config" : "shared_config")}</a>
-        ) : mayEdit ? (
-          <a href={configHref(configKey)} aria-label={t("create_in", names)}>
+          <a href={configHref(parseAddress(layers[0].address))}>{t(fallback ? "default_config" : "shared_config")}</a>
+        ) : canEdit ? (
+          <a href={configHref(address)} aria-label={t("create_in", names)}>
             <IconPlus size={13} /> {t("create")}
           </a>
         ) : (
@@ -82,7 +82,7 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
         )}
         {differs && (
           <a
-            href={compareHref(configKey, { ...configKey, env: differs })}
+            href={compareHref(address, { ...address, env: differs })}
             className={classes.compare}
             aria-label={compare}
             title={compare}
@@ -93,14 +93,14 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
       </div>
       <div className={classes.status}>
         {layers
-          .flatMap(({ address }) => marks.get(address)?.grays ?? [])
+          .flatMap(({ address }) => pendingChanges.get(address)?.grays ?? [])
           .map((gray) => (
             <GrayLink key={`${gray.address} ${gray.name}`} gray={gray} />
           ))}
-        {marks.get(formatKey(configKey))?.requests.map((number) => (
+        {pendingChanges.get(formatAddress(address))?.requests.map((number) => (
           <a
             key={number}
-            href={`${consoleRoot}changes/${number}`}
+            href={`${consoleBasePath}changes/${number}`}
             className={classes.chip}
             data-kind="request"
             aria-label={t("request", { number })}
@@ -109,7 +109,7 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
           </a>
         ))}
         {draft && (
-          <a href={configHref(configKey)} className={classes.chip} data-kind="draft">
+          <a href={configHref(address)} className={classes.chip} data-kind="draft">
             <IconPencil size={13} />
             {t("draft_by", { author: draft.author })}
           </a>

@@ -2,21 +2,21 @@ import { useState, type ReactNode } from "react";
 import { ActionIcon, Button, Skeleton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconLock } from "@tabler/icons-react";
 
-import { parseKey, placeOfConfig } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
+import { parseAddress, configScope } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
 import { useUser } from "../../../api/session";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { breakable } from "./breakable";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { withWordBreaks } from "./breakable";
 import { ConfigCell } from "./ConfigCell";
 import { hasKeys } from "./document";
-import type { Edit } from "./edits";
-import { contentsOf, isLarge, isSecret, type Group } from "./groups";
+import type { ValueEdit } from "./edits";
+import { getContents, isLarge, isSecret, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";
 import { configHref } from "./plainLinks";
-import { texts } from "./texts";
-import type { Loaded } from "./useKeyRows";
-import type { Marks } from "./useMarks";
+import { messages } from "./texts";
+import type { KeyRowsResult } from "./useKeyRows";
+import type { PendingChanges } from "./useMarks";
 import { ValueCell } from "./ValueCell";
 import classes from "./Values.module.css";
 
@@ -24,47 +24,47 @@ interface Props {
   app: string;
   cluster: string;
   environments: readonly string[];
-  group: Group;
-  loaded: Loaded | undefined;
+  group: ConfigGroup;
+  loaded: KeyRowsResult | undefined;
   rows: readonly KeyRow[]; // those that match the filters
-  marks: ReadonlyMap<string, Marks>;
+  pendingChanges: ReadonlyMap<string, PendingChanges>;
   checkbox: ReactNode;
   isOpen: boolean;
-  toggle: () => void;
-  retry: () => void;
-  review: (edit: Edit) => void;
+  onToggle: () => void;
+  onRetry: () => void;
+  onReview: (edit: ValueEdit) => void;
 }
 
-const firstKeys = 40;
-const moreKeys = 200;
+const initialKeyLimit = 40;
+const keyLimitStep = 200;
 
 // One config: its heading, and a row for each key.
 export function ConfigRows(props: Props) {
-  const { app, cluster, environments, group, loaded, rows, marks, checkbox, isOpen, toggle, retry, review } = props;
-  const t = useTexts(texts);
-  const may = useMay();
+  const { app, cluster, environments, group, loaded, rows, pendingChanges, checkbox, isOpen, onToggle, onRetry, onReview } = props;
+  const t = useMessages(messages);
+  const can = useCan();
   const user = useUser().name;
-  const [limit, setLimit] = useState(firstKeys);
-  const { name, places } = group;
-  const contents = contentsOf(group);
-  const first = contents.find(({ address }) => parseKey(address).app === app) ?? contents[0];
-  const columns = places.map((place, at) => {
-    const configKey = { env: environments[at] ?? "", app, cluster, name };
-    const format = (place.config ?? place.fallback ?? first)?.format ?? "text";
-    return { place, configKey, format, mayEdit: may("edit_draft", placeOfConfig(configKey)) };
+  const [limit, setLimit] = useState(initialKeyLimit);
+  const { name, slots } = group;
+  const contents = getContents(group);
+  const first = contents.find(({ address }) => parseAddress(address).app === app) ?? contents[0];
+  const columns = slots.map((slot, index) => {
+    const address = { env: environments[index] ?? "", app, cluster, name };
+    const format = (slot.config ?? slot.fallback ?? first)?.format ?? "text";
+    return { slot, address, format, canEdit: can("edit_draft", configScope(address)) };
   });
 
   const footer = () => {
     if (!isOpen) return isLarge(group) && t("large");
     if (!loaded) return <Skeleton h={20} />;
-    if (loaded.error) return <Failure error={loaded.error} retry={retry} />;
+    if (loaded.error) return <ErrorAlert error={loaded.error} onRetry={onRetry} />;
     if (loaded.rows.length === 0)
       return t(
         isSecret(group) ? "secret_note" : contents.some(({ format }) => hasKeys(format)) ? "no_keys" : "text_note",
       );
     if (rows.length <= limit) return null;
     return (
-      <Button size="compact-xs" variant="subtle" onClick={() => setLimit(limit + moreKeys)}>
+      <Button size="compact-xs" variant="subtle" onClick={() => setLimit(limit + keyLimitStep)}>
         {t("more_keys", { number: rows.length - limit })}
       </Button>
     );
@@ -77,37 +77,37 @@ export function ConfigRows(props: Props) {
         <th scope="rowgroup">
           <div className={classes.name}>
             {checkbox}
-            <ActionIcon size={24} aria-expanded={isOpen} aria-label={t("keys_of", { name })} onClick={toggle}>
+            <ActionIcon size={24} aria-expanded={isOpen} aria-label={t("keys_of", { name })} onClick={onToggle}>
               {isOpen ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
             </ActionIcon>
-            <a href={first && configHref(parseKey(first.address))} className="ellipsis" title={name}>
+            <a href={first && configHref(parseAddress(first.address))} className="ellipsis" title={name}>
               {name}
             </a>
             {isSecret(group) && <IconLock size={14} role="img" aria-label={t("secret")} />}
             {group.isShared && <span className={classes.tag}>{t("from_shared")}</span>}
           </div>
         </th>
-        {columns.map(({ configKey, place, mayEdit }) => (
-          <ConfigCell key={configKey.env} configKey={configKey} place={place} marks={marks} mayEdit={mayEdit} />
+        {columns.map(({ address, slot, canEdit }) => (
+          <ConfigCell key={address.env} address={address} slot={slot} pendingChanges={pendingChanges} canEdit={canEdit} />
         ))}
       </tr>
       {rows.slice(0, limit).map((row) => (
         <tr key={row.id}>
           <th scope="row" className={classes.key}>
-            <code>{breakable(row.key)}</code> {row.section && <code className={classes.tag}>{row.section}</code>}
+            <code>{withWordBreaks(row.key)}</code> {row.section && <code className={classes.tag}>{row.section}</code>}
           </th>
           {columns.map(
-            ({ place, configKey, format, mayEdit }, at) =>
-              row.cells[at] && (
+            ({ slot, address, format, canEdit }, index) =>
+              row.cells[index] && (
                 <ValueCell
-                  key={configKey.env}
+                  key={address.env}
                   row={row}
-                  cell={row.cells[at]}
-                  target={{ configKey, key: row.key, section: row.section, format, fallback: place.fallback }}
+                  cell={row.cells[index]}
+                  target={{ address, key: row.key, section: row.section, format, fallback: slot.fallback }}
                   environments={environments}
-                  mayEdit={mayEdit}
-                  ownsDraft={place.draft?.author === user}
-                  review={review}
+                  canEdit={canEdit}
+                  ownsDraft={slot.draft?.author === user}
+                  onReview={onReview}
                   t={t}
                 />
               ),

@@ -3,75 +3,75 @@ import { Alert, Button, Checkbox, EmptyState, Group as Line, Text } from "@manti
 import { IconSearch } from "@tabler/icons-react";
 
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { FreezeMark } from "../../../components/FreezeMark";
+import { FreezeIndicator } from "../../../components/FreezeMark";
 import { AnchorLink } from "../../../components/links";
-import { useTexts } from "../../../i18n";
+import { useMessages } from "../../../i18n";
 import { rowId } from "../configs/matrix";
 import { ConfigRows } from "./ConfigRows";
 import { isUnmerged } from "./document";
-import { focusCell, type Edit } from "./edits";
-import { filterOf, type Filter } from "./filter";
-import { isLarge, isOfProfile, isOptional, type Group } from "./groups";
-import { useFollow } from "./plainLinks";
-import { texts } from "./texts";
+import { focusCell, type ValueEdit } from "./edits";
+import { createFilter, type Filter } from "./filter";
+import { isLarge, isProfileConfig, isOptional, type ConfigGroup } from "./groups";
+import { useLinkClickHandler } from "./plainLinks";
+import { messages } from "./texts";
 import { useKeyRows } from "./useKeyRows";
-import { useMarks } from "./useMarks";
+import { usePendingChanges } from "./useMarks";
 import classes from "./Values.module.css";
 
-const ReviewEdit = lazy(() => import("./ReviewEdit"));
+const ReviewEditDialog = lazy(() => import("./ReviewEdit"));
 
 interface Props extends Filter {
   app: string;
   cluster: string;
   environments: string[];
-  groups: Group[];
+  groups: ConfigGroup[];
   selected: ReadonlySet<string> | undefined; // row IDs; undefined: nothing can be selected
-  select: (ids: ReadonlySet<string>) => void;
+  onSelect: (ids: ReadonlySet<string>) => void;
 }
 
 const pageSize = 20; // configs
 
-function moveByArrow(event: KeyboardEvent) {
+function handleArrowKey(event: KeyboardEvent) {
   const step = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 }[event.key];
   const from = event.target as HTMLElement;
   const values = `:is(a, button).${classes.value}`;
   if (!step || event.altKey || event.metaKey || !from.matches(values)) return;
-  const lineOf = (one: Element) => (/Up|Down/.test(event.key) ? one.closest("td")?.cellIndex : one.closest("tr"));
+  const getLine = (element: Element) => (/Up|Down/.test(event.key) ? element.closest("td")?.cellIndex : element.closest("tr"));
   const line = [...event.currentTarget.querySelectorAll<HTMLElement>(values)].filter(
-    (one) => lineOf(one) === lineOf(from),
+    (element) => getLine(element) === getLine(from),
   );
   line[line.indexOf(from) + step]?.focus();
   event.preventDefault();
 }
 
 // Keys by environment, grouped by config.
-export function ValueTable({ app, cluster, environments, groups, text, only, selected, select }: Props) {
-  const t = useTexts(texts);
-  const follow = useFollow();
-  const marks = useMarks(app, environments);
+export function ValueTable({ app, cluster, environments, groups, text, only, selected, onSelect }: Props) {
+  const t = useMessages(messages);
+  const handleLinkClick = useLinkClickHandler();
+  const pendingChanges = usePendingChanges(app, environments);
   const [limit, setLimit] = useState(pageSize);
   const [toggled, setToggled] = useState<ReadonlyMap<string, boolean>>(new Map());
-  const [edit, setEdit] = useState<Edit>();
+  const [edit, setEdit] = useState<ValueEdit>();
 
-  const { candidates, matches, rowsOf } = useMemo(
-    () => filterOf({ text, only }, groups, marks),
-    [text, only, groups, marks],
+  const { candidates, matches, filterRows } = useMemo(
+    () => createFilter({ text, only }, groups, pendingChanges),
+    [text, only, groups, pendingChanges],
   );
   const isFiltered = text !== "" || only !== undefined;
-  const isOpen = (group: Group) => toggled.get(group.name) ?? (!isLarge(group) && (isFiltered || !isOptional(group)));
+  const isOpen = (group: ConfigGroup) => toggled.get(group.name) ?? (!isLarge(group) && (isFiltered || !isOptional(group)));
   const page = candidates.slice(0, limit);
-  const { data, isFetching, refetch } = useKeyRows(page.filter(isOpen), marks);
+  const { data, isFetching, refetch } = useKeyRows(page.filter(isOpen), pendingChanges);
   // A config whose keys are not known stays in the list: it may have matching ones.
-  const shown = page.flatMap((group) => {
+  const visible = page.flatMap((group) => {
     const loaded = isOpen(group) ? data?.get(group.name) : undefined;
-    const rows = rowsOf(group, loaded?.rows ?? []);
+    const rows = filterRows(group, loaded?.rows ?? []);
     return !loaded || loaded.error || rows.length > 0 || matches(group) ? [{ group, loaded, rows }] : [];
   });
-  const hasUnmerged = groups.some(isOfProfile) || shown.some(({ loaded }) => loaded?.rows.some(isUnmerged));
+  const hasUnmerged = groups.some(isProfileConfig) || visible.some(({ loaded }) => loaded?.rows.some(isUnmerged));
 
-  const checkbox = (label: string, of: Group[]) => {
+  const checkbox = (label: string, targets: ConfigGroup[]) => {
     if (!selected) return null;
-    const ids = new Set(of.flatMap(({ row }) => (row ? rowId(row) : [])));
+    const ids = new Set(targets.flatMap(({ row }) => (row ? rowId(row) : [])));
     const others = [...selected].filter((id) => !ids.has(id));
     const count = selected.size - others.length;
     return (
@@ -82,11 +82,11 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
         style={{ visibility: ids.size === 0 ? "hidden" : undefined }}
         checked={count === ids.size}
         indeterminate={count > 0 && count < ids.size}
-        onChange={() => select(new Set(count === ids.size ? others : [...others, ...ids]))}
+        onChange={() => onSelect(new Set(count === ids.size ? others : [...others, ...ids]))}
       />
     );
   };
-  const found = [...candidates.filter(matches), ...shown.flatMap(({ group, rows }) => (rows.length > 0 ? group : []))];
+  const result = [...candidates.filter(matches), ...visible.flatMap(({ group, rows }) => (rows.length > 0 ? group : []))];
 
   return (
     <>
@@ -104,21 +104,21 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
           </AnchorLink>
         </Alert>
       )}
-      {shown.length > 0 && (
+      {visible.length > 0 && (
         // It only catches the events of the links and buttons inside.
         <div
           className={classes.frame}
           data-many={environments.length > 3 || undefined}
           data-scrolls={environments.length > 5 || undefined}
-          onClick={follow}
-          onKeyDown={moveByArrow}
+          onClick={handleLinkClick}
+          onKeyDown={handleArrowKey}
         >
           <table className={classes.table} aria-label={t("title")} aria-busy={isFetching}>
             <thead>
               <tr>
                 <th scope="col">
                   <div className={classes.name}>
-                    {checkbox(t("select_all"), found)}
+                    {checkbox(t("select_all"), result)}
                     {t("key")}
                   </div>
                 </th>
@@ -126,21 +126,21 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
                   <th key={environment} scope="col">
                     <Line gap={6}>
                       <EnvironmentBadge name={environment} />
-                      <FreezeMark environment={environment} of={app} />
+                      <FreezeIndicator environment={environment} subject={app} />
                     </Line>
                   </th>
                 ))}
               </tr>
             </thead>
-            {shown.map(({ group, loaded, rows }) => (
+            {visible.map(({ group, loaded, rows }) => (
               <ConfigRows
                 key={group.name}
-                {...{ app, cluster, environments, group, loaded, rows, marks }}
+                {...{ app, cluster, environments, group, loaded, rows, pendingChanges }}
                 checkbox={checkbox(t("select", { name: group.name }), [group])}
                 isOpen={isOpen(group)}
-                toggle={() => setToggled(new Map(toggled).set(group.name, !isOpen(group)))}
-                retry={() => void refetch()}
-                review={setEdit}
+                onToggle={() => setToggled(new Map(toggled).set(group.name, !isOpen(group)))}
+                onRetry={() => void refetch()}
+                onReview={setEdit}
               />
             ))}
           </table>
@@ -161,13 +161,13 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
           )}
         </Line>
       ) : (
-        shown.length === 0 && <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none")} />
+        visible.length === 0 && <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none")} />
       )}
       <Suspense>
         {edit && (
-          <ReviewEdit
+          <ReviewEditDialog
             edit={edit}
-            close={() => {
+            onClose={() => {
               setEdit(undefined);
               focusCell(edit);
             }}

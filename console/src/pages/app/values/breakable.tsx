@@ -1,7 +1,7 @@
 import { Fragment } from "react";
 
 // Lets a key or a URL wrap after its punctuation rather than within a word.
-export const breakable = (text: string) =>
+export const withWordBreaks = (text: string) =>
   text.length > 200
     ? text
     : text.split(/(?<=[./,])/).map((part, index) => (

@@ -1,6 +1,6 @@
 // The values of one config, under IDs that are the same in every environment.
 import type { Format } from "../../../editor/types";
-import { addKey, canAddKeys, entriesOf, replaceValue } from "../../config/table/entries";
+import { addKey, canAddKeys, parseEntries, replaceValue } from "../../config/table/entries";
 import type { Entry } from "../../config/table/entry";
 
 export interface KeyName {
@@ -14,7 +14,7 @@ export interface Value extends Entry, KeyName {
 
 export type Values = ReadonlyMap<string, Value>;
 
-export const idOf = ({ section, key }: KeyName) => `${section}\n${key}`;
+export const valueId = ({ section, key }: KeyName) => `${section}\n${key}`;
 
 export const hasKeys = (format: Format) => format !== "text" && format !== "xml";
 
@@ -26,7 +26,7 @@ const literal =
 export const needsQuotes = ({ value, isQuoted }: Entry) => isQuoted === true && literal.test(value);
 
 // "5" differs from 5, but "a" does not differ from a. A format without types is compared by its text.
-export function isSame(a: Entry | undefined, b: Entry | undefined) {
+export function isSameValue(a: Entry | undefined, b: Entry | undefined) {
   if (!a || !b) return a === b;
   const haveTypes = a.isQuoted !== undefined && b.isQuoted !== undefined;
   return a.value === b.value && (!haveTypes || needsQuotes(a) === needsQuotes(b));
@@ -35,11 +35,11 @@ export function isSame(a: Entry | undefined, b: Entry | undefined) {
 const separators: Partial<Record<Format, RegExp>> = { yaml: /^---(\s|$)/, properties: /^[#!]---\s*$/ };
 const profileKey = /^spring\.(config\.activate\.on-profile|profiles)(\[\d+\])?$/;
 
-async function documentsOf(text: string, format: Format) {
+async function parseDocuments(text: string, format: Format) {
   const lines = text.split("\n");
   const documents: Omit<Value, "section">[][] = [[]];
   let [line, end] = [0, 0];
-  for (const entry of await entriesOf(text, format, { resolved: true })) {
+  for (const entry of await parseEntries(text, format, { resolved: true })) {
     while (end <= entry.from) {
       const passed = lines[line++] ?? "";
       end += passed.length + 1;
@@ -51,13 +51,13 @@ async function documentsOf(text: string, format: Format) {
 }
 
 // If a key is repeated, its last value counts.
-export async function valuesOf(text: string, format: Format): Promise<Values> {
-  const values = (await documentsOf(text, format)).flatMap((entries, index) => {
+export async function parseValues(text: string, format: Format): Promise<Values> {
+  const values = (await parseDocuments(text, format)).flatMap((entries, index) => {
     const profiles = entries.filter(({ key }) => profileKey.test(key)).map(({ value }) => value);
     const section = profiles.join(", ") || (index > 0 ? `#${index + 1}` : "");
     return entries.map((entry) => ({ ...entry, section }));
   });
-  return new Map(values.map((value) => [idOf(value), value]));
+  return new Map(values.map((value) => [valueId(value), value]));
 }
 
 // With such a key, a program can get other values than the table shows.
@@ -65,22 +65,22 @@ export const isUnmerged = ({ key, section }: KeyName) =>
   section !== "" || /^spring\.config\.(import|activate)\b/.test(key);
 
 // Not a list item: it would replace the whole inherited list.
-export const canAdd = ({ key, section }: KeyName, format: Format) =>
+export const canAddKey = ({ key, section }: KeyName, format: Format) =>
   canAddKeys(format) && section === "" && !key.includes("[");
 
 // Leaves all other bytes unchanged. undefined: the change has to be made in the editor.
 // `isQuoted`: a new key is a string, even if its value looks like a number or a boolean.
-export async function withValue(text: string, format: Format, name: KeyName, value: string, isQuoted = false) {
-  const before = await valuesOf(text, format);
-  const found = before.get(idOf(name));
-  if (!found && !canAdd(name, format)) return undefined;
-  const next = found ? replaceValue(text, found, value) : await addKey(text, format, name.key, value);
+export async function setValueInText(text: string, format: Format, name: KeyName, value: string, isQuoted = false) {
+  const before = await parseValues(text, format);
+  const result = before.get(valueId(name));
+  if (!result && !canAddKey(name, format)) return undefined;
+  const next = result ? replaceValue(text, result, value) : await addKey(text, format, name.key, value);
   if (next === undefined) return undefined;
-  const after = await valuesOf(next, format);
-  const written = after.get(idOf(name));
+  const after = await parseValues(next, format);
+  const written = after.get(valueId(name));
   // A new map replaces a merged one of the same name, with all of its keys.
-  const losesKeys = !found && [...before.keys()].some((id) => !after.has(id));
+  const losesKeys = !result && [...before.keys()].some((id) => !after.has(id));
   if (written?.value !== value || losesKeys) return undefined;
-  const addsQuotes = !found && isQuoted && format === "yaml";
+  const addsQuotes = !result && isQuoted && format === "yaml";
   return addsQuotes ? replaceValue(next, { ...written, write: JSON.stringify }, value) : next;
 }

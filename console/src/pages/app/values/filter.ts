@@ -1,39 +1,39 @@
 // Which configs and keys the filters leave.
-import { isIdentical, layersOf, type Group } from "./groups";
+import { isIdentical, getLayers, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";
-import type { Marks } from "./useMarks";
+import type { PendingChanges } from "./useMarks";
 
 export interface Filter {
   text: string; // in lower case
   only: "differences" | "drafts" | "gray" | undefined;
 }
 
-export function filterOf({ text, only }: Filter, groups: readonly Group[], marks: ReadonlyMap<string, Marks>) {
-  const isNamed = ({ name }: Group) => name.toLowerCase().includes(text);
+export function createFilter({ text, only }: Filter, groups: readonly ConfigGroup[], pendingChanges: ReadonlyMap<string, PendingChanges>) {
+  const isNamed = ({ name }: ConfigGroup) => name.toLowerCase().includes(text);
   // A config is not missing from an environment that the application does not use.
-  const used = groups[0]?.places.map((_, at) => groups.some(({ places }) => places[at]?.config)) ?? [];
-  const isMissing = ({ places }: Group) => places.some((place, at) => used[at] && layersOf(place).length === 0);
+  const used = groups[0]?.slots.map((_, index) => groups.some(({ slots }) => slots[index]?.config)) ?? [];
+  const isMissing = ({ slots }: ConfigGroup) => slots.some((slot, index) => used[index] && getLayers(slot).length === 0);
 
   // Known without the content.
-  const isKind = (group: Group) => {
-    const { places } = group;
-    if (only === "drafts") return places.some(({ draft }) => draft);
-    if (only === "gray") return places.flatMap(layersOf).some(({ address }) => marks.get(address)?.grays.length);
-    return !only || isMissing(group) || places.some(({ differs }) => differs);
+  const matchesKind = (group: ConfigGroup) => {
+    const { slots } = group;
+    if (only === "drafts") return slots.some(({ draft }) => draft);
+    if (only === "gray") return slots.flatMap(getLayers).some(({ address }) => pendingChanges.get(address)?.grays.length);
+    return !only || isMissing(group) || slots.some(({ differs }) => differs);
   };
-  const isRowOfKind = ({ differs, cells }: KeyRow) =>
+  const rowMatchesKind = ({ differs, cells }: KeyRow) =>
     only === "differences"
       ? differs
       : !only || cells.some(({ next }) => next.some(({ gray }) => (gray ? "gray" : "drafts") === only));
 
-  const matches = (group: Group) => isNamed(group) && isKind(group);
-  const possible = groups.filter((group) => isKind(group) || (only === "differences" && !isIdentical(group)));
+  const matches = (group: ConfigGroup) => isNamed(group) && matchesKind(group);
+  const possible = groups.filter((group) => matchesKind(group) || (only === "differences" && !isIdentical(group)));
   return {
     // Whatever its keys are.
     matches,
     // Those that can have matching keys; certain matches first.
     candidates: [...possible.filter(matches), ...possible.filter((group) => !matches(group))],
-    rowsOf: (group: Group, rows: readonly KeyRow[]) =>
-      rows.filter((row) => (isNamed(group) || row.key.toLowerCase().includes(text)) && isRowOfKind(row)),
+    filterRows: (group: ConfigGroup, rows: readonly KeyRow[]) =>
+      rows.filter((row) => (isNamed(group) || row.key.toLowerCase().includes(text)) && rowMatchesKind(row)),
   };
 }

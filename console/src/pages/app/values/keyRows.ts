@@ -1,6 +1,6 @@
 // The keys of a config as rows, with the value that each environment has, and the values that are on their way.
-import { sealedPattern } from "../../../api/sealed";
-import { isSame, type KeyName, type Value, type Values } from "./document";
+import { encryptedValuePattern } from "../../../api/sealed";
+import { isSameValue, type KeyName, type Value, type Values } from "./document";
 
 export type Origin = "own" | "default" | "shared";
 
@@ -33,17 +33,17 @@ export interface KeyRow extends KeyName {
   differs: boolean;
 }
 
-export const hasSealed = (value: string | undefined) => sealedPattern().test(value ?? "");
+export const hasEncryptedValue = (value: string | undefined) => encryptedValuePattern().test(value ?? "");
 
 // Lists are not merged: the first layer that has one provides all of it.
-const listOf = (id: string) => id.replace(/\[\d[^]*/, "");
+const listPrefix = (id: string) => id.replace(/\[\d[^]*/, "");
 
 function merge(layers: readonly Layer[], siblings: readonly Values[]) {
   const merged = new Map<string, NonNullable<KeyCell["value"]>>();
   for (const { config, origin, values } of layers) {
     const above = origin === "shared" ? [merged, ...siblings] : [];
-    const taken = new Set(above.flatMap((one) => [...one.keys()].map(listOf)));
-    for (const [id, value] of values) if (!taken.has(listOf(id))) merged.set(id, { ...value, config, origin });
+    const taken = new Set(above.flatMap((item) => [...item.keys()].map(listPrefix)));
+    for (const [id, value] of values) if (!taken.has(listPrefix(id))) merged.set(id, { ...value, config, origin });
   }
   return merged;
 }
@@ -51,43 +51,43 @@ function merge(layers: readonly Layer[], siblings: readonly Values[]) {
 function resolve({ layers, siblings, state }: Column) {
   const live = merge(layers, siblings);
   const shared = layers.filter(({ origin }) => origin === "shared");
-  const coming = layers.flatMap((layer) =>
+  const pending = layers.flatMap((layer) =>
     layer.next.map(({ gray, values }) => {
-      const replaced = layers.map((one) => (one === layer ? { ...layer, values } : one));
+      const replaced = layers.map((candidate) => (candidate === layer ? { ...layer, values } : candidate));
       return { gray, values: merge(replaced, siblings) };
     }),
   );
-  const cellOf = (id: string): KeyCell => {
+  const getCell = (id: string): KeyCell => {
     const value = live.get(id);
     const overridden = value && value.origin !== "shared" ? shared.find(({ values }) => values.has(id)) : undefined;
-    const next = coming.map(({ gray, values }) => ({ gray, value: values.get(id) }));
+    const next = pending.map(({ gray, values }) => ({ gray, value: values.get(id) }));
     return {
       value,
       overrides: overridden?.values.get(id),
-      next: next.filter((one) => !isSame(one.value, value)),
+      next: next.filter((item) => !isSameValue(item.value, value)),
       state,
     };
   };
-  return { all: [live, ...coming.map(({ values }) => values)].flatMap((values) => [...values]), cellOf };
+  return { all: [live, ...pending.map(({ values }) => values)].flatMap((values) => [...values]), getCell };
 }
 
 // Equal secrets have different ciphertexts, so these are not compared.
 function markDifferences(cells: KeyCell[]) {
   let left: { column: number; value: Value } | undefined;
   for (const [column, cell] of cells.entries()) {
-    if (!cell.value || hasSealed(cell.value.value)) continue;
-    if (left && !isSame(left.value, cell.value)) cell.differsFrom = left.column;
+    if (!cell.value || hasEncryptedValue(cell.value.value)) continue;
+    if (left && !isSameValue(left.value, cell.value)) cell.differsFrom = left.column;
     left = { column, value: cell.value };
   }
 }
 
 // In the order of the documents; keys that are only inherited come last.
-export function keyRowsOf(columns: readonly Column[]): KeyRow[] {
+export function buildKeyRows(columns: readonly Column[]): KeyRow[] {
   const resolved = columns.map(resolve);
   const all = resolved.flatMap((column) => column.all);
   const names = new Map([...all.filter(([, value]) => value.origin !== "shared"), ...all]);
   return [...names].map(([id, { key, section }]) => {
-    const cells = resolved.map(({ cellOf }) => cellOf(id));
+    const cells = resolved.map(({ getCell }) => getCell(id));
     markDifferences(cells);
     const isPublished = cells.some(({ value }) => value);
     const isMissing = isPublished && cells.some(({ value, state }) => !value && state === "published");

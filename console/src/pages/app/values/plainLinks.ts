@@ -4,16 +4,16 @@ import type { MouseEvent } from "react";
 import { useRouter } from "@tanstack/react-router";
 
 import { encodePath } from "../../../api/client";
-import { formatKey, type ConfigKey } from "../../../api/keys";
-import { consoleRoot } from "../../../api/root";
+import { formatAddress, type ConfigAddress } from "../../../api/keys";
+import { consoleBasePath } from "../../../api/root";
 
-export const configHref = ({ env, app, cluster, name }: ConfigKey) =>
-  `${consoleRoot}apps/${[app, env, cluster].map(encodeURIComponent).join("/")}/${encodePath(name)}`;
+export const configHref = ({ env, app, cluster, name }: ConfigAddress) =>
+  `${consoleBasePath}apps/${[app, env, cluster].map(encodeURIComponent).join("/")}/${encodePath(name)}`;
 
-export const compareHref = (from: ConfigKey, to: ConfigKey) =>
-  `${consoleRoot}compare?${new URLSearchParams({ from: formatKey(from), to: formatKey(to) }).toString()}`;
+export const compareHref = (from: ConfigAddress, to: ConfigAddress) =>
+  `${consoleBasePath}compare?${new URLSearchParams({ from: formatAddress(from), to: formatAddress(to) }).toString()}`;
 
-export function useFollow() {
+export function useLinkClickHandler() {
   const { history } = useRouter();
   return (event: MouseEvent) => {
     const link = (event.target as Element).closest("a");

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("value-table", {
+export const messages = defineMessages("value-table", {
   en: {
     title: "Values by environment",
     key: "Config / key",

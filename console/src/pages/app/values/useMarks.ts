@@ -2,30 +2,30 @@ import { useMemo } from "react";
 import { useQuery } from "@tanstack/react-query";
 
 import { openRequestsQuery } from "../../../api/changeRequests";
-import { allGrayQuery, type Gray } from "../../../api/gray";
-import { useMay } from "../../../api/rights";
+import { allGrayQuery, type GrayRelease } from "../../../api/gray";
+import { useCan } from "../../../api/rights";
 
 // What is under way for a config, besides its draft.
-export interface Marks {
-  grays: Gray[];
+export interface PendingChanges {
+  grays: GrayRelease[];
   requests: number[];
 }
 
 // By the key of the config.
-export function useMarks(app: string, environments: readonly string[]): ReadonlyMap<string, Marks> {
-  const may = useMay();
-  const seesRequests = environments.some((environment) => may("read_draft", { environment, application: app }));
+export function usePendingChanges(app: string, environments: readonly string[]): ReadonlyMap<string, PendingChanges> {
+  const can = useCan();
+  const canReadRequests = environments.some((environment) => can("read_draft", { environment, application: app }));
   const grays = useQuery({ ...allGrayQuery, refetchInterval: false }).data;
-  const requests = useQuery({ ...openRequestsQuery, enabled: seesRequests }).data;
+  const requests = useQuery({ ...openRequestsQuery, enabled: canReadRequests }).data;
   return useMemo(() => {
-    const marks = new Map<string, Marks>();
-    const of = (key: string) => {
-      const found = marks.get(key) ?? { grays: [], requests: [] };
-      marks.set(key, found);
-      return found;
+    const pendingChanges = new Map<string, PendingChanges>();
+    const getOrCreate = (address: string) => {
+      const result = pendingChanges.get(address) ?? { grays: [], requests: [] };
+      pendingChanges.set(address, result);
+      return result;
     };
-    for (const gray of grays ?? []) of(gray.address).grays.push(gray);
-    for (const { number, configs } of requests ?? []) for (const { address: key } of configs) of(key).requests.push(number);
-    return marks;
+    for (const gray of grays ?? []) getOrCreate(gray.address).grays.push(gray);
+    for (const { number, configs } of requests ?? []) for (const { address } of configs) getOrCreate(address).requests.push(number);
+    return pendingChanges;
   }, [grays, requests]);
 }

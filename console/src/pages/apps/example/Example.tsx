@@ -5,32 +5,32 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { applicationsQuery } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { language, useTexts } from "../../../i18n";
-import { findObstacle, loadExample, removeExample, type Obstacle } from "./actions";
-import { applications, environments, isOfExample } from "./definition";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { getLanguage, useMessages } from "../../../i18n";
+import { findBlocker, loadExample, removeExample, type Blocker } from "./actions";
+import { applications, environments, isExampleApplication } from "./definition";
+import { messages } from "./texts";
 
 type Action = "load" | "remove";
 
 // Says what the action does, and does it after a confirmation. A load that fails half-way offers the removal.
-export default function Example({ action: first, close }: { action: Action; close: () => void }) {
-  const t = useTexts(texts);
+export default function ExampleDialog({ action: first, onClose }: { action: Action; onClose: () => void }) {
+  const t = useMessages(messages);
   const navigate = useNavigate();
   const client = useQueryClient();
   const [action, setAction] = useState(first);
-  const present = useQuery(applicationsQuery).data?.filter(isOfExample) ?? [];
+  const present = useQuery(applicationsQuery).data?.filter(isExampleApplication) ?? [];
 
   const run = useMutation({
-    mutationFn: async (): Promise<Obstacle | null> => {
-      const obstacle = action === "load" ? await findObstacle() : null;
-      if (!obstacle) await (action === "load" ? loadExample() : removeExample());
-      return obstacle;
+    mutationFn: async (): Promise<Blocker | null> => {
+      const blocker = action === "load" ? await findBlocker() : null;
+      if (!blocker) await (action === "load" ? loadExample() : removeExample());
+      return blocker;
     },
     onSettled: () => client.invalidateQueries({ queryKey: applicationsQuery.queryKey }),
-    onSuccess: async (obstacle) => {
-      if (obstacle) return;
-      close();
+    onSuccess: async (blocker) => {
+      if (blocker) return;
+      onClose();
       if (action === "load") await navigate({ to: "/" });
     },
   });
@@ -42,14 +42,14 @@ export default function Example({ action: first, close }: { action: Action; clos
   };
 
   return (
-    <Modal opened onClose={() => run.isPending || close()} title={t(`${action}_title`)}>
+    <Modal opened onClose={() => run.isPending || onClose()} title={t(`${action}_title`)}>
       <Stack gap="sm">
         {action === "load" ? (
           <>
             <Text size="sm">
-              {t("load_what", {
+              {t("load_description", {
                 number: applications.size,
-                environments: new Intl.ListFormat(language()).format(environments),
+                environments: new Intl.ListFormat(getLanguage()).format(environments),
               })}
             </Text>
             <Text size="sm">{t("load_safe")}</Text>
@@ -58,21 +58,21 @@ export default function Example({ action: first, close }: { action: Action; clos
             </Text>
           </>
         ) : (
-          <Text size="sm">{t("remove_what", { names: present.map(({ name }) => name).join(", ") })}</Text>
+          <Text size="sm">{t("remove_description", { names: present.map(({ name }) => name).join(", ") })}</Text>
         )}
         {run.data && (
           <Alert color="yellow" role="alert" title={t("nothing_changed")}>
             {t(run.data.reason, { name: run.data.name })}
           </Alert>
         )}
-        {run.error && <Failure error={run.error} />}
+        {run.error && <ErrorAlert error={run.error} />}
         {run.error && present.length > 0 && (
           <Text size="sm" fw={600}>
             {t(`${action}_incomplete`)}
           </Text>
         )}
         <Group justify="end" mt="xs">
-          <Button variant="default" disabled={run.isPending} onClick={close}>
+          <Button variant="default" disabled={run.isPending} onClick={onClose}>
             {t("cancel")}
           </Button>
           {isHalfLoaded ? (

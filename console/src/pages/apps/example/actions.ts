@@ -1,10 +1,10 @@
 // Loads and removes the example, with the ordinary requests and the permissions of the user.
 import { openRequestsQuery } from "../../../api/changeRequests";
-import { api, ask, askAll } from "../../../api/client";
-import { parseKey } from "../../../api/keys";
+import { api, unwrap, fetchAllPages } from "../../../api/client";
+import { parseAddress } from "../../../api/keys";
 import { applicationsQuery, environmentsQuery } from "../../../api/rights";
 import { configsQuery, draftsQuery } from "../../app/configs/queries";
-import { applications, environments, isOfExample, steps } from "./definition";
+import { applications, environments, isExampleApplication, steps } from "./definition";
 
 const files = import.meta.glob<string>("../../../../../examples/petclinic/*.{yml,schema.json}", {
   query: "?raw",
@@ -13,25 +13,25 @@ const files = import.meta.glob<string>("../../../../../examples/petclinic/*.{yml
 });
 
 // For JSON.parse().
-function withFiles(_: string, value: unknown): unknown {
+function inlineFiles(_: string, value: unknown): unknown {
   const { file, replace = {} } = (value ?? {}) as { file?: string; replace?: Record<string, string> };
   if (file === undefined) return value;
   const text = Object.entries(files).find(([path]) => path.endsWith(`/${file}`))?.[1] ?? "";
   return Object.entries(replace).reduce((all, [from, to]) => all.replace(from, () => to), text);
 }
 
-export interface Obstacle {
+export interface Blocker {
   reason: "application_exists" | "no_environment" | "protected_environment";
   name: string;
 }
 
 // Why the example cannot be loaded without touching what exists.
-export async function findObstacle(): Promise<Obstacle | null> {
-  const [present, places] = await Promise.all([applicationsQuery.queryFn(), environmentsQuery.queryFn()]);
+export async function findBlocker(): Promise<Blocker | null> {
+  const [present, existingEnvironments] = await Promise.all([applicationsQuery.queryFn(), environmentsQuery.queryFn()]);
   const taken = present.find(({ name }) => applications.has(name));
   if (taken) return { reason: "application_exists", name: taken.name };
   for (const name of environments) {
-    const environment = places.find((one) => one.name === name);
+    const environment = existingEnvironments.find((item) => item.name === name);
     if (!environment) return { reason: "no_environment", name };
     if (environment.approvals || environment.freezes?.length) return { reason: "protected_environment", name };
   }
@@ -49,38 +49,38 @@ const request = api.request as unknown as (
 export async function loadExample() {
   let number: number | undefined;
   for (const step of steps) {
-    const body = step.body && (JSON.parse(JSON.stringify(step.body), withFiles) as unknown);
+    const body = step.body && (JSON.parse(JSON.stringify(step.body), inlineFiles) as unknown);
     const asText = { bodySerializer: String, headers: { "Content-Type": "application/octet-stream" } };
     const options = { params: { path: { number }, query: step.query }, body, ...(typeof body === "string" && asText) };
-    number = ((await ask(request(step.method, step.path, options))) as { number?: number }).number ?? number;
+    number = ((await unwrap(request(step.method, step.path, options))) as { number?: number }).number ?? number;
   }
 }
 
 // Removes what exists of it, so it can be repeated after an error.
 export async function removeExample() {
-  const names = (await applicationsQuery.queryFn()).filter(isOfExample).map(({ name }) => name);
-  const isOurs = (key: string) => names.includes(parseKey(key).app);
+  const names = (await applicationsQuery.queryFn()).filter(isExampleApplication).map(({ name }) => name);
+  const isOurs = (address: string) => names.includes(parseAddress(address).app);
 
   // First, and in one commit: if a rule of an environment refuses this, nothing has changed. It ends gray releases, too.
   const published = (await Promise.all(names.map((name) => configsQuery(name).queryFn()))).flat();
   if (published.length > 0) {
     const configs = published.map(({ address }) => ({ address, delete: true }));
-    await ask(api.POST("/v1/configs", { params: { query: { comment: "Remove the example" } }, body: { configs } }));
+    await unwrap(api.POST("/v1/configs", { params: { query: { comment: "Remove the example" } }, body: { configs } }));
   }
   for (const { number, configs } of await openRequestsQuery.queryFn()) {
     if (!configs.every(({ address }) => isOurs(address))) continue;
     const params = { path: { number } };
-    await ask(api.POST("/v1/change-requests/{number}/reviews", { params, body: { verdict: "withdraw" } }));
+    await unwrap(api.POST("/v1/change-requests/{number}/reviews", { params, body: { verdict: "withdraw" } }));
   }
-  for (const { pattern } of await askAll((cursor) => api.GET("/v1/schemas", { params: { query: { cursor } } }))) {
+  for (const { pattern } of await fetchAllPages((cursor) => api.GET("/v1/schemas", { params: { query: { cursor } } }))) {
     if (!isOurs(pattern)) continue;
-    await ask(api.DELETE("/v1/schemas/{env}/{app}/{cluster}/{name}", { params: { path: parseKey(pattern) } }));
+    await unwrap(api.DELETE("/v1/schemas/{env}/{app}/{cluster}/{name}", { params: { path: parseAddress(pattern) } }));
   }
   for (const app of names) {
-    for (const { address: key } of await draftsQuery(app).queryFn()) {
-      const params = { path: parseKey(key), query: { force: true } };
-      await ask(api.DELETE("/v1/drafts/{env}/{app}/{cluster}/{name}", { params }));
+    for (const { address } of await draftsQuery(app).queryFn()) {
+      const params = { path: parseAddress(address), query: { force: true } };
+      await unwrap(api.DELETE("/v1/drafts/{env}/{app}/{cluster}/{name}", { params }));
     }
-    await ask(api.DELETE("/v1/applications/{app}", { params: { path: { app } } }));
+    await unwrap(api.DELETE("/v1/applications/{app}", { params: { path: { app } } }));
   }
 }

@@ -2,7 +2,7 @@
 import definition from "../../../../../examples/petclinic/example.json?raw";
 
 import type { Schemas } from "../../../api/client";
-import { parseKey } from "../../../api/keys";
+import { parseAddress } from "../../../api/keys";
 
 export interface Step {
   demo_only?: boolean;
@@ -14,19 +14,19 @@ export interface Step {
 
 export const steps = (JSON.parse(definition) as { steps: Step[] }).steps.filter((step) => !step.demo_only);
 
-const membersOf = ({ body }: Step) => (typeof body === "object" ? body : {});
+const bodyFields = ({ body }: Step) => (typeof body === "object" ? body : {});
 
 // Their descriptions, by name.
 export const applications = new Map(
   steps.flatMap((step) => {
     const name = /^\/v1\/applications\/(.+)/.exec(step.path)?.[1];
-    return name ? [[name, membersOf(step).description] as const] : [];
+    return name ? [[name, bodyFields(step).description] as const] : [];
   }),
 );
 
 export const environments = [
-  ...new Set(steps.flatMap((step) => membersOf(step).configs ?? []).map(({ address }) => parseKey(address).env)),
+  ...new Set(steps.flatMap((step) => bodyFields(step).configs ?? []).map(({ address }) => parseAddress(address).env)),
 ];
 
 // The description tells it from an application of the user that has the same name.
-export const isOfExample = ({ name, description }: Schemas["Application"]) => applications.get(name) === description;
+export const isExampleApplication = ({ name, description }: Schemas["Application"]) => applications.get(name) === description;

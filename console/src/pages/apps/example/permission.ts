@@ -1,7 +1,7 @@
-import { useMayEverywhere } from "../../../api/rights";
+import { useCanEverywhere } from "../../../api/rights";
 
 // Whether the user may send all requests that load and remove the example.
-export function useMayUseExample(): boolean {
-  const may = useMayEverywhere();
-  return (["manage_applications", "edit_draft", "publish", "remove", "reveal"] as const).every(may);
+export function useCanUseExample(): boolean {
+  const can = useCanEverywhere();
+  return (["manage_applications", "edit_draft", "publish", "remove", "reveal"] as const).every(can);
 }

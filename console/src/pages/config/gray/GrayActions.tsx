@@ -2,36 +2,36 @@ import { useState } from "react";
 import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { abandonGray, awaitsPromotion, isRollout, pauseGray, promoteGray, putGray, type Gray } from "../../../api/gray";
-import { inApplication, parseKey } from "../../../api/keys";
-import { useRules } from "../../../api/rules";
+import { abandonGray, awaitsPromotion, isRollout, pauseGray, promoteGray, putGray, type GrayRelease } from "../../../api/gray";
+import { qualifiedConfigName, parseAddress } from "../../../api/keys";
+import { usePublishRules } from "../../../api/rules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
 // Pause, abandon and promote. They also apply to the other gray releases of its group.
-export function GrayActions({ gray, withPromote = true }: { gray: Gray; withPromote?: boolean }) {
-  const t = useTexts(texts);
+export function GrayActions({ gray, withPromote = true }: { gray: GrayRelease; withPromote?: boolean }) {
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const [asked, setAsked] = useState<"promote" | "abandon">();
-  const key = parseKey(gray.address);
+  const [confirming, setConfirming] = useState<"promote" | "abandon">();
+  const address = parseAddress(gray.address);
   // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
-  const { steps: required } = useRules()(key.env, inApplication(key));
-  const mayPromote = !required || (isRollout(gray) && gray.held && Boolean(gray.problem));
-  const show = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
+  const { steps: required } = usePublishRules()(address.env, qualifiedConfigName(address));
+  const canPromote = !required || (isRollout(gray) && gray.held && Boolean(gray.problem));
+  const refresh = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const promote = useMutation({
     mutationFn: () => promoteGray(gray),
-    onSuccess: ({ release: version = 0 }) => notifyDone(t("promoted", { version })),
-    onError: notifyFailed,
-    onSettled: show,
+    onSuccess: ({ release: releaseNumber = 0 }) => notifySuccess(t("promoted", { version: releaseNumber })),
+    onError: notifyError,
+    onSettled: refresh,
   });
-  const abandon = useMutation({ mutationFn: () => abandonGray(gray), onError: notifyFailed, onSettled: show });
+  const abandon = useMutation({ mutationFn: () => abandonGray(gray), onError: notifyError, onSettled: refresh });
   const hold = useMutation({
-    mutationFn: () => (gray.held ? putGray(key, gray.name, gray, { held: false }) : pauseGray(gray)),
-    onError: notifyFailed,
-    onSettled: show,
+    mutationFn: () => (gray.held ? putGray(address, gray.name, gray, { held: false }) : pauseGray(gray)),
+    onError: notifyError,
+    onSettled: refresh,
   });
 
   return (
@@ -42,27 +42,27 @@ export function GrayActions({ gray, withPromote = true }: { gray: Gray; withProm
         </Button>
       )}
       <ConfirmPopover
-        opened={asked === "abandon"}
-        close={() => setAsked(undefined)}
-        question={t("abandon_question")}
-        action={t("abandon")}
-        act={() => abandon.mutate()}
-        isBusy={abandon.isPending}
+        opened={confirming === "abandon"}
+        onClose={() => setConfirming(undefined)}
+        message={t("abandon_question")}
+        confirmLabel={t("abandon")}
+        onConfirm={() => abandon.mutate()}
+        isLoading={abandon.isPending}
       >
-        <Button size="xs" variant="default" onClick={() => setAsked("abandon")}>
+        <Button size="xs" variant="default" onClick={() => setConfirming("abandon")}>
           {t("abandon")}
         </Button>
       </ConfirmPopover>
-      {withPromote && mayPromote && (
+      {withPromote && canPromote && (
         <ConfirmPopover
-          opened={asked === "promote"}
-          close={() => setAsked(undefined)}
-          question={t("promote_question", { env: key.env })}
-          action={t("promote")}
-          act={() => promote.mutate()}
-          isBusy={promote.isPending}
+          opened={confirming === "promote"}
+          onClose={() => setConfirming(undefined)}
+          message={t("promote_question", { env: address.env })}
+          confirmLabel={t("promote")}
+          onConfirm={() => promote.mutate()}
+          isLoading={promote.isPending}
         >
-          <Button size="xs" variant={awaitsPromotion(gray) ? "filled" : "default"} onClick={() => setAsked("promote")}>
+          <Button size="xs" variant={awaitsPromotion(gray) ? "filled" : "default"} onClick={() => setConfirming("promote")}>
             {t("promote")}
           </Button>
         </ConfirmPopover>

@@ -2,43 +2,43 @@ import { useState } from "react";
 import { Button, Group, Paper, Skeleton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { grayTextQuery, isRollout, type Gray } from "../../../api/gray";
-import { parseKey } from "../../../api/keys";
-import { Failure } from "../../../components/Failure";
-import { Picture } from "../../../components/gray/Picture";
-import { Difference } from "../../../editor/Difference";
-import { useTexts } from "../../../i18n";
+import { grayTextQuery, isRollout, type GrayRelease } from "../../../api/gray";
+import { parseAddress } from "../../../api/keys";
+import { ErrorAlert } from "../../../components/Failure";
+import { GrayProgress } from "../../../components/gray/Picture";
+import { Diff } from "../../../editor/Difference";
+import { useMessages } from "../../../i18n";
 import { releaseQuery, type Release } from "../data";
 import { GrayActions } from "./GrayActions";
 import GrayForm from "./GrayForm";
 import { GraySummary } from "./GraySummary";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // The published text and the gray one.
-function Changed({ gray, newest }: { gray: Gray; newest: Release }) {
-  const t = useTexts(texts);
+function GrayDiff({ gray, latest }: { gray: GrayRelease; latest: Release }) {
+  const t = useMessages(messages);
   const text = useQuery(grayTextQuery(gray));
-  const live = useQuery({ ...releaseQuery(parseKey(gray.address), newest.release), enabled: !newest.deleted });
+  const live = useQuery({ ...releaseQuery(parseAddress(gray.address), latest.release), enabled: !latest.deleted });
   const failed = [text, live].find((query) => query.error);
-  if (failed) return <Failure error={failed.error} retry={() => void failed.refetch()} />;
-  if (text.data === undefined || (!newest.deleted && !live.data)) return <Skeleton h={80} />;
+  if (failed) return <ErrorAlert error={failed.error} onRetry={() => void failed.refetch()} />;
+  if (text.data === undefined || (!latest.deleted && !live.data)) return <Skeleton h={80} />;
   return (
-    <Difference
+    <Diff
       before={live.data?.content ?? ""}
       after={text.data}
       format={gray.format}
-      beforeLabel={{ name: newest.deleted ? t("nothing") : t("published_version", { version: newest.release }) }}
+      beforeLabel={{ name: latest.deleted ? t("nothing") : t("published_release", { version: latest.release }) }}
       afterLabel={{ name: gray.name }}
       height="24rem"
     />
   );
 }
 
-export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Release; mayChange: boolean }) {
-  const t = useTexts(texts);
+export function GrayCard({ gray, latest, canChange }: { gray: GrayRelease; latest: Release; canChange: boolean }) {
+  const t = useMessages(messages);
   const [open, setOpen] = useState<"difference" | "form">();
   const [edited, setEdited] = useState(gray); // as it was when the form was opened: a newer one replaces no input
-  const key = parseKey(gray.address);
+  const address = parseAddress(gray.address);
   const text = useQuery({ ...grayTextQuery(edited), enabled: open === "form" });
 
   return (
@@ -54,7 +54,7 @@ export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Rele
           >
             {t(open === "difference" ? "hide" : "differences")}
           </Button>
-          {mayChange && (
+          {canChange && (
             <>
               {!isRollout(gray) && (
                 <Button
@@ -73,21 +73,21 @@ export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Rele
           )}
         </Group>
       </Group>
-      <Picture gray={gray} />
+      <GrayProgress gray={gray} />
       {open === "difference" && (
         <div style={{ marginTop: 12 }}>
-          <Changed gray={gray} newest={newest} />
+          <GrayDiff gray={gray} latest={latest} />
         </div>
       )}
-      {open === "form" && text.error && <Failure error={text.error} />}
+      {open === "form" && text.error && <ErrorAlert error={text.error} />}
       {open === "form" && text.data !== undefined && (
         <div style={{ marginTop: 12 }}>
           <GrayForm
-            configKey={key}
+            address={address}
             gray={edited}
             text={text.data}
             format={edited.format}
-            close={() => setOpen(undefined)}
+            onClose={() => setOpen(undefined)}
           />
         </div>
       )}

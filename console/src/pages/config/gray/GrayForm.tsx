@@ -4,64 +4,64 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import defaultSteps from "virtual:default-steps";
 
-import { openRequest } from "../../../api/changeRequests";
-import { putGray, type Gray } from "../../../api/gray";
-import { formatKey, inApplication, type ConfigKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { useRules } from "../../../api/rules";
-import { Failure } from "../../../components/Failure";
+import { createChangeRequest } from "../../../api/changeRequests";
+import { putGray, type GrayRelease } from "../../../api/gray";
+import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { usePublishRules } from "../../../api/rules";
+import { ErrorAlert } from "../../../components/Failure";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
-import { useTexts } from "../../../i18n";
-import { hasSteps, ruleOf, toChange, withoutSteps } from "./rule";
+import { useMessages } from "../../../i18n";
+import { hasSteps, toRuleForm, toChange, withoutSteps } from "./rule";
 import { RuleFields } from "./RuleFields";
 import { StepFields } from "./StepFields";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
-  gray?: Gray | undefined; // that is changed; absent: a new one
+  address: ConfigAddress;
+  gray?: GrayRelease | undefined; // that is changed; absent: a new one
   text: string; // to begin with; a newer one is taken over until the text is changed here
   format: Format;
-  close: () => void;
+  onClose: () => void;
 }
 
-export default function GrayForm({ configKey, gray, text: given, format, close }: Props) {
-  const t = useTexts(texts);
+export default function GrayForm({ address, gray, text: initialText, format, onClose }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
-  const may = useMay();
-  const { env, app } = configKey;
-  const { approvals, frozenUntil, steps: required } = useRules()(env, inApplication(configKey));
+  const can = useCan();
+  const { env, app } = address;
+  const { approvals, frozenUntil, steps: required } = usePublishRules()(env, qualifiedConfigName(address));
   // The approvals of a change request also count for changes of its gray release.
   const needsApprovals = approvals > 0 && gray?.change_request === undefined;
   const isBlocked = needsApprovals || frozenUntil !== undefined;
-  const isEmergency = isBlocked && may("emergency", { environment: env, application: app });
-  const mayStart = !isBlocked || isEmergency;
+  const isEmergency = isBlocked && can("emergency", { environment: env, application: app });
+  const canStart = !isBlocked || isEmergency;
   const [rule, setRule] = useState(() =>
-    needsApprovals && !gray ? withoutSteps(ruleOf(gray, defaultSteps)) : ruleOf(gray, required ?? defaultSteps),
+    needsApprovals && !gray ? withoutSteps(toRuleForm(gray, defaultSteps)) : toRuleForm(gray, required ?? defaultSteps),
   );
   const [comment, setComment] = useState(gray?.comment ?? "");
   const [reason, setReason] = useState("");
-  const [text, setText] = useState(given);
-  const typed = useRef(() => text);
-  const takeGiven = () => {
-    typed.current = () => given;
-    setText(given);
+  const [text, setText] = useState(initialText);
+  const getText = useRef(() => text);
+  const resetText = () => {
+    getText.current = () => initialText;
+    setText(initialText);
   };
   // A newer text does not replace what was typed. After a save, the newer text is what was typed.
-  const onGiven = useEffectEvent(() => {
-    if ([text, given].includes(typed.current())) takeGiven();
+  const onInitialTextChange = useEffectEvent(() => {
+    if ([text, initialText].includes(getText.current())) resetText();
   });
-  useLayoutEffect(() => onGiven(), [given]);
+  useLayoutEffect(() => onInitialTextChange(), [initialText]);
   const isHidden = gray !== undefined && text.trim() === "***";
 
   const save = useMutation({
     mutationFn: () => {
-      const content = typed.current();
+      const content = getText.current();
       const isNewText = !gray || (!isHidden && content !== text);
       return putGray(
-        configKey,
+        address,
         rule.name.trim(),
         gray,
         {
@@ -74,24 +74,24 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
     },
     onSuccess: async () => {
       await client.invalidateQueries({ queryKey: ["gray"] });
-      close();
+      onClose();
     },
   });
   const propose = useMutation({
     mutationFn: () => {
-      const content = typed.current();
-      const title = comment.trim().slice(0, 200) || t("request_title", { name: configKey.name });
-      return openRequest(title, "", [{ address: formatKey(configKey), content, format, empty: content.trim() === "" }]);
+      const content = getText.current();
+      const title = comment.trim().slice(0, 200) || t("request_title", { name: address.name });
+      return createChangeRequest(title, "", [{ address: formatAddress(address), content, format, empty: content.trim() === "" }]);
     },
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     save.mutate();
   };
 
   return (
-    <form onSubmit={submit} aria-label={t(gray ? "change" : "start")}>
+    <form onSubmit={handleSubmit} aria-label={t(gray ? "change" : "start")}>
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="xl">
         <Stack gap="sm">
           {isBlocked && (
@@ -104,8 +104,8 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
               )}
             </Alert>
           )}
-          {mayStart && (
-            <RuleFields rule={rule} change={setRule} isNamed={gray !== undefined} keys={[formatKey(configKey)]} />
+          {canStart && (
+            <RuleFields rule={rule} onChange={setRule} isNamed={gray !== undefined} configs={[formatAddress(address)]} />
           )}
           <TextInput
             label={t("comment")}
@@ -127,11 +127,11 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
           <Text size="sm" fw={600} mb={4}>
             {t("text")}
           </Text>
-          {given !== text && (
+          {initialText !== text && (
             <Alert color="yellow" py="xs" mb="xs" role="status">
               <Group justify="space-between">
                 {t("newer_text")}
-                <Button size="compact-sm" variant="default" onClick={takeGiven}>
+                <Button size="compact-sm" variant="default" onClick={resetText}>
                   {t("take_newer")}
                 </Button>
               </Group>
@@ -146,29 +146,29 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
               <Editor
                 text={text}
                 format={format}
-                label={`${t("text")}: ${formatKey(configKey)}`}
+                label={`${t("text")}: ${formatAddress(address)}`}
                 onChange={(now) => {
-                  typed.current = now;
+                  getText.current = now;
                 }}
                 height="min(18rem, 60vh)"
               />
             </Box>
           )}
           {/* Automatic steps have no approvals; existing ones can be removed. */}
-          {mayStart && (!needsApprovals || hasSteps(rule)) && (
+          {canStart && (!needsApprovals || hasSteps(rule)) && (
             <Box mt="md">
-              <StepFields rule={rule} change={setRule} />
+              <StepFields rule={rule} onChange={setRule} />
             </Box>
           )}
         </Box>
       </SimpleGrid>
-      {save.error && <Failure error={save.error} />}
-      {propose.error && <Failure error={propose.error} />}
+      {save.error && <ErrorAlert error={save.error} />}
+      {propose.error && <ErrorAlert error={propose.error} />}
       <Group justify="flex-end" my="md">
-        <Button variant="default" onClick={close}>
+        <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
-        <Button type="submit" color={isEmergency ? "caution" : undefined} loading={save.isPending} disabled={!mayStart}>
+        <Button type="submit" color={isEmergency ? "caution" : undefined} loading={save.isPending} disabled={!canStart}>
           {t(gray ? "save" : "start")}
         </Button>
       </Group>

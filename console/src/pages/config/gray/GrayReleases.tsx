@@ -3,31 +3,31 @@ import { useQuery } from "@tanstack/react-query";
 import { IconPercentage, IconPlus } from "@tabler/icons-react";
 
 import { grayQuery } from "../../../api/gray";
-import type { ConfigKey } from "../../../api/keys";
-import { Failure } from "../../../components/Failure";
+import type { ConfigAddress } from "../../../api/keys";
+import { ErrorAlert } from "../../../components/Failure";
 import type { Format } from "../../../editor/types";
-import { useTexts } from "../../../i18n";
+import { useMessages } from "../../../i18n";
 import type { Release } from "../data";
-import { Promoted } from "../Outcome";
+import { PromotedAlert } from "../Outcome";
 import { GrayCard } from "./GrayCard";
 import GrayForm from "./GrayForm";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
-  newest: Release;
+  address: ConfigAddress;
+  latest: Release;
   text: string; // of the editor: what a new one begins with
   format: Format;
-  mayChange: boolean;
+  canChange: boolean;
   isStarting: boolean;
   setStarting: (isStarting: boolean) => void;
 }
 
 export default function GrayReleases(props: Props) {
-  const { configKey, newest, text, format, mayChange, isStarting, setStarting } = props;
-  const t = useTexts(texts);
-  const { data, error, refetch } = useQuery(grayQuery(configKey));
-  const start = mayChange && !isStarting && (
+  const { address, latest, text, format, canChange, isStarting, setStarting } = props;
+  const t = useMessages(messages);
+  const { data, error, refetch } = useQuery(grayQuery(address));
+  const start = canChange && !isStarting && (
     <Button
       variant={data?.length ? "default" : "filled"}
       leftSection={<IconPlus size={16} />}
@@ -36,22 +36,22 @@ export default function GrayReleases(props: Props) {
       {t("start")}
     </Button>
   );
-  if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
+  if (error && !data) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (!data) return <Loader m="md" />;
   return (
     <Stack gap="md">
-      {isStarting && <GrayForm configKey={configKey} text={text} format={format} close={() => setStarting(false)} />}
+      {isStarting && <GrayForm address={address} text={text} format={format} onClose={() => setStarting(false)} />}
       {data.map((gray) => (
-        <GrayCard key={gray.name} gray={gray} newest={newest} mayChange={mayChange} />
+        <GrayCard key={gray.name} gray={gray} latest={latest} canChange={canChange} />
       ))}
       {data.length > 0 && <Group>{start}</Group>}
-      {data.length === 0 && !isStarting && <Promoted configKey={configKey} />}
+      {data.length === 0 && !isStarting && <PromotedAlert address={address} />}
       {data.length === 0 && !isStarting && (
         <EmptyState
           mt="xl"
           icon={<IconPercentage size={36} stroke={1.5} />}
           title={t("none")}
-          description={t("advice")}
+          description={t("help")}
         >
           {start && <div style={{ marginTop: 16 }}>{start}</div>}
         </EmptyState>

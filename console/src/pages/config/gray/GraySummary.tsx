@@ -1,22 +1,22 @@
 import { Badge, Group, Text } from "@mantine/core";
 
-import type { Gray } from "../../../api/gray";
-import { parseKey } from "../../../api/keys";
-import { useGrayWords } from "../../../components/gray/words";
+import type { GrayRelease } from "../../../api/gray";
+import { parseAddress } from "../../../api/keys";
+import { useGrayFormatters } from "../../../components/gray/words";
 import { ConfigLink } from "../../../components/links";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
 const Values = ({ values }: { values: string[] }) =>
-  values.map((one) => (
-    <Badge key={one} color="gray" className="mono" maw="100%">
-      {one}
+  values.map((value) => (
+    <Badge key={value} color="gray" className="mono" maw="100%">
+      {value}
     </Badge>
   ));
 
-function Rule({ gray: { percent, labels, addresses, members = [] } }: { gray: Gray }) {
-  const t = useTexts(texts);
+function Rule({ gray: { percent, labels, addresses, members = [] } }: { gray: GrayRelease }) {
+  const t = useMessages(messages);
   const some = [...labels, ...addresses];
   return (
     <Group gap={6}>
@@ -33,15 +33,15 @@ function Rule({ gray: { percent, labels, addresses, members = [] } }: { gray: Gr
 }
 
 // Which instances it is for, and who started it.
-export function GraySummary({ gray, title = gray.name }: { gray: Gray; title?: string }) {
-  const t = useTexts(texts);
-  const { startedBy } = useGrayWords();
+export function GraySummary({ gray, title = gray.name }: { gray: GrayRelease; title?: string }) {
+  const t = useMessages(messages);
+  const { formatStartedBy } = useGrayFormatters();
   return (
     <div style={{ minWidth: 0, overflowWrap: "anywhere" }}>
       <Group gap="xs" mb={4}>
         <Text fw={600}>{title}</Text>
         <Text size="sm">
-          <ConfigLink to={parseKey(gray.address)} tab="instances">
+          <ConfigLink to={parseAddress(gray.address)} tab="instances">
             {t("show_instances")}
           </ConfigLink>
         </Text>
@@ -49,7 +49,7 @@ export function GraySummary({ gray, title = gray.name }: { gray: Gray; title?: s
       <Rule gray={gray} />
       {gray.together_with && <Text size="sm">{t("together", { keys: gray.together_with.join(", ") })}</Text>}
       <Text size="xs" c="dimmed" mt={4}>
-        {startedBy(gray)} · <Time at={gray.started} />
+        {formatStartedBy(gray)} · <RelativeTime at={gray.started} />
         {gray.comment && ` · ${gray.comment}`}
       </Text>
     </div>

@@ -1,53 +1,53 @@
 import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
 
 import { useInstanceCounts } from "../../../api/instances";
-import { parseKey } from "../../../api/keys";
+import { parseAddress } from "../../../api/keys";
 import { useSharedApplication } from "../../../api/session";
-import { useTexts } from "../../../i18n";
-import { hasSteps, percentOf, type Rule } from "./rule";
-import { Selection, type Subject } from "./Selection";
+import { useMessages } from "../../../i18n";
+import { hasSteps, effectivePercent, type RuleForm } from "./rule";
+import { InstanceSelection, type Subject } from "./Selection";
 import { fieldOrder } from "./StepFields";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface Props extends Subject {
-  rule: Rule;
-  change: (rule: Rule) => void;
+  rule: RuleForm;
+  onChange: (rule: RuleForm) => void;
   isNamed?: boolean; // it exists, and keeps its name
 }
 
 // With its name, each instance of an application has this label.
-const ofApplication = "application=";
+const applicationLabelPrefix = "application=";
 
 // A shorter way to write those labels. It proposes the applications that read the config.
-function Applications({ rule, change, config }: Pick<Props, "rule" | "change"> & { config: string }) {
-  const t = useTexts(texts);
-  const readers = useInstanceCounts(parseKey(config)).data?.applications ?? [];
-  const others = rule.labels.filter((label) => !label.startsWith(ofApplication));
+function Applications({ rule, onChange, config }: Pick<Props, "rule" | "onChange"> & { config: string }) {
+  const t = useMessages(messages);
+  const readers = useInstanceCounts(parseAddress(config)).data?.applications ?? [];
+  const others = rule.labels.filter((label) => !label.startsWith(applicationLabelPrefix));
   return (
     <TagsInput
       label={t("applications")}
-      description={t("applications_advice")}
+      description={t("applications_help")}
       inputWrapperOrder={fieldOrder}
       data={readers.map(({ application }) => application).filter(Boolean)}
-      value={rule.labels.filter((label) => !others.includes(label)).map((label) => label.slice(ofApplication.length))}
-      onChange={(names) => change({ ...rule, labels: [...others, ...names.map((name) => ofApplication + name)] })}
+      value={rule.labels.filter((label) => !others.includes(label)).map((label) => label.slice(applicationLabelPrefix.length))}
+      onChange={(names) => onChange({ ...rule, labels: [...others, ...names.map((name) => applicationLabelPrefix + name)] })}
       acceptValueOnBlur
     />
   );
 }
 
 // The name of a gray release, and which instances get it.
-export function RuleFields({ rule, change, isNamed = false, keys, group }: Props) {
-  const t = useTexts(texts);
+export function RuleFields({ rule, onChange, isNamed = false, configs, group }: Props) {
+  const t = useMessages(messages);
   const sharedApplication = useSharedApplication();
-  const shared = keys.find((key) => parseKey(key).app === sharedApplication);
+  const shared = configs.find((key) => parseAddress(key).app === sharedApplication);
   return (
     <>
       <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
         <TextInput
           label={t("name")}
           value={rule.name}
-          onChange={(event) => change({ ...rule, name: event.currentTarget.value })}
+          onChange={(event) => onChange({ ...rule, name: event.currentTarget.value })}
           disabled={isNamed}
           maxLength={64}
           spellCheck={false}
@@ -55,10 +55,10 @@ export function RuleFields({ rule, change, isNamed = false, keys, group }: Props
         />
         <NumberInput
           label={t("percent")}
-          description={t("percent_advice")}
+          description={t("percent_help")}
           inputWrapperOrder={fieldOrder}
-          value={percentOf(rule)}
-          onChange={(percent) => percent !== percentOf(rule) && change({ ...rule, percent })}
+          value={effectivePercent(rule)}
+          onChange={(percent) => percent !== effectivePercent(rule) && onChange({ ...rule, percent })}
           min={0.01}
           max={100}
           decimalScale={2}
@@ -67,36 +67,36 @@ export function RuleFields({ rule, change, isNamed = false, keys, group }: Props
           data-autofocus
         />
       </SimpleGrid>
-      {shared && <Applications rule={rule} change={change} config={shared} />}
+      {shared && <Applications rule={rule} onChange={onChange} config={shared} />}
       <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
         <TagsInput
           label={t("labels")}
-          description={t("labels_advice")}
+          description={t("labels_help")}
           inputWrapperOrder={fieldOrder}
           value={rule.labels}
-          onChange={(labels) => change({ ...rule, labels })}
+          onChange={(labels) => onChange({ ...rule, labels })}
           splitChars={[",", " "]}
           acceptValueOnBlur
         />
         <TagsInput
           label={t("addresses")}
-          description={t("addresses_advice")}
+          description={t("addresses_help")}
           inputWrapperOrder={fieldOrder}
           value={rule.addresses}
-          onChange={(addresses) => change({ ...rule, addresses })}
+          onChange={(addresses) => onChange({ ...rule, addresses })}
           splitChars={[",", " "]}
           acceptValueOnBlur
         />
       </SimpleGrid>
       <TagsInput
         label={t("members")}
-        description={t("members_advice")}
+        description={t("members_help")}
         inputWrapperOrder={fieldOrder}
         value={rule.members}
-        onChange={(members) => change({ ...rule, members })}
+        onChange={(members) => onChange({ ...rule, members })}
         acceptValueOnBlur
       />
-      <Selection rule={rule} change={change} keys={keys} group={group} />
+      <InstanceSelection rule={rule} onChange={onChange} configs={configs} group={group} />
     </>
   );
 }

@@ -4,70 +4,70 @@ import { useDebouncedValue } from "@mantine/hooks";
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../../api/client";
+import { api, unwrap, type Schemas } from "../../../api/client";
 import { dependsOn } from "../../../api/dependencies";
-import { messageOf } from "../../../api/errors";
-import { parseKey } from "../../../api/keys";
-import { useTexts } from "../../../i18n";
-import { toRule, toSteps, type Rule } from "./rule";
-import { texts } from "./texts";
+import { formatError } from "../../../api/errors";
+import { parseAddress } from "../../../api/keys";
+import { useMessages } from "../../../i18n";
+import { toRule, toSteps, type RuleForm } from "./rule";
+import { messages } from "./texts";
 
 export interface Subject {
-  keys: string[]; // of its configs
+  configs: string[]; // of its configs
   group?: number | undefined; // the change request from which it starts
 }
 
-const mostRows = 100;
+const maxRows = 100;
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 function usePreview(body: Schemas["PreviewedRule"]) {
-  const [settled] = useDebouncedValue(JSON.stringify(body), 250);
+  const [debounced] = useDebouncedValue(JSON.stringify(body), 250);
   return useQuery({
-    queryKey: ["instances", "preview", settled],
-    queryFn: () => ask(api.POST("/v1/gray/preview", { body: JSON.parse(settled) as typeof body })),
+    queryKey: ["instances", "preview", debounced],
+    queryFn: () => unwrap(api.POST("/v1/gray/preview", { body: JSON.parse(debounced) as typeof body })),
     placeholderData: keepPreviousData,
     refetchInterval: 5000 * body.configs.length,
     retry: false,
-    meta: dependsOn(["config"], ...body.configs.map(parseKey)),
+    meta: dependsOn(["config"], ...body.configs.map(parseAddress)),
   });
 }
 
 // The instances, and which of them the rule selects, as the node computes it. A tick makes one a member.
-export function Selection({ rule, change, keys, group }: Subject & { rule: Rule; change: (rule: Rule) => void }) {
-  const t = useTexts(texts);
+export function InstanceSelection({ rule, onChange, configs, group }: Subject & { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
+  const t = useMessages(messages);
   const [filter, setFilter] = useState("");
   const steps = toSteps(rule);
-  const chosenByNode = steps?.instances ?? 0;
+  const autoSelectedCount = steps?.instances ?? 0;
   const { percent, ...audience } = toRule(rule);
-  const first = chosenByNode > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
-  const { data, error } = usePreview({ configs: keys, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
+  const first = autoSelectedCount > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
+  const { data, error } = usePreview({ configs, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
   const warn = (text: string) => (
     <Alert color="yellow" py="xs" icon={<IconAlertTriangle />} role="status">
       {text}
     </Alert>
   );
-  if (error) return warn(messageOf(error));
+  if (error) return warn(formatError(error));
   if (!data) return <Skeleton h={60} />;
 
   const { items, incomplete } = data;
   const reached =
-    chosenByNode > 0
-      ? Math.min(chosenByNode, items.filter(({ matches }) => matches).length)
+    autoSelectedCount > 0
+      ? Math.min(autoSelectedCount, items.filter(({ matches }) => matches).length)
       : items.filter(({ selected }) => selected).length;
   const numbers = { number: reached, count: items.length };
-  const found = items
+  const result = items
     .filter(({ name, ip: address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
     // In a long list the selected ones would be out of sight.
-    .sort((a, b) => (items.length > mostRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
+    .sort((a, b) => (items.length > maxRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
   const toggle = (name: string) => {
-    const others = rule.members.filter((one) => one !== name);
-    change({ ...rule, members: rule.members.includes(name) ? others : [...others, name] });
+    const others = rule.members.filter((member) => member !== name);
+    onChange({ ...rule, members: rule.members.includes(name) ? others : [...others, name] });
   };
   return (
     <Stack gap={6} role="group" aria-label={t("selection")}>
       {reached > 0 ? (
         <Text size="sm" role="status">
-          {t(chosenByNode > 0 ? "node_chooses" : "selects", numbers)}
+          {t(autoSelectedCount > 0 ? "node_chooses" : "selects", numbers)}
         </Text>
       ) : items.length > 0 ? (
         warn(t("selects_none", numbers))
@@ -85,10 +85,10 @@ export function Selection({ rule, change, keys, group }: Subject & { rule: Rule;
           onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
         />
       )}
-      {found.length > 0 && (
+      {result.length > 0 && (
         <Paper withBorder>
           <ScrollArea.Autosize mah={176} type="auto" scrollbars="y">
-            {found.slice(0, mostRows).map(({ name, ip: address, selected }) => (
+            {result.slice(0, maxRows).map(({ name, ip: address, selected }) => (
               <Group key={`${name} ${address}`} gap="xs" px="xs" h={30} wrap="nowrap">
                 <Checkbox
                   size="xs"
@@ -109,9 +109,9 @@ export function Selection({ rule, change, keys, group }: Subject & { rule: Rule;
                 )}
               </Group>
             ))}
-            {found.length > mostRows && (
+            {result.length > maxRows && (
               <Text size="xs" c="dimmed" p="xs">
-                {t("more_instances", { number: found.length - mostRows })}
+                {t("more_instances", { number: result.length - maxRows })}
               </Text>
             )}
           </ScrollArea.Autosize>

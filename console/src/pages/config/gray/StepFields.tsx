@@ -1,13 +1,13 @@
 import { Group, NativeSelect, NumberInput, SimpleGrid, Stack, Switch, TagsInput, TextInput } from "@mantine/core";
 
-import { useTexts } from "../../../i18n";
-import { hasSteps, mayChooseFirst, type Rule, type Steps } from "./rule";
-import { texts } from "./texts";
+import { useMessages } from "../../../i18n";
+import { hasSteps, canChooseFirst, type RuleForm, type StepsForm } from "./rule";
+import { messages } from "./texts";
 
-export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) => void }) {
-  const t = useTexts(texts);
+export function StepFields({ rule, onChange }: { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
+  const t = useMessages(messages);
   const { steps } = rule;
-  const set = (changed: Partial<Steps>) => change({ ...rule, steps: { ...steps, ...changed } });
+  const set = (changed: Partial<StepsForm>) => onChange({ ...rule, steps: { ...steps, ...changed } });
   const field = (name: "every" | "prometheus" | "query" | "webhook" | "token") => ({
     label: t(name),
     value: steps[name],
@@ -18,14 +18,14 @@ export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) 
     <Stack gap="sm">
       <Switch
         label={t("steps")}
-        description={t("steps_advice")}
+        description={t("steps_help")}
         checked={hasSteps(rule)}
         onChange={(event) => set({ isOn: event.currentTarget.checked })}
       />
       {hasSteps(rule) && (
         <>
           <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
-            {mayChooseFirst(rule) && (
+            {canChooseFirst(rule) && (
               <NumberInput
                 label={t("first_step")}
                 value={steps.instances}
@@ -35,7 +35,7 @@ export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) 
                 allowDecimal={false}
               />
             )}
-            <TextInput {...field("every")} description={t("every_advice")} inputWrapperOrder={fieldOrder} />
+            <TextInput {...field("every")} description={t("every_help")} inputWrapperOrder={fieldOrder} />
           </SimpleGrid>
           <TagsInput
             label={t("percents")}
@@ -53,7 +53,7 @@ export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) 
             <NativeSelect
               label={t("guard")}
               value={steps.guard}
-              onChange={(event) => set({ guard: event.currentTarget.value as Steps["guard"] })}
+              onChange={(event) => set({ guard: event.currentTarget.value as StepsForm["guard"] })}
               data={[
                 { value: "none", label: t("guard_none") },
                 { value: "prometheus", label: "Prometheus" },
@@ -64,7 +64,7 @@ export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) 
               <NativeSelect
                 label={t("on_failure")}
                 value={steps.onFailure}
-                onChange={(event) => set({ onFailure: event.currentTarget.value as Steps["onFailure"] })}
+                onChange={(event) => set({ onFailure: event.currentTarget.value as StepsForm["onFailure"] })}
                 data={[
                   { value: "hold", label: t("on_hold") },
                   { value: "abandon", label: t("on_abandon") },

@@ -2,39 +2,39 @@ import type { ReactNode } from "react";
 import { Group, Loader, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { formatKey, type ConfigKey } from "../../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../../api/keys";
 import { useRevealed } from "../../../api/revealed";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
-import { Time } from "../../../components/Time";
-import { Difference } from "../../../editor/Difference";
-import { useTexts, type Translate } from "../../../i18n";
+import { ErrorAlert } from "../../../components/Failure";
+import { RelativeTime } from "../../../components/Time";
+import { Diff } from "../../../editor/Difference";
+import { useMessages, type Translate } from "../../../i18n";
 import { releaseQuery, type Release } from "../data";
-import { Masked } from "../Masked";
-import { texts } from "./texts";
+import { SecretPlaceholder } from "../Masked";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
+  address: ConfigAddress;
   before: Release | undefined; // nothing, or a deletion: an empty text
   after: Release;
   height: string;
 }
 
-type T = Translate<"nothing" | "deletion" | "deletion_in" | "version" | "version_in">;
+type T = Translate<"nothing" | "deletion" | "deletion_in" | "version" | "release_in">;
 
-function sideOf(release: Release | undefined, env: string, t: T) {
+function toDiffLabel(release: Release | undefined, env: string, t: T) {
   if (!release) return { name: t("nothing") };
-  const what: ReactNode = release.deleted ? t("deletion") : t("version", { version: release.release });
+  const label: ReactNode = release.deleted ? t("deletion") : t("version", { version: release.release });
   return {
-    name: release.deleted ? t("deletion_in", { env }) : t("version_in", { env, version: release.release }),
+    name: release.deleted ? t("deletion_in", { env }) : t("release_in", { env, version: release.release }),
     title: (
       <Group gap={8}>
         <EnvironmentBadge name={env} size="sm" />
         <Text span size="sm" fw={600}>
-          {what}
+          {label}
         </Text>
         <Text span size="xs">
-          {release.author} · <Time at={release.time} />
+          {release.author} · <RelativeTime at={release.time} />
         </Text>
       </Group>
     ),
@@ -42,25 +42,25 @@ function sideOf(release: Release | undefined, env: string, t: T) {
 }
 
 // The difference of two releases of one config.
-export function Releases({ configKey, before, after, height }: Props) {
-  const t = useTexts(texts);
-  const [isRevealed, reveal] = useRevealed(formatKey(configKey));
+export function ReleaseDiff({ address, before, after, height }: Props) {
+  const t = useMessages(messages);
+  const [isRevealed, reveal] = useRevealed(formatAddress(address));
   const isMasked = !isRevealed && (after.secret || before?.secret === true);
-  const wanted = (release: Release | undefined) => release !== undefined && !release.deleted && !isMasked;
-  const old = useQuery({ ...releaseQuery(configKey, before?.release ?? 0), enabled: wanted(before) });
-  const now = useQuery({ ...releaseQuery(configKey, after.release), enabled: wanted(after) });
+  const needsContent = (release: Release | undefined) => release !== undefined && !release.deleted && !isMasked;
+  const old = useQuery({ ...releaseQuery(address, before?.release ?? 0), enabled: needsContent(before) });
+  const now = useQuery({ ...releaseQuery(address, after.release), enabled: needsContent(after) });
 
-  if (isMasked) return <Masked configKeys={[configKey]} reveal={reveal} />;
+  if (isMasked) return <SecretPlaceholder addresses={[address]} onReveal={reveal} />;
   const failed = [old, now].find((query) => query.error && !query.data);
-  if (failed) return <Failure error={failed.error} retry={() => void failed.refetch()} />;
-  if ((wanted(before) && !old.data) || (wanted(after) && !now.data)) return <Loader m="md" />;
+  if (failed) return <ErrorAlert error={failed.error} onRetry={() => void failed.refetch()} />;
+  if ((needsContent(before) && !old.data) || (needsContent(after) && !now.data)) return <Loader m="md" />;
   return (
-    <Difference
-      before={wanted(before) ? (old.data?.content ?? "") : ""}
-      after={wanted(after) ? (now.data?.content ?? "") : ""}
+    <Diff
+      before={needsContent(before) ? (old.data?.content ?? "") : ""}
+      after={needsContent(after) ? (now.data?.content ?? "") : ""}
       format={after.deleted && before ? before.format : after.format}
-      beforeLabel={sideOf(before, configKey.env, t)}
-      afterLabel={sideOf(after, configKey.env, t)}
+      beforeLabel={toDiffLabel(before, address.env, t)}
+      afterLabel={toDiffLabel(after, address.env, t)}
       height={height}
     />
   );

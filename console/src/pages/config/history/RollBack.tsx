@@ -3,100 +3,100 @@ import { Alert, Anchor, Button, Group, Stack, Text, TextInput, Title } from "@ma
 import { useQuery } from "@tanstack/react-query";
 
 import { isConflict } from "../../../api/errors";
-import { formatKey, type ConfigKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { previewQuery } from "../../../api/rollback";
-import { Failure } from "../../../components/Failure";
-import { useWays } from "../../../components/useWays";
-import { useTexts } from "../../../i18n";
-import { Changes } from "../../../rollback/Changes";
-import { texts as rollbackTexts } from "../../../rollback/texts";
-import { Warnings } from "../../../rollback/Warnings";
+import { formatAddress, type ConfigAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { rollbackPreviewQuery } from "../../../api/rollback";
+import { ErrorAlert } from "../../../components/Failure";
+import { usePublishMode } from "../../../components/useWays";
+import { useMessages } from "../../../i18n";
+import { RollbackChanges } from "../../../rollback/Changes";
+import { messages as rollbackMessages } from "../../../rollback/texts";
+import { RollbackWarnings } from "../../../rollback/Warnings";
 import type { Release } from "../data";
-import { texts as configTexts } from "../texts";
-import { useHiddenByGray, useRollout } from "../useHiddenByGray";
-import { Releases } from "./Releases";
-import { texts } from "./texts";
-import { useRollBack } from "./useRollBack";
+import { messages as configMessages } from "../texts";
+import { useGrayOverrideWarning, useRollout } from "../useHiddenByGray";
+import { ReleaseDiff } from "./Releases";
+import { messages } from "./texts";
+import { useRollback } from "./useRollBack";
 
 interface Props {
-  configKey: ConfigKey;
+  address: ConfigAddress;
   live: Release;
   target: Release;
-  close: () => void;
+  onClose: () => void;
 }
 
 // Shows the changes before the rollback. If another user publishes in the meantime, the new version is shown first. Where
 // changes need approvals, a change request is opened.
-export function RollBack({ configKey, live, target, close }: Props) {
-  const t = useTexts(texts);
-  const inGeneral = useTexts(configTexts);
-  const ofRollbacks = useTexts(rollbackTexts);
-  const may = useMay();
-  const { rollBack, propose, askAgain } = useRollBack(configKey);
-  const { env, app } = configKey;
-  const { way, choose, notes, others } = useWays(
-    [configKey],
+export function RollbackConfirmation({ address, live, target, onClose }: Props) {
+  const t = useMessages(messages);
+  const tConfig = useMessages(configMessages);
+  const tRollback = useMessages(rollbackMessages);
+  const can = useCan();
+  const { rollBack, propose, refetchAll } = useRollback(address);
+  const { env, app } = address;
+  const { mode, setMode, notes, alternatives } = usePublishMode(
+    [address],
     true,
-    may("edit_draft", { environment: env, application: app, config: configKey.name }),
+    can("edit_draft", { environment: env, application: app, config: address.name }),
   );
-  const hiddenByGray = useHiddenByGray(configKey);
-  const rollout = useRollout(configKey);
+  const grayWarning = useGrayOverrideWarning(address);
+  const rollout = useRollout(address);
   const [seen, setSeen] = useState(live.revision);
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
-  const [keep, setKeep] = useState(false);
-  const query = previewQuery({
-    scope: formatKey(configKey),
+  const [keepPasswords, setKeepPasswords] = useState(false);
+  const query = rollbackPreviewQuery({
+    scope: formatAddress(address),
     release: target.release,
-    keep_passwords: keep || undefined,
+    keep_passwords: keepPasswords || undefined,
   });
   const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
   // With the current passwords, the result is not the earlier release: only the preview knows it.
-  const hasChanges = !keep || Boolean(preview.data?.config_count);
-  const isNoted = way === "publish" || comment.trim() !== "";
+  const hasChanges = !keepPasswords || Boolean(preview.data?.config_count);
+  const hasRequiredComment = mode === "publish" || comment.trim() !== "";
 
-  const act = async () => {
+  const run = async () => {
     setBusy(true);
     setError(undefined);
     try {
-      if (way === "request") return await propose(target.release, comment, live, keep);
-      if (way === "emergency") await rollBack(target.release, "", live, comment, keep);
-      else await rollBack(target.release, comment, live, undefined, keep);
-      close();
-    } catch (refusal) {
-      if (isConflict(refusal)) await askAgain();
-      else setError(refusal);
+      if (mode === "request") return await propose(target.release, comment, live, keepPasswords);
+      if (mode === "emergency") await rollBack(target.release, "", live, comment, keepPasswords);
+      else await rollBack(target.release, comment, live, undefined, keepPasswords);
+      onClose();
+    } catch (failure) {
+      if (isConflict(failure)) await refetchAll();
+      else setError(failure);
       setBusy(false);
     }
   };
 
   const label = {
     publish: t("comment"),
-    request: inGeneral("request_title"),
-    emergency: inGeneral("emergency_reason"),
-  }[way];
+    request: tConfig("request_title"),
+    emergency: tConfig("emergency_reason"),
+  }[mode];
   const now = t("roll_back_now", { env, version: target.release });
   return (
     <Stack gap="sm" component="section" aria-label={t("roll_back", { version: target.release })}>
       <Title order={2}>{t("roll_back_question", { env })}</Title>
       {notes.length > 0 && (
-        <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
+        <Alert color={mode === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
         </Alert>
       )}
-      <Warnings preview={preview.data} keep={keep} setKeep={setKeep} />
+      <RollbackWarnings preview={preview.data} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
       {rollout && (
         <Alert color="violet" role="status" py="xs">
           {t("abandons", { rollout })}
         </Alert>
       )}
-      {hiddenByGray && (
+      {grayWarning && (
         <Alert color="yellow" role="status" py="xs">
-          {hiddenByGray}
+          {grayWarning}
         </Alert>
       )}
       {live.revision !== seen && (
@@ -107,45 +107,45 @@ export function RollBack({ configKey, live, target, close }: Props) {
           </Button>
         </Alert>
       )}
-      {error !== undefined && <Failure error={error} />}
-      {preview.error && <Failure error={preview.error} retry={() => void preview.refetch()} />}
+      {error !== undefined && <ErrorAlert error={error} />}
+      {preview.error && <ErrorAlert error={preview.error} onRetry={() => void preview.refetch()} />}
       <Group gap="xs" align="end">
         <TextInput
           label={label}
           value={comment}
           onChange={(event) => setComment(event.currentTarget.value)}
-          required={way !== "publish"}
-          maxLength={way === "request" ? 200 : 1000}
+          required={mode !== "publish"}
+          maxLength={mode === "request" ? 200 : 1000}
           flex="1 1 200px"
           data-autofocus
         />
-        <Button variant="default" onClick={close}>
+        <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
         <Button
-          color={way === "emergency" ? "caution" : undefined}
-          onClick={() => void act()}
+          color={mode === "emergency" ? "caution" : undefined}
+          onClick={() => void run()}
           loading={busy}
-          disabled={live.revision !== seen || !isNoted || preview.isPending || !hasChanges}
+          disabled={live.revision !== seen || !hasRequiredComment || preview.isPending || !hasChanges}
         >
-          {way === "request" ? inGeneral("open_request") : now}
+          {mode === "request" ? tConfig("open_request") : now}
         </Button>
       </Group>
-      {others.length > 0 && (
+      {alternatives.length > 0 && (
         <Group gap="md" justify="flex-end">
-          {others.map((one) => (
-            <Anchor key={one.way} component="button" type="button" size="sm" onClick={() => choose(one.way)}>
-              {one.label}
+          {alternatives.map((item) => (
+            <Anchor key={item.mode} component="button" type="button" size="sm" onClick={() => setMode(item.mode)}>
+              {item.label}
             </Anchor>
           ))}
         </Group>
       )}
-      {!keep && (
-        <Releases configKey={configKey} before={live} after={target} height="max(240px, calc(100vh - 520px))" />
+      {!keepPasswords && (
+        <ReleaseDiff address={address} before={live} after={target} height="max(240px, calc(100vh - 520px))" />
       )}
-      {keep &&
+      {keepPasswords &&
         preview.data &&
-        (hasChanges ? <Changes preview={preview.data} /> : <Text size="sm">{ofRollbacks("no_configs")}</Text>)}
+        (hasChanges ? <RollbackChanges preview={preview.data} /> : <Text size="sm">{tRollback("no_configs")}</Text>)}
     </Stack>
   );
 }

@@ -2,26 +2,26 @@ import { useEffect } from "react";
 import { Badge, Box, Checkbox, Group, Loader, Text, UnstyledButton } from "@mantine/core";
 import { useIntersection } from "@mantine/hooks";
 
-import { Source } from "../../../components/Source";
-import { Time } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
+import { ReleaseSource } from "../../../components/Source";
+import { RelativeTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
 import type { Release } from "../data";
-import { idOf, type Chosen, type PastGray } from "./data";
+import { releaseId, type ReleasePair, type GrayHistoryEntry } from "./data";
 import classes from "./History.module.css";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface Props {
   releases: readonly Release[];
-  chosen: Chosen | undefined;
-  ticked: readonly number[]; // see idOf()
-  shownGray: PastGray | undefined;
-  open: (id: number) => void;
-  tick: (release: Release) => void;
-  more: (() => void) | undefined; // loads older ones
+  selected: ReleasePair | undefined;
+  checked: readonly number[]; // see releaseId()
+  shownGray: GrayHistoryEntry | undefined;
+  onOpen: (id: number) => void;
+  onToggle: (release: Release) => void;
+  onLoadMore: (() => void) | undefined; // loads older ones
 }
 
 // Loads the next page when the user scrolls here.
-function More({ load }: { load: () => void }) {
+function LoadMoreSentinel({ load }: { load: () => void }) {
   const { ref, entry } = useIntersection({ rootMargin: "300px" });
   const isNear = entry?.isIntersecting;
   useEffect(() => {
@@ -34,8 +34,8 @@ function More({ load }: { load: () => void }) {
   );
 }
 
-function Version({ release, isLive }: { release: Release; isLive: boolean }) {
-  const t = useTexts(texts);
+function ReleaseSummary({ release, isLive }: { release: Release; isLive: boolean }) {
+  const t = useMessages(messages);
   return (
     <>
       <Group gap={6}>
@@ -68,13 +68,13 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
         )}
       </Group>
       <Text size="xs" c="dimmed">
-        {release.author} · <Time at={release.time} />
+        {release.author} · <RelativeTime at={release.time} />
         {release.draft_author && ` · ${t("draft_by", { author: release.draft_author })}`}
         {release.change_request !== undefined && ` · ${t("by_request", { number: release.change_request })}`}
       </Text>
       {release.source && (
         <Text size="xs" c="dimmed">
-          <Source source={release.source} plain />
+          <ReleaseSource source={release.source} plain />
         </Text>
       )}
       {release.comment && (
@@ -91,11 +91,11 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
   );
 }
 
-function GrayEntry({ gray, isShown, open }: { gray: PastGray; isShown: boolean; open: () => void }) {
-  const t = useTexts(texts);
+function GrayEntry({ gray, isShown, onOpen }: { gray: GrayHistoryEntry; isShown: boolean; onOpen: () => void }) {
+  const t = useMessages(messages);
   return (
-    <li className={classes.version} data-shown={isShown || undefined}>
-      <UnstyledButton className={classes.open} pl={26} onClick={open} aria-current={isShown || undefined}>
+    <li className={classes.release} data-shown={isShown || undefined}>
+      <UnstyledButton className={classes.open} pl={26} onClick={onOpen} aria-current={isShown || undefined}>
         <Group gap={6}>
           <Text size="sm">{t("gray", { name: gray.name })}</Text>
           <Badge size="sm" color={gray.status === "running" ? "violet" : "gray"}>
@@ -103,7 +103,7 @@ function GrayEntry({ gray, isShown, open }: { gray: PastGray; isShown: boolean; 
           </Badge>
         </Group>
         <Text size="xs" c="dimmed">
-          {gray.author} · <Time at={gray.time} />
+          {gray.author} · <RelativeTime at={gray.time} />
         </Text>
         {gray.comment && (
           <Text size="sm" lineClamp={2} className={classes.comment} title={gray.comment}>
@@ -115,43 +115,43 @@ function GrayEntry({ gray, isShown, open }: { gray: PastGray; isShown: boolean; 
   );
 }
 
-export function Versions({ releases, chosen, shownGray, ticked, open, tick, more }: Props) {
-  const t = useTexts(texts);
+export function ReleaseList({ releases, selected, shownGray, checked, onOpen, onToggle, onLoadMore }: Props) {
+  const t = useMessages(messages);
   return (
     <ul className={classes.list} aria-label={t("versions")}>
       {releases.flatMap((release, index) => {
         const name = release.deleted ? t("deletion") : t("version", { version: release.release });
-        const id = idOf(releases, release);
-        const isShown = release === chosen?.after || release === chosen?.before;
+        const id = releaseId(releases, release);
+        const isShown = release === selected?.after || release === selected?.before;
         const grays = (release.gray_contents ?? []).map((gray) => (
           <GrayEntry
             key={`@${gray.revision}`}
             gray={gray}
             isShown={gray === shownGray}
-            open={() => open(gray.revision)}
+            onOpen={() => onOpen(gray.revision)}
           />
         ));
         return [
           ...grays,
-          <li key={id} className={classes.version} data-shown={isShown || undefined}>
+          <li key={id} className={classes.release} data-shown={isShown || undefined}>
             <Checkbox
               size="xs"
-              className={classes.tick}
-              checked={ticked.includes(id)}
-              onChange={() => tick(release)}
+              className={classes.checkbox}
+              checked={checked.includes(id)}
+              onChange={() => onToggle(release)}
               aria-label={t("compare_this", { version: name })}
             />
             <UnstyledButton
               className={classes.open}
-              onClick={() => open(id)}
-              aria-current={release === chosen?.after || undefined}
+              onClick={() => onOpen(id)}
+              aria-current={release === selected?.after || undefined}
             >
-              <Version release={release} isLive={index === 0 && !release.deleted} />
+              <ReleaseSummary release={release} isLive={index === 0 && !release.deleted} />
             </UnstyledButton>
           </li>,
         ];
       })}
-      {more && <More load={more} />}
+      {onLoadMore && <LoadMoreSentinel load={onLoadMore} />}
     </ul>
   );
 }

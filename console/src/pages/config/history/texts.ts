@@ -1,10 +1,10 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("history", {
+export const messages = defineMessages("history", {
   en: {
     versions: "Releases",
     version: "Release {{version}}",
-    version_in: "{{env}} · release {{version}}",
+    release_in: "{{env}} · release {{version}}",
     deletion: "Deleted",
     deletion_in: "{{env}} · deleted",
     nothing: "No earlier release",
@@ -23,7 +23,7 @@ export const texts = defineTexts("history", {
     compare_this: "Compare {{version}}",
     hint: "Select two releases to compare them.",
     empty: "Not published yet",
-    empty_advice: "Each publish creates a release here. You can roll back to any release.",
+    empty_help: "Each publish creates a release here. You can roll back to any release.",
     roll_back: "Roll back to release {{version}}",
     roll_back_question: "Changes in {{env}}",
     roll_back_now: "Roll back {{env}} to release {{version}}",
@@ -43,7 +43,7 @@ export const texts = defineTexts("history", {
   zh: {
     versions: "版本",
     version: "版本 {{version}}",
-    version_in: "{{env}} · 版本 {{version}}",
+    release_in: "{{env}} · 版本 {{version}}",
     deletion: "已删除",
     deletion_in: "{{env}} · 已删除",
     nothing: "此前没有发布过",
@@ -62,7 +62,7 @@ export const texts = defineTexts("history", {
     compare_this: "比较{{version}}",
     hint: "勾选两个版本即可进行比较。",
     empty: "尚未发布",
-    empty_advice: "每次发布都会在此生成一个版本，并且可以回滚到任意版本。",
+    empty_help: "每次发布都会在此生成一个版本，并且可以回滚到任意版本。",
     roll_back: "回滚到版本 {{version}}",
     roll_back_question: "{{env}} 中的变更",
     roll_back_now: "将 {{env}} 回滚到版本 {{version}}",

@@ -1,55 +1,55 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { formatKey, type ConfigKey } from "../../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../../api/keys";
 import { proposeRollback, rollBack as rollBackTarget } from "../../../api/rollback";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
 import { deleteConfig, rollBack } from "../changes";
 import type { Release } from "../data";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 // Publishes an earlier version again, in place of `live`, and offers to take that back. Or proposes it to others.
-export function useRollBack(key: ConfigKey) {
-  const t = useTexts(texts);
+export function useRollback(address: ConfigAddress) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
-  const askAgain = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
+  const refetchAll = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const undo = async (live: Release, revision: number, emergency: string | undefined) => {
     const comment = t("undo_comment", { version: live.release });
     const seen = { revision, exists: true };
     if (live.deleted) {
-      await deleteConfig(key, "", seen, emergency);
-      notifyDone(t("undone_deleted"));
+      await deleteConfig(address, "", seen, emergency);
+      notifySuccess(t("undone_deleted"));
     } else {
-      await rollBack(key, live.release, comment, seen, emergency);
-      notifyDone(t("undone", { version: live.release }));
+      await rollBack(address, live.release, comment, seen, emergency);
+      notifySuccess(t("undone", { version: live.release }));
     }
-    await askAgain();
+    await refetchAll();
   };
 
   return {
-    askAgain,
-    propose: async (version: number, title: string, live: Release, keep = false) => {
-      const target = { scope: formatKey(key), release: version, keep_passwords: keep || undefined };
+    refetchAll,
+    propose: async (releaseNumber: number, title: string, live: Release, keepPasswords = false) => {
+      const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: keepPasswords || undefined };
       const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
-    rollBack: async (version: number, comment: string, live: Release, emergency?: string, keep = false) => {
-      if (keep) {
-        const target = { scope: formatKey(key), release: version, keep_passwords: true };
+    rollBack: async (releaseNumber: number, comment: string, live: Release, emergency?: string, keepPasswords = false) => {
+      if (keepPasswords) {
+        const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: true };
         await rollBackTarget(target, live, comment, emergency);
-        await askAgain();
-        return notifyDone(t("kept_passwords", { version }));
+        await refetchAll();
+        return notifySuccess(t("kept_passwords", { version: releaseNumber }));
       }
       const seen = { revision: live.revision, exists: !live.deleted };
-      const done = await rollBack(key, version, comment, seen, emergency);
-      await askAgain();
-      if (done.unchanged) return notifyDone(t("stays", { version }));
-      notifyDone(t("rolled_back", { from: version, version: done.release ?? 0 }), {
+      const done = await rollBack(address, releaseNumber, comment, seen, emergency);
+      await refetchAll();
+      if (done.unchanged) return notifySuccess(t("stays", { version: releaseNumber }));
+      notifySuccess(t("rolled_back", { from: releaseNumber, version: done.release ?? 0 }), {
         label: t("undo"),
-        act: () => void undo(live, done.revision, emergency).catch(notifyFailed),
+        onClick: () => void undo(live, done.revision, emergency).catch(notifyError),
       });
     },
   };

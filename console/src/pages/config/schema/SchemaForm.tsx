@@ -2,28 +2,28 @@ import { useRef, useState } from "react";
 import { Alert, Box, Button, Group, List, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { messageOf } from "../../../api/errors";
-import { parseKey, type ConfigKey } from "../../../api/keys";
-import { proposeSchema, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
-import { Failure } from "../../../components/Failure";
+import { formatError } from "../../../api/errors";
+import { parseAddress, type ConfigAddress } from "../../../api/keys";
+import { inferSchema, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
+import { ErrorAlert } from "../../../components/Failure";
 import { ConfigLink } from "../../../components/links";
 import { notifyWarning } from "../../../components/notify";
 import { Editor } from "../../../editor/Editor";
 import type { EditorHandle } from "../../../editor/types";
-import { useTexts } from "../../../i18n";
-import { texts } from "./texts";
+import { useMessages } from "../../../i18n";
+import { messages } from "./texts";
 
 // Which published configs would not satisfy it, and where.
-function Checked({ checked: { checked, unsatisfied, configs } }: { checked: SavedSchema }) {
-  const t = useTexts(texts);
+function ValidationSummary({ checked: { checked, unsatisfied, configs } }: { checked: SavedSchema }) {
+  const t = useMessages(messages);
   return (
     <Alert color={unsatisfied > 0 ? "yellow" : "teal"} role="status" py="xs">
       {unsatisfied > 0 ? t("unsatisfied", { count: unsatisfied }) : t("checked", { count: checked })}
       <List size="sm" mt={configs.length > 0 ? 6 : 0}>
-        {configs.map(({ address: key, problems }) => (
-          <List.Item key={key}>
-            <ConfigLink to={parseKey(key)} line={problems[0]?.line}>
-              {key}
+        {configs.map(({ address, problems }) => (
+          <List.Item key={address}>
+            <ConfigLink to={parseAddress(address)} line={problems[0]?.line}>
+              {address}
             </ConfigLink>
             {problems.map(({ line, message }) => (
               <Text key={`${line} ${message}`} size="sm">
@@ -38,47 +38,47 @@ function Checked({ checked: { checked, unsatisfied, configs } }: { checked: Save
 }
 
 interface Props {
-  configKey: ConfigKey;
+  address: ConfigAddress;
   schema?: SchemaInfo | undefined; // that is changed; absent: a new one
   text: string;
-  close: () => void;
+  onClose: () => void;
 }
 
-export function SchemaForm({ configKey, schema, text, close }: Props) {
-  const t = useTexts(texts);
+export function SchemaForm({ address, schema, text, onClose }: Props) {
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const { app, name } = configKey;
+  const { app, name } = address;
   const editor = useRef<EditorHandle>(null);
   const [pattern, setPattern] = useState(schema?.pattern ?? `*/${app}/*/${name}`);
   const current = () => editor.current?.text() ?? text;
   // Keywords that have no effect, one on each line.
-  const warningsOf = ({ warnings = [] }: SavedSchema) =>
-    warnings.map((warning) => t("line", { line: warning.line, message: messageOf(warning) })).join("\n");
+  const formatWarnings = ({ warnings = [] }: SavedSchema) =>
+    warnings.map((warning) => t("line", { line: warning.line, message: formatError(warning) })).join("\n");
 
   const propose = useMutation({
-    mutationFn: () => proposeSchema(pattern),
+    mutationFn: () => inferSchema(pattern),
     onSuccess: (proposed) => editor.current?.replace(proposed),
   });
   const check = useMutation({ mutationFn: () => putSchema(pattern, current(), schema, true) });
   const save = useMutation({
     mutationFn: () => putSchema(pattern, current(), schema, false),
     onSuccess: async (saved) => {
-      if (saved.warnings) notifyWarning(warningsOf(saved));
+      if (saved.warnings) notifyWarning(formatWarnings(saved));
       await client.invalidateQueries({ queryKey: ["schemas"] });
-      close();
+      onClose();
     },
   });
   const error = save.error ?? check.error ?? propose.error;
-  const start = (act: () => void) => () => {
-    for (const one of [propose, check, save]) one.reset();
-    act();
+  const start = (run: () => void) => () => {
+    for (const item of [propose, check, save]) item.reset();
+    run();
   };
 
   return (
     <Stack gap="sm">
       <TextInput
         label={t("pattern")}
-        description={t("pattern_advice")}
+        description={t("pattern_help")}
         value={pattern}
         onChange={(event) => setPattern(event.currentTarget.value)}
         disabled={schema !== undefined}
@@ -88,18 +88,18 @@ export function SchemaForm({ configKey, schema, text, close }: Props) {
       <Box style={{ border: "1px solid var(--mantine-color-default-border)", borderRadius: 8, overflow: "hidden" }}>
         <Editor ref={editor} text={text} format="json" label={t("text")} height="min(26rem, 50vh)" />
       </Box>
-      {error && <Failure error={error} />}
-      {check.data && <Checked checked={check.data} />}
+      {error && <ErrorAlert error={error} />}
+      {check.data && <ValidationSummary checked={check.data} />}
       {check.data?.warnings && (
         <Alert color="yellow" role="status" py="xs" style={{ whiteSpace: "pre-line" }}>
-          {warningsOf(check.data)}
+          {formatWarnings(check.data)}
         </Alert>
       )}
       <Group justify="flex-end" gap="xs">
         <Button variant="default" mr="auto" onClick={start(() => propose.mutate())} loading={propose.isPending}>
           {t("propose")}
         </Button>
-        <Button variant="default" onClick={close}>
+        <Button variant="default" onClick={onClose}>
           {t("cancel")}
         </Button>
         <Button variant="default" onClick={start(() => check.mutate())} loading={check.isPending}>

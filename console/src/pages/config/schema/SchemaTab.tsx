@@ -3,28 +3,28 @@ import { Button, EmptyState, Group, Loader, Paper, Stack, Text } from "@mantine/
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { IconPlus, IconRuler2 } from "@tabler/icons-react";
 
-import type { ConfigKey } from "../../../api/keys";
-import { deleteSchema, holdsFor, schemasQuery, schemaTextQuery, type SchemaInfo } from "../../../api/schemas";
+import type { ConfigAddress } from "../../../api/keys";
+import { deleteSchema, matchesPattern, schemasQuery, schemaTextQuery, type SchemaInfo } from "../../../api/schemas";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
-import { Failure } from "../../../components/Failure";
-import { notifyFailed } from "../../../components/notify";
-import { Time } from "../../../components/Time";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifyError } from "../../../components/notify";
+import { RelativeTime } from "../../../components/Time";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
-import { useTexts } from "../../../i18n";
+import { useMessages } from "../../../i18n";
 import { SchemaForm } from "./SchemaForm";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
-function Schema({ configKey, schema, mayChange }: { configKey: ConfigKey; schema: SchemaInfo; mayChange: boolean }) {
-  const t = useTexts(texts);
+function Schema({ address, schema, canChange }: { address: ConfigAddress; schema: SchemaInfo; canChange: boolean }) {
+  const t = useMessages(messages);
   const client = useQueryClient();
   // As it was when editing began: a newer one replaces no input.
   const [edited, setEdited] = useState<{ schema: SchemaInfo; text: string }>();
-  const [isAsked, setAsked] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const text = useQuery(schemaTextQuery(schema));
   const remove = useMutation({
     mutationFn: () => deleteSchema(schema),
-    onError: notifyFailed,
+    onError: notifyError,
     onSettled: () => client.invalidateQueries({ queryKey: ["schemas"] }),
   });
   const { pattern, author, time } = schema;
@@ -36,23 +36,23 @@ function Schema({ configKey, schema, mayChange }: { configKey: ConfigKey; schema
             {pattern}
           </Text>
           <Text size="xs" c="dimmed">
-            {t("by", { author })} · <Time at={time} />
+            {t("by", { author })} · <RelativeTime at={time} />
           </Text>
         </div>
-        {mayChange && !edited && (
+        {canChange && !edited && (
           <Group gap="xs">
             <ConfirmPopover
-              opened={isAsked}
-              close={() => setAsked(false)}
-              question={t("delete_question")}
-              action={t("delete")}
-              act={() => remove.mutate()}
-              isBusy={remove.isPending}
+              opened={isConfirming}
+              onClose={() => setConfirming(false)}
+              message={t("delete_question")}
+              confirmLabel={t("delete")}
+              onConfirm={() => remove.mutate()}
+              isLoading={remove.isPending}
             >
               <Button
                 size="xs"
                 variant="default"
-                onClick={() => setAsked(true)}
+                onClick={() => setConfirming(true)}
                 aria-label={t("delete_name", { pattern })}
               >
                 {t("delete")}
@@ -69,8 +69,8 @@ function Schema({ configKey, schema, mayChange }: { configKey: ConfigKey; schema
           </Group>
         )}
       </Group>
-      {text.error && <Failure error={text.error} retry={() => void text.refetch()} />}
-      {edited && <SchemaForm configKey={configKey} {...edited} close={() => setEdited(undefined)} />}
+      {text.error && <ErrorAlert error={text.error} onRetry={() => void text.refetch()} />}
+      {edited && <SchemaForm address={address} {...edited} onClose={() => setEdited(undefined)} />}
       {!edited && text.data !== undefined && (
         <Editor
           text={text.data}
@@ -86,38 +86,38 @@ function Schema({ configKey, schema, mayChange }: { configKey: ConfigKey; schema
 
 // All schemas that hold for the config. It must satisfy each of them.
 export default function SchemaTab({
-  configKey,
+  address,
   format,
-  mayChange,
+  canChange,
 }: {
-  configKey: ConfigKey;
+  address: ConfigAddress;
   format: Format;
-  mayChange: boolean;
+  canChange: boolean;
 }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { data, error, refetch } = useQuery(schemasQuery);
   const [isNew, setNew] = useState(false);
-  if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
+  if (error && !data) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (!data) return <Loader m="md" />;
-  const found = data.filter(({ pattern }) => holdsFor(pattern, configKey));
+  const result = data.filter(({ pattern }) => matchesPattern(pattern, address));
   const isSupported = format !== "xml" && format !== "text";
-  const add = mayChange && isSupported && !isNew && (
+  const add = canChange && isSupported && !isNew && (
     <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
       {t("add")}
     </Button>
   );
   return (
     <Stack gap="md">
-      {isNew && <SchemaForm configKey={configKey} text={"{\n  \n}\n"} close={() => setNew(false)} />}
-      {found.map((schema) => (
-        <Schema key={schema.pattern} configKey={configKey} schema={schema} mayChange={mayChange} />
+      {isNew && <SchemaForm address={address} text={"{\n  \n}\n"} onClose={() => setNew(false)} />}
+      {result.map((schema) => (
+        <Schema key={schema.pattern} address={address} schema={schema} canChange={canChange} />
       ))}
-      {found.length === 0 && !isNew ? (
+      {result.length === 0 && !isNew ? (
         <EmptyState
           mt="xl"
           icon={<IconRuler2 size={36} stroke={1.5} />}
           title={t("none")}
-          description={t(isSupported ? "advice" : "unsupported")}
+          description={t(isSupported ? "help" : "unsupported")}
         >
           {add && <div style={{ marginTop: 16 }}>{add}</div>}
         </EmptyState>

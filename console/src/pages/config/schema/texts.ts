@@ -1,15 +1,15 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("schema", {
+export const messages = defineMessages("schema", {
   en: {
     none: "No schema",
-    advice:
+    help:
       "A JSON Schema defines which keys and values a config can have. Configs that violate it cannot be published.",
     unsupported: "Schemas are available for YAML, JSON, TOML, properties and env.",
     add: "Add a schema",
     propose: "Generate from published configs",
     pattern: "Applies to",
-    pattern_advice:
+    pattern_help:
       "The address of a config; * matches any text between slashes. Default: this config in all environments.",
     text: "JSON Schema",
     check: "Check",
@@ -30,12 +30,12 @@ export const texts = defineTexts("schema", {
   },
   zh: {
     none: "没有 Schema",
-    advice: "JSON Schema 规定配置可以有哪些键和值，不符合的内容不能发布。",
+    help: "JSON Schema 规定配置可以有哪些键和值，不符合的内容不能发布。",
     unsupported: "Schema 适用于 YAML、JSON、TOML、Properties 和 Env。",
     add: "添加 Schema",
     propose: "根据已发布的配置生成",
     pattern: "适用范围",
-    pattern_advice: "配置的地址，其中 * 匹配斜杠之间的任意文本。默认为所有环境中的此配置。",
+    pattern_help: "配置的地址，其中 * 匹配斜杠之间的任意文本。默认为所有环境中的此配置。",
     text: "JSON Schema",
     check: "检查",
     save: "保存",

@@ -2,45 +2,45 @@ import { useEffect, useState, type FormEvent } from "react";
 import { ActionIcon, Badge, Button, Group, Loader, Stack, Text, TextInput, Tooltip } from "@mantine/core";
 import { IconHelpCircle, IconLock, IconSearch, IconTrash, type Icon } from "@tabler/icons-react";
 
-import { sealedPattern } from "../../../api/sealed";
+import { encryptedValuePattern } from "../../../api/sealed";
 import { DataTable, type Column } from "../../../components/DataTable";
-import { SealedText } from "../../../components/SealedText";
+import { TextWithEncryptedChips } from "../../../components/SealedText";
 import type { Format, Problem } from "../../../editor/types";
-import { useTexts } from "../../../i18n";
-import { Problems } from "../Problems";
-import { texts } from "../texts";
-import { texts as valueTexts } from "../values/texts";
+import { useMessages } from "../../../i18n";
+import { ProblemList } from "../Problems";
+import { messages } from "../texts";
+import { messages as valueMessages } from "../values/texts";
 import { addKey, canAddKeys, replaceValue } from "./entries";
 import type { Entry } from "./entry";
 import classes from "./KeyTable.module.css";
-import { rowsOf, type Row, type Rows } from "./rows";
+import { buildRows, type Row, type Rows } from "./rows";
 
 interface Props {
   text: string;
   published: string;
   format: Format;
   problems: readonly Problem[];
-  change: ((text: string) => void) | undefined; // absent: it is only shown
-  showLine: (line: number) => void; // in the text
-  explain: (key: string) => void;
-  encrypt: (entry: Entry) => void; // also for an encrypted one
+  onChange: ((text: string) => void) | undefined; // absent: it is only shown
+  onShowLine: (line: number) => void; // in the text
+  onExplain: (key: string) => void;
+  onEncrypt: (entry: Entry) => void; // also for an encrypted one
 }
 
-const hasSealed = ({ value }: Entry) => sealedPattern().test(value);
+const hasEncryptedValue = ({ value }: Entry) => encryptedValuePattern().test(value);
 
 // Outside the order of Tab, which goes from value to value. The text has the same actions for the keyboard.
-const Action = ({ label, icon: Icon, act }: { label: string; icon: Icon; act: () => void }) => (
+const Action = ({ label, icon: Icon, onClick }: { label: string; icon: Icon; onClick: () => void }) => (
   <Tooltip label={label}>
-    <ActionIcon aria-label={label} onClick={act} tabIndex={-1}>
+    <ActionIcon aria-label={label} onClick={onClick} tabIndex={-1}>
       <Icon size={16} />
     </ActionIcon>
   </Tooltip>
 );
 
-function ValueCell({ entry, change }: { entry: Entry; change: ((value: string) => void) | undefined }) {
-  const t = useTexts(texts);
-  if (hasSealed(entry)) return <SealedText text={entry.value} />;
-  if (!change || !entry.write || /[\r\n]/.test(entry.value)) {
+function ValueCell({ entry, onChange }: { entry: Entry; onChange: ((value: string) => void) | undefined }) {
+  const t = useMessages(messages);
+  if (hasEncryptedValue(entry)) return <TextWithEncryptedChips text={entry.value} />;
+  if (!onChange || !entry.write || /[\r\n]/.test(entry.value)) {
     return (
       <span className="mono" title={entry.value}>
         {entry.value}
@@ -52,7 +52,7 @@ function ValueCell({ entry, change }: { entry: Entry; change: ((value: string) =
       className={classes.value}
       aria-label={t("value_of", { key: entry.key })}
       defaultValue={entry.value}
-      onBlur={(event) => event.currentTarget.value !== entry.value && change(event.currentTarget.value)}
+      onBlur={(event) => event.currentTarget.value !== entry.value && onChange(event.currentTarget.value)}
       onKeyDown={(event) => {
         if (event.key === "Escape") event.currentTarget.value = entry.value;
         if (event.key === "Escape" || event.key === "Enter") event.currentTarget.blur();
@@ -61,21 +61,21 @@ function ValueCell({ entry, change }: { entry: Entry; change: ((value: string) =
   );
 }
 
-// `add` returns why it has failed.
-function NewKey({ add }: { add: (key: string, value: string) => Promise<string | undefined> }) {
-  const t = useTexts(texts);
+// `onAdd` returns why it has failed.
+function NewKeyForm({ onAdd }: { onAdd: (key: string, value: string) => Promise<string | undefined> }) {
+  const t = useMessages(messages);
   const [error, setError] = useState<string>();
-  const submit = (event: FormEvent<HTMLFormElement>) => {
+  const handleSubmit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const form = event.currentTarget;
     const fields = new FormData(form);
-    void add(String(fields.get("key")).trim(), String(fields.get("value"))).then((failure) => {
+    void onAdd(String(fields.get("key")).trim(), String(fields.get("value"))).then((failure) => {
       setError(failure);
       if (!failure) form.reset();
     });
   };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Group gap="xs" mt="sm">
         <TextInput name="key" aria-label={t("key")} placeholder={t("key")} required flex={1} />
         <TextInput name="value" aria-label={t("value")} placeholder={t("value")} flex={2} />
@@ -91,21 +91,21 @@ function NewKey({ add }: { add: (key: string, value: string) => Promise<string |
 }
 
 // The values one by one. What is changed here changes only that place in the text.
-export function KeyTable({ text, published, format, problems, change, showLine, explain, encrypt }: Props) {
-  const t = useTexts(texts);
-  const v = useTexts(valueTexts);
-  const [read, setRead] = useState<Rows>();
+export function KeyTable({ text, published, format, problems, onChange, onShowLine, onExplain, onEncrypt }: Props) {
+  const t = useMessages(messages);
+  const tValue = useMessages(valueMessages);
+  const [parsed, setParsed] = useState<Rows>();
   const [filter, setFilter] = useState("");
 
   useEffect(() => {
-    let isWanted = true;
-    void rowsOf(text, published, format).then((rows) => isWanted && setRead(rows));
+    let isActive = true;
+    void buildRows(text, published, format).then((rows) => isActive && setParsed(rows));
     return () => {
-      isWanted = false;
+      isActive = false;
     };
   }, [text, published, format]);
 
-  if (!read) return <Loader m="md" />;
+  if (!parsed) return <Loader m="md" />;
   const isChanged = (row: Row) => published !== "" && row.value !== row.published;
   const columns: Column<Row>[] = [
     {
@@ -113,11 +113,11 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
       title: t("key"),
       width: "38%",
       wrap: true,
-      sort: ({ key }) => key,
+      sortValue: ({ key }) => key,
       cell: (row) => (
         <div className={classes.key}>
           <span className="mono">{row.key}</span>{" "}
-          {isChanged(row) && <Badge size="sm">{v(row.published === undefined ? "added" : "changed")}</Badge>}
+          {isChanged(row) && <Badge size="sm">{tValue(row.published === undefined ? "added" : "changed")}</Badge>}
           {row.comment && (
             <Text size="xs" c="dimmed" lineClamp={2} title={row.comment}>
               {row.comment}
@@ -136,11 +136,11 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
           <ValueCell
             key={row.value}
             entry={row}
-            change={change && ((value) => change(replaceValue(read.text, row, value)))}
+            onChange={onChange && ((value) => onChange(replaceValue(parsed.text, row, value)))}
           />
-          {isChanged(row) && row.published !== undefined && !hasSealed(row) && (
+          {isChanged(row) && row.published !== undefined && !hasEncryptedValue(row) && (
             <Text size="xs" c="dimmed" lineClamp={1}>
-              <SealedText text={v("was", { value: row.published })} />
+              <TextWithEncryptedChips text={tValue("was", { value: row.published })} />
             </Text>
           )}
           {problems
@@ -156,24 +156,24 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
     {
       id: "actions",
       title: "",
-      width: change ? 112 : 80,
+      width: onChange ? 112 : 80,
       cell: (row) => {
         const { key, remove } = row;
         return (
           <Group gap={0} wrap="nowrap">
-            <Action label={v("explain_key", { key })} icon={IconHelpCircle} act={() => explain(key)} />
-            {(hasSealed(row) || (change && row.write)) && (
+            <Action label={tValue("explain_key", { key })} icon={IconHelpCircle} onClick={() => onExplain(key)} />
+            {(hasEncryptedValue(row) || (onChange && row.write)) && (
               <Action
-                label={v(hasSealed(row) ? "open_key" : "encrypt_key", { key })}
+                label={tValue(hasEncryptedValue(row) ? "open_key" : "encrypt_key", { key })}
                 icon={IconLock}
-                act={() => encrypt(row)}
+                onClick={() => onEncrypt(row)}
               />
             )}
-            {change && remove && (
+            {onChange && remove && (
               <Action
                 label={t("remove_key", { key })}
                 icon={IconTrash}
-                act={() => change(read.text.slice(0, remove.from) + read.text.slice(remove.to))}
+                onClick={() => onChange(parsed.text.slice(0, remove.from) + parsed.text.slice(remove.to))}
               />
             )}
           </Group>
@@ -182,16 +182,16 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
     },
   ];
 
-  const wanted = filter.toLowerCase();
-  const rows = read.rows.filter(({ key, value, comment }) =>
-    `${key}\n${value}\n${comment}`.toLowerCase().includes(wanted),
+  const needle = filter.toLowerCase();
+  const rows = parsed.rows.filter(({ key, value, comment }) =>
+    `${key}\n${value}\n${comment}`.toLowerCase().includes(needle),
   );
   const lines = new Set(rows.map(({ line }) => line));
   const add = async (key: string, value: string) => {
-    if (read.rows.some((row) => row.key === key)) return v("key_exists");
-    const next = await addKey(read.text, format, key, value);
-    if (next === undefined) return v("cannot_add");
-    change?.(next);
+    if (parsed.rows.some((row) => row.key === key)) return tValue("key_exists");
+    const next = await addKey(parsed.text, format, key, value);
+    if (next === undefined) return tValue("cannot_add");
+    onChange?.(next);
     return undefined;
   };
   return (
@@ -210,18 +210,18 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
           {t("no_keys")}
         </Text>
       ) : (
-        <DataTable label={t("table")} columns={columns} rows={rows} id={({ id }) => id} mark={isChanged} />
+        <DataTable label={t("table")} columns={columns} rows={rows} id={({ id }) => id} isHighlighted={isChanged} />
       )}
-      {read.removed.length > 0 && (
+      {parsed.removed.length > 0 && (
         <Text size="sm" mt="xs" lineClamp={3} className={classes.key}>
-          {v("removed", { keys: read.removed.join(", ") })}
+          {tValue("removed", { keys: parsed.removed.join(", ") })}
         </Text>
       )}
-      <Problems
+      <ProblemList
         problems={problems.filter(({ line = 0 }) => !lines.has(line))}
-        goTo={({ line = 1 }) => showLine(line)}
+        onSelect={({ line = 1 }) => onShowLine(line)}
       />
-      {change && canAddKeys(format) && <NewKey add={add} />}
+      {onChange && canAddKeys(format) && <NewKeyForm onAdd={add} />}
     </>
   );
 }

@@ -2,13 +2,13 @@
 import type { Format } from "../../../editor/types";
 import type { Entry, ReadOptions } from "./entry";
 
-export const isTable = (format: Format) => format === "properties" || format === "yaml" || format === "json";
+export const supportsTableView = (format: Format) => format === "properties" || format === "yaml" || format === "json";
 
 export const replaceValue = (text: string, { from, to, write }: Entry, value: string) =>
   write ? text.slice(0, from) + write(value) + text.slice(to) : text;
 
 // Names for the rows of a table, which stay while values change: the key, and how many equal keys stand before it.
-export function idsOf(entries: readonly Entry[]): Map<Entry, string> {
+export function assignEntryIds(entries: readonly Entry[]): Map<Entry, string> {
   const counts = new Map<string, number>();
   return new Map(
     entries.map((entry) => {
@@ -19,7 +19,7 @@ export function idsOf(entries: readonly Entry[]): Map<Entry, string> {
   );
 }
 
-export async function entriesOf(text: string, format: Format, options?: ReadOptions): Promise<Entry[]> {
+export async function parseEntries(text: string, format: Format, options?: ReadOptions): Promise<Entry[]> {
   switch (format) {
     case "properties":
       return (await import("./properties")).readProperties(text);

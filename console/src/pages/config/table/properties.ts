@@ -20,16 +20,16 @@ const escape = (value: string) =>
     .replace(/\f/g, "\\f")
     .replace(/^ /, "\\ ");
 
-const inAscii = (text: string) =>
+const escapeNonAscii = (text: string) =>
   text.replace(/[^\x00-\x7f]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 // A text that has written its characters beyond ASCII as \uXXXX so far goes on doing so.
-const writerFor = (text: string) =>
-  /\\u[0-9a-fA-F]{4}/.test(text) && /^[\x00-\x7f]*$/.test(text) ? (value: string) => inAscii(escape(value)) : escape;
+const createWriter = (text: string) =>
+  /\\u[0-9a-fA-F]{4}/.test(text) && /^[\x00-\x7f]*$/.test(text) ? (value: string) => escapeNonAscii(escape(value)) : escape;
 
 export function readProperties(text: string): Entry[] {
   const entries: Entry[] = [];
-  const write = writerFor(text);
+  const write = createWriter(text);
   for (const { 0: line, index } of text.matchAll(logicalLine)) {
     const [, indent = "", key = "", separator = "", value = ""] = parts.exec(line) ?? [];
     if (/^[#!]/.test(key) || (key === "" && separator.trim() === "")) continue;
@@ -55,6 +55,6 @@ const escapeKey = (key: string) =>
 
 export function addProperty(text: string, key: string, value: string): string {
   const end = text.includes("\r\n") ? "\r\n" : "\n";
-  const write = writerFor(text);
+  const write = createWriter(text);
   return `${text}${text === "" || /[\r\n]$/.test(text) ? "" : end}${escapeKey(key)}=${write(value)}${end}`;
 }

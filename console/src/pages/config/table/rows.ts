@@ -1,6 +1,6 @@
 // The entries of a text with what the table shows beside them.
 import type { Format } from "../../../editor/types";
-import { entriesOf, idsOf } from "./entries";
+import { parseEntries, assignEntryIds } from "./entries";
 import type { Entry } from "./entry";
 
 export interface Row extends Entry {
@@ -18,27 +18,27 @@ export interface Rows {
 
 const commentLine: Partial<Record<Format, RegExp>> = { yaml: /^\s*#+(.*)/, properties: /^\s*[#!]+(?!---)(.*)/ };
 
-export async function rowsOf(text: string, published: string, format: Format): Promise<Rows> {
-  const before = new Map([...idsOf(await entriesOf(published, format))].map(([entry, id]) => [id, entry]));
+export async function buildRows(text: string, published: string, format: Format): Promise<Rows> {
+  const before = new Map([...assignEntryIds(await parseEntries(published, format))].map(([entry, id]) => [id, entry]));
   const lines = text.split("\n");
   let line = 0; // of the entry, from 0
   let start = 0; // of that line
   let previous = -1; // the line of the entry before
-  const rows = [...idsOf(await entriesOf(text, format))].map(([entry, id]): Row => {
+  const rows = [...assignEntryIds(await parseEntries(text, format))].map(([entry, id]): Row => {
     while (start + (lines[line] ?? "").length < entry.from) start += (lines[line++] ?? "").length + 1;
     const comments: string[] = [];
     for (let above = line - 1; above > previous; above--) {
-      const found = commentLine[format]?.exec(lines[above] ?? "");
-      if (!found) break;
-      comments.push(found[1] ?? "");
+      const result = commentLine[format]?.exec(lines[above] ?? "");
+      if (!result) break;
+      comments.push(result[1] ?? "");
     }
     comments.reverse();
     if (format === "yaml") comments.push(/^\s+#+(.*)/.exec((lines[line] ?? "").slice(entry.to - start))?.[1] ?? "");
     previous = line;
-    const was = before.get(id)?.value;
+    const publishedValue = before.get(id)?.value;
     before.delete(id);
-    const comment = comments.map((one) => one.trim()).filter(Boolean);
-    return { ...entry, id, line: line + 1, comment: comment.join(" "), published: was };
+    const comment = comments.map((comment) => comment.trim()).filter(Boolean);
+    return { ...entry, id, line: line + 1, comment: comment.join(" "), published: publishedValue };
   });
   return { text, rows, removed: [...before.values()].map(({ key }) => key) };
 }

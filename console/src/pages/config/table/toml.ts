@@ -4,17 +4,17 @@ import type { Entry } from "./entry";
 const token = /#.*|"""(?:[^\\]|\\[^])*?"{3,5}|'''[^]*?'{3,5}|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[\w-]+|\S|\n/g;
 
 // The tokens of each header and each assignment, without comments.
-function* statementsOf(text: string) {
+function* splitStatements(text: string) {
   let tokens: RegExpExecArray[] = [];
   let depth = 0;
-  for (const found of text.matchAll(token)) {
-    const [raw] = found;
+  for (const result of text.matchAll(token)) {
+    const [raw] = result;
     if (raw === "[" || raw === "{") depth++;
     if (raw === "]" || raw === "}") depth--;
     if (raw === "\n" && depth === 0) {
       yield tokens;
       tokens = [];
-    } else if (raw[0] !== "#") tokens.push(found);
+    } else if (raw[0] !== "#") tokens.push(result);
   }
   yield tokens;
 }
@@ -32,22 +32,22 @@ function unquote(raw: string): string {
 const isLiteral = (value: string) =>
   /^([+-]?(\d[\w.:+-]*|inf|nan)|\d{4}-\d\d-\d\d \d[\w.:+-]*|true|false|\[.*\]|\{.*\})$/.test(value);
 
-function writerFor(raw: string): Entry["write"] {
+function createWriter(raw: string): Entry["write"] {
   if (/^("""|''')|\n/.test(raw)) return null;
   if (raw[0] === '"') return JSON.stringify;
   if (raw[0] === "'") return (value) => (/['\r\n]/.test(value) ? JSON.stringify(value) : `'${value}'`);
   return (value) => (isLiteral(value) ? value : JSON.stringify(value));
 }
 
-const namesIn = (tokens: RegExpExecArray[]) => tokens.flatMap(([raw]) => (/^[.[\]]$/.test(raw) ? [] : unquote(raw)));
+const keySegments = (tokens: RegExpExecArray[]) => tokens.flatMap(([raw]) => (/^[.[\]]$/.test(raw) ? [] : unquote(raw)));
 
 export function readToml(text: string): Entry[] {
   const entries: Entry[] = [];
   const lastItems = new Map<string, number>(); // of the arrays of tables
   let table = "";
-  for (const tokens of statementsOf(text)) {
+  for (const tokens of splitStatements(text)) {
     if (tokens[0]?.[0] === "[") {
-      table = namesIn(tokens).reduce((above, name, at, { length }) => {
+      table = keySegments(tokens).reduce((above, name, at, { length }) => {
         const path = above + name;
         if (tokens[1]?.[0] === "[" && at === length - 1) lastItems.set(path, (lastItems.get(path) ?? -1) + 1);
         return lastItems.has(path) ? `${path}[${lastItems.get(path)}].` : `${path}.`;
@@ -59,8 +59,8 @@ export function readToml(text: string): Entry[] {
     if (sign < 1 || !first || !last) continue;
     const [from, to] = [first.index, last.index + last[0].length];
     const raw = text.slice(from, to);
-    const key = table + namesIn(tokens.slice(0, sign)).join(".");
-    entries.push({ key, value: unquote(raw), isQuoted: /^["']/.test(raw), from, to, write: writerFor(raw) });
+    const key = table + keySegments(tokens.slice(0, sign)).join(".");
+    entries.push({ key, value: unquote(raw), isQuoted: /^["']/.test(raw), from, to, write: createWriter(raw) });
   }
   return entries;
 }

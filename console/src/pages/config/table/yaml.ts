@@ -22,9 +22,9 @@ function readScalar(source: string): string {
 
 const marks = new Set(["Key", "Comment", ":", "-", "?", ",", "[", "]", "{", "}", "Anchor", "Tag", "⚠"]);
 const children = (node: SyntaxNode) => {
-  const found: SyntaxNode[] = [];
-  for (let child = node.firstChild; child; child = child.nextSibling) if (!marks.has(child.name)) found.push(child);
-  return found;
+  const result: SyntaxNode[] = [];
+  for (let child = node.firstChild; child; child = child.nextSibling) if (!marks.has(child.name)) result.push(child);
+  return result;
 };
 
 const lineStart = (text: string, at: number) => (at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1);
@@ -43,9 +43,9 @@ function readBlock(text: string, node: SyntaxNode): string {
   const [, header = "", source = ""] = /^([|>][\d+-]*).*\r?\n?([^]*)/.exec(written) ?? [];
   let parent = node.parent;
   while (parent && parent.name !== "Pair" && parent.name !== "BlockSequence") parent = parent.parent;
-  const place = { offset: 0, indent: parent ? parent.from - lineStart(text, parent.from) : 0 };
-  const props: CST.Token[] = [{ type: "block-scalar-header", ...place, source: header }];
-  const value = decode({ type: "block-scalar", ...place, props, source });
+  const position = { offset: 0, indent: parent ? parent.from - lineStart(text, parent.from) : 0 };
+  const props: CST.Token[] = [{ type: "block-scalar-header", ...position, source: header }];
+  const value = decode({ type: "block-scalar", ...position, props, source });
   // The library adds a line end that the text lacks. The server's parser does not.
   return /\n *$/.test(source) ? value : value.replace(/\n$/, "");
 }
@@ -102,8 +102,8 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
     });
   let expansion = 0;
   const targetOf = (alias: SyntaxNode) => {
-    const wanted = raw(alias).slice(1);
-    const target = anchors.findLast(({ name, node }) => name === wanted && node.to <= alias.from)?.node;
+    const requested = raw(alias).slice(1);
+    const target = anchors.findLast(({ name, node }) => name === requested && node.to <= alias.from)?.node;
     return target && (expansion += target.to - target.from) <= maxExpansion ? target : undefined;
   };
 
@@ -121,7 +121,7 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
     return own.flatMap(({ key, pair, merges }): Member[] => {
       const merged = resolved && merges ? membersOf(pair) : [];
       if (merged.length === 0) return [{ key, pair }];
-      return merged.filter((one) => !taken.has(one.key) && taken.add(one.key)).map((one) => ({ ...one, via: pair }));
+      return merged.filter((member) => !taken.has(member.key) && taken.add(member.key)).map((member) => ({ ...member, via: pair }));
     });
   };
 
@@ -136,7 +136,7 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
     switch (node.name) {
       case "BlockMapping":
       case "FlowMapping":
-        for (const one of membersOf(node)) visit(one.pair, key ? `${key}.${one.key}` : one.key, via ?? one.via);
+        for (const member of membersOf(node)) visit(member.pair, key ? `${key}.${member.key}` : member.key, via ?? member.via);
         break;
       case "Pair": {
         const [value] = children(node);
@@ -190,7 +190,7 @@ export function addYamlKey(text: string, key: string, value: string): string | u
     return name ? readScalar(text.slice(name.from, name.to).trim()) : "";
   };
   while (map) {
-    const pair: SyntaxNode | undefined = map.getChildren("Pair").find((one) => rest.startsWith(`${nameOf(one)}.`));
+    const pair: SyntaxNode | undefined = map.getChildren("Pair").find((node) => rest.startsWith(`${nameOf(node)}.`));
     if (!pair) break;
     const inner: SyntaxNode | null = pair.getChild("BlockMapping");
     if (!inner) return undefined;

@@ -3,59 +3,59 @@ import { Button, Group, Modal, Stack, Text, Textarea } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { IconEye } from "@tabler/icons-react";
 
-import { placeOfConfig, type ConfigKey } from "../../../api/keys";
-import { useMay } from "../../../api/rights";
-import { isSealed, seal, unseal } from "../../../api/sealed";
-import { Failure } from "../../../components/Failure";
+import { configScope, type ConfigAddress } from "../../../api/keys";
+import { useCan } from "../../../api/rights";
+import { isEncrypted, encryptValue, decryptValue } from "../../../api/sealed";
+import { ErrorAlert } from "../../../components/Failure";
 import { notifyWarning } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
+import { useMessages } from "../../../i18n";
 import { replaceValue } from "../table/entries";
-import type { Sheet } from "../useSheet";
-import type { Target } from "./target";
-import { texts } from "./texts";
+import type { EditorBuffer } from "../useSheet";
+import type { ValueTarget } from "./target";
+import { messages } from "./texts";
 
 interface Props {
-  configKey: ConfigKey;
-  sheet: Sheet;
-  target: Target;
-  close: () => void;
+  address: ConfigAddress;
+  buffer: EditorBuffer;
+  target: ValueTarget;
+  onClose: () => void;
 }
 
 // Encrypts a value, or reveals and replaces an encrypted one. The plain text stays in this dialog.
-export default function SealDialog({ configKey, sheet, target: { text, entry }, close }: Props) {
-  const t = useTexts(texts);
-  const may = useMay();
-  const place = placeOfConfig(configKey);
-  const wasSealed = isSealed(entry.value);
-  const mayEdit = may("edit_draft", place);
-  const mayReveal = wasSealed && may("reveal", place);
-  const [value, setValue] = useState(wasSealed ? "" : entry.value);
-  const revealing = useMutation({ mutationFn: () => unseal(configKey, entry.value), onSuccess: setValue, gcTime: 0 });
-  const sealing = useMutation({
-    mutationFn: () => seal(configKey, value),
-    onSuccess(sealed) {
-      if (sheet.current() === text) sheet.replace(replaceValue(text, entry, sealed));
+export default function EncryptDialog({ address, buffer, target: { text, entry }, onClose }: Props) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const scope = configScope(address);
+  const wasEncrypted = isEncrypted(entry.value);
+  const canEdit = can("edit_draft", scope);
+  const canReveal = wasEncrypted && can("reveal", scope);
+  const [value, setValue] = useState(wasEncrypted ? "" : entry.value);
+  const decrypt = useMutation({ mutationFn: () => decryptValue(address, entry.value), onSuccess: setValue, gcTime: 0 });
+  const encrypt = useMutation({
+    mutationFn: () => encryptValue(address, value),
+    onSuccess(encrypted) {
+      if (buffer.getText() === text) buffer.replace(replaceValue(text, entry, encrypted));
       else notifyWarning(t("text_changed"));
-      close();
+      onClose();
     },
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
-    sealing.mutate();
+    encrypt.mutate();
   };
-  const error = sealing.error ?? revealing.error;
+  const error = encrypt.error ?? decrypt.error;
   return (
-    <Modal opened onClose={close} title={t(wasSealed ? "encrypted_title" : "encrypt_this")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={t(wasEncrypted ? "encrypted_title" : "encrypt_this")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
-          <Text size="sm">{t("about", { app: configKey.app, env: configKey.env })}</Text>
-          {(mayEdit || revealing.isSuccess) && (
+          <Text size="sm">{t("about", { app: address.app, env: address.env })}</Text>
+          {(canEdit || decrypt.isSuccess) && (
             <Textarea
-              label={t(wasSealed && !revealing.isSuccess ? "new_value" : "value")}
+              label={t(wasEncrypted && !decrypt.isSuccess ? "new_value" : "value")}
               description={entry.key}
               value={value}
               onChange={(event) => setValue(event.currentTarget.value)}
-              readOnly={!mayEdit}
+              readOnly={!canEdit}
               classNames={{ input: "mono" }}
               spellCheck={false}
               autoComplete="off"
@@ -64,26 +64,26 @@ export default function SealDialog({ configKey, sheet, target: { text, entry }, 
             />
           )}
           <Text size="sm" c="dimmed">
-            {wasSealed ? mayReveal && t("reveal_audited") : t("history_keeps")}
+            {wasEncrypted ? canReveal && t("reveal_audited") : t("history_keeps")}
           </Text>
-          {error && <Failure error={error} />}
+          {error && <ErrorAlert error={error} />}
           <Group gap="xs" justify="flex-end">
-            {mayReveal && !revealing.isSuccess && (
+            {canReveal && !decrypt.isSuccess && (
               <Button
                 variant="light"
                 mr="auto"
                 leftSection={<IconEye size={16} />}
-                loading={revealing.isPending}
-                onClick={() => revealing.mutate()}
+                loading={decrypt.isPending}
+                onClick={() => decrypt.mutate()}
               >
                 {t("reveal")}
               </Button>
             )}
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("close")}
             </Button>
-            {mayEdit && (
-              <Button type="submit" disabled={value === "" || value === revealing.data} loading={sealing.isPending}>
+            {canEdit && (
+              <Button type="submit" disabled={value === "" || value === decrypt.data} loading={encrypt.isPending}>
                 {t("encrypt")}
               </Button>
             )}

@@ -1,6 +1,6 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("values", {
+export const messages = defineMessages("values", {
   en: {
     blame: "Blame",
     blame_hint: "Show who last changed each line",

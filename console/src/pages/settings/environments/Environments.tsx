@@ -14,34 +14,34 @@ import {
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
-import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
 import { dependsOn } from "../../../api/dependencies";
-import { environmentsQuery, useMayEverywhere } from "../../../api/rights";
+import { environmentsQuery, useCanEverywhere } from "../../../api/rights";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { environmentColor } from "../../../components/environmentColor";
-import { Failure } from "../../../components/Failure";
-import { notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { change } from "./change";
-import { Copy } from "./Copy";
-import { Freezes } from "./Freezes";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { updateEnvironment } from "./change";
+import { CopyEnvironmentDialog } from "./Copy";
+import { FreezeEditor } from "./Freezes";
 import { RequiredSteps } from "./RequiredSteps";
-import { Approvals, RefusedWarnings } from "./Rules";
-import { texts } from "./texts";
+import { ApprovalsSelect, RefuseWarningsSwitch } from "./Rules";
+import { messages } from "./texts";
 
 type Environment = Schemas["Environment"];
 
 const colors = ["orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"] as const;
 
 // The input is kept if other users change the environment; it is saved when the field loses the focus.
-function Description({ name, description }: Environment) {
-  const t = useTexts(texts);
-  const [typed, setTyped] = useState<string>();
+function DescriptionInput({ name, description }: Environment) {
+  const t = useMessages(messages);
+  const [input, setInput] = useState<string>();
   const save = () => {
-    if (typed !== undefined && typed !== description) void change(name, { description: typed }).catch(notifyFailed);
-    setTyped(undefined);
+    if (input !== undefined && input !== description) void updateEnvironment(name, { description: input }).catch(notifyError);
+    setInput(undefined);
   };
   return (
     <TextInput
@@ -49,8 +49,8 @@ function Description({ name, description }: Environment) {
       variant="unstyled"
       aria-label={t("description_of", { name })}
       placeholder="–"
-      value={typed ?? description}
-      onChange={(event) => setTyped(event.currentTarget.value)}
+      value={input ?? description}
+      onChange={(event) => setInput(event.currentTarget.value)}
       onBlur={save}
       onKeyDown={(event) => event.key === "Enter" && event.currentTarget.blur()}
     />
@@ -59,8 +59,8 @@ function Description({ name, description }: Environment) {
 
 const swatch = (color: Environment["color"]) => `var(--mantine-color-${environmentColor(color)}-6)`;
 
-function Color({ name, color }: Environment) {
-  const t = useTexts(texts);
+function ColorPicker({ name, color }: Environment) {
+  const t = useMessages(messages);
   return (
     <Menu>
       <Menu.Target>
@@ -69,13 +69,13 @@ function Color({ name, color }: Environment) {
         </ActionIcon>
       </Menu.Target>
       <Menu.Dropdown>
-        {colors.map((one) => (
+        {colors.map((color) => (
           <Menu.Item
-            key={one}
-            leftSection={<ColorSwatch size={14} color={swatch(one)} />}
-            onClick={() => void change(name, { color: one }).catch(notifyFailed)}
+            key={color}
+            leftSection={<ColorSwatch size={14} color={swatch(color)} />}
+            onClick={() => void updateEnvironment(name, { color }).catch(notifyError)}
           >
-            {t(one)}
+            {t(color)}
           </Menu.Item>
         ))}
       </Menu.Dropdown>
@@ -83,30 +83,30 @@ function Color({ name, color }: Environment) {
   );
 }
 
-function Delete({ name }: Environment) {
-  const t = useTexts(texts);
-  const [asked, setAsked] = useState(false);
+function DeleteButton({ name }: Environment) {
+  const t = useMessages(messages);
+  const [isConfirming, setConfirming] = useState(false);
   const configs = useQuery({
     queryKey: ["configs", "any", name],
-    queryFn: () => ask(api.GET("/v1/configs", { params: { query: { environment: name, limit: 1 } } })),
-    enabled: asked,
+    queryFn: () => unwrap(api.GET("/v1/configs", { params: { query: { environment: name, limit: 1 } } })),
+    enabled: isConfirming,
     meta: dependsOn(["config"], { env: name }),
   });
   const remove = useMutation({
-    mutationFn: () => ask(api.DELETE("/v1/environments/{env}", { params: { path: { env: name } } })),
-    onError: notifyFailed,
+    mutationFn: () => unwrap(api.DELETE("/v1/environments/{env}", { params: { path: { env: name } } })),
+    onError: notifyError,
   });
   const isEmpty = configs.data?.items.length === 0;
   return (
     <ConfirmPopover
-      opened={asked && configs.isSuccess}
-      close={() => setAsked(false)}
-      question={t(isEmpty ? "delete_question" : "not_empty", { name })}
-      action={isEmpty ? t("delete") : ""}
-      act={() => remove.mutate()}
-      isBusy={remove.isPending}
+      opened={isConfirming && configs.isSuccess}
+      onClose={() => setConfirming(false)}
+      message={t(isEmpty ? "delete_question" : "not_empty", { name })}
+      confirmLabel={isEmpty ? t("delete") : ""}
+      onConfirm={() => remove.mutate()}
+      isLoading={remove.isPending}
     >
-      <ActionIcon aria-label={t("delete_name", { name })} onClick={() => setAsked(true)}>
+      <ActionIcon aria-label={t("delete_name", { name })} onClick={() => setConfirming(true)}>
         <IconTrash size={16} />
       </ActionIcon>
     </ConfirmPopover>
@@ -115,23 +115,23 @@ function Delete({ name }: Environment) {
 
 const hideIf = (hidden: boolean) => ({ visibility: hidden ? ("hidden" as const) : undefined });
 
-function Move({ environments, at }: { environments: Environment[]; at: number }) {
-  const t = useTexts(texts);
+function ReorderButtons({ environments, at }: { environments: Environment[]; at: number }) {
+  const t = useMessages(messages);
   const name = environments[at]?.name ?? "";
   // All get a place of their own, from 1: those of before may have none, or the same. The page can still show the order
   // before the last move.
   const move = useMutation({
     scope: { id: "order of environments" }, // one after the other
     mutationFn: async (to: number) => {
-      const newest = await askAll((cursor) =>
+      const latest = await fetchAllPages((cursor) =>
         api.GET("/v1/environments", { params: { query: { limit: 1000, cursor, consistency: "strong" } } }),
       );
-      const order = newest.filter((one) => one.name !== name);
-      order.splice(to, 0, ...newest.filter((one) => one.name === name));
-      for (const [index, one] of order.entries())
-        if (one.order !== index + 1) await change(one.name, { order: index + 1 });
+      const order = latest.filter((item) => item.name !== name);
+      order.splice(to, 0, ...latest.filter((item) => item.name === name));
+      for (const [index, item] of order.entries())
+        if (item.order !== index + 1) await updateEnvironment(item.name, { order: index + 1 });
     },
-    onError: notifyFailed,
+    onError: notifyError,
   });
   return (
     <Group gap={0} wrap="nowrap">
@@ -155,20 +155,20 @@ function Move({ environments, at }: { environments: Environment[]; at: number })
   );
 }
 
-function Add({ environments }: { environments: Environment[] }) {
-  const t = useTexts(texts);
+function AddForm({ environments }: { environments: Environment[] }) {
+  const t = useMessages(messages);
   const [name, setName] = useState("");
   const [from, setFrom] = useState("");
   const [isCopying, setCopying] = useState(false);
-  const add = useMutation({ mutationFn: () => change(name.trim(), {}), onSuccess: () => setName("") });
-  const submit = (event: FormEvent) => {
+  const add = useMutation({ mutationFn: () => updateEnvironment(name.trim(), {}), onSuccess: () => setName("") });
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (!name.trim()) return;
     if (from) setCopying(true);
     else add.mutate();
   };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Group gap="xs" mt="md" align="end">
         <TextInput
           label={t("new_name")}
@@ -181,19 +181,19 @@ function Add({ environments }: { environments: Environment[] }) {
           label={t("copy_of")}
           value={from}
           onChange={(event) => setFrom(event.currentTarget.value)}
-          data={[{ value: "", label: t("copy_none") }, ...environments.map((one) => one.name)]}
+          data={[{ value: "", label: t("copy_none") }, ...environments.map((environment) => environment.name)]}
         />
         <Button type="submit" variant="default" loading={add.isPending} disabled={!name.trim()}>
           {t("add")}
         </Button>
       </Group>
-      {add.error && <Failure error={add.error} />}
+      {add.error && <ErrorAlert error={add.error} />}
       {isCopying && (
-        <Copy
+        <CopyEnvironmentDialog
           name={name.trim()}
           from={from}
-          close={() => setCopying(false)}
-          done={() => {
+          onClose={() => setCopying(false)}
+          onCopied={() => {
             setCopying(false);
             setName("");
           }}
@@ -204,10 +204,10 @@ function Add({ environments }: { environments: Environment[] }) {
 }
 
 export default function Environments() {
-  const t = useTexts(texts);
-  const manages = useMayEverywhere()("manage_environments");
+  const t = useMessages(messages);
+  const canManage = useCanEverywhere()("manage_environments");
   const query = useQuery(environmentsQuery);
-  if (query.error) return <Failure error={query.error} retry={() => void query.refetch()} />;
+  if (query.error) return <ErrorAlert error={query.error} onRetry={() => void query.refetch()} />;
   const environments = query.data;
   if (!environments) return <Skeleton h={200} />;
   const columns: Column<Environment>[] = [
@@ -215,40 +215,40 @@ export default function Environments() {
       id: "order",
       title: t("order"),
       width: 76,
-      wide: true,
-      cell: (one) => <Move environments={environments} at={environments.indexOf(one)} />,
+      hideOnMobile: true,
+      cell: (environment) => <ReorderButtons environments={environments} at={environments.indexOf(environment)} />,
     },
-    { id: "name", title: t("name"), width: "max(110px, 10vw)", cell: (one) => <EnvironmentBadge name={one.name} /> },
-    { id: "description", title: t("description"), wide: true, cell: (one) => <Description {...one} /> },
-    { id: "color", title: t("color"), width: 60, wide: true, cell: (one) => <Color {...one} /> },
+    { id: "name", title: t("name"), width: "max(110px, 10vw)", cell: (environment) => <EnvironmentBadge name={environment.name} /> },
+    { id: "description", title: t("description"), hideOnMobile: true, cell: (environment) => <DescriptionInput {...environment} /> },
+    { id: "color", title: t("color"), width: 60, hideOnMobile: true, cell: (environment) => <ColorPicker {...environment} /> },
     {
       id: "production",
       title: t("production"),
       width: 100,
-      wide: true,
-      cell: (one) => (
+      hideOnMobile: true,
+      cell: (environment) => (
         <Switch
-          checked={one.production}
-          aria-label={t("production_of", { name: one.name })}
-          onChange={(event) => void change(one.name, { production: event.currentTarget.checked }).catch(notifyFailed)}
+          checked={environment.production}
+          aria-label={t("production_of", { name: environment.name })}
+          onChange={(event) => void updateEnvironment(environment.name, { production: event.currentTarget.checked }).catch(notifyError)}
         />
       ),
     },
-    { id: "strict", title: t("strict"), width: 130, wide: true, cell: (one) => <RefusedWarnings {...one} /> },
-    { id: "approvals", title: t("approvals"), width: 112, cell: (one) => <Approvals {...one} /> },
-    { id: "steps", title: t("steps"), width: 112, stacked: true, cell: (one) => <RequiredSteps {...one} /> },
-    { id: "freezes", title: t("freezes"), width: 112, cell: (one) => <Freezes {...one} /> },
-    { id: "actions", title: t("actions"), width: 76, wide: true, align: "right", cell: (one) => <Delete {...one} /> },
+    { id: "strict", title: t("strict"), width: 130, hideOnMobile: true, cell: (environment) => <RefuseWarningsSwitch {...environment} /> },
+    { id: "approvals", title: t("approvals"), width: 112, cell: (environment) => <ApprovalsSelect {...environment} /> },
+    { id: "steps", title: t("steps"), width: 112, stacked: true, cell: (environment) => <RequiredSteps {...environment} /> },
+    { id: "freezes", title: t("freezes"), width: 112, cell: (environment) => <FreezeEditor {...environment} /> },
+    { id: "actions", title: t("actions"), width: 76, hideOnMobile: true, align: "right", cell: (environment) => <DeleteButton {...environment} /> },
   ];
   // Auditors come for the rules.
-  const shown = columns.filter(({ id }) => manages || ["name", "strict", "approvals", "steps", "freezes"].includes(id));
+  const visible = columns.filter(({ id }) => canManage || ["name", "strict", "approvals", "steps", "freezes"].includes(id));
   return (
     <>
       <Text size="sm" c="dimmed" mb="md">
-        {t("advice")}
+        {t("help")}
       </Text>
-      <DataTable label={t("title")} columns={shown} rows={environments} id={(one) => one.name} />
-      {manages && <Add environments={environments} />}
+      <DataTable label={t("title")} columns={visible} rows={environments} id={(item) => item.name} />
+      {canManage && <AddForm environments={environments} />}
     </>
   );
 }

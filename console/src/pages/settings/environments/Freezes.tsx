@@ -16,12 +16,12 @@ import { IconTrash } from "@tabler/icons-react";
 
 import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
-import { Failure } from "../../../components/Failure";
-import { notifyFailed } from "../../../components/notify";
-import { exactTime } from "../../../components/Time";
-import { language, useTexts } from "../../../i18n";
-import { changeRules, currentFreezes, type Ruled } from "./change";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifyError } from "../../../components/notify";
+import { formatDateTime } from "../../../components/Time";
+import { getLanguage, useMessages } from "../../../i18n";
+import { updateRules, fetchFreezes, type RuleTarget } from "./change";
+import { messages } from "./texts";
 
 type Freeze = Schemas["Freeze"];
 
@@ -30,12 +30,12 @@ const days = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]; // as the API wr
 // 1 January 2024 was a Monday.
 const dayName = (day: string, weekday: "short" | "long") =>
   // eslint-disable-next-line no-restricted-syntax -- a day of the week, not a time
-  new Date(2024, 0, 1 + days.indexOf(day)).toLocaleDateString(language(), { weekday });
+  new Date(2024, 0, 1 + days.indexOf(day)).toLocaleDateString(getLanguage(), { weekday });
 
 const describe = ({ from, until, weekly, zone }: Freeze) =>
   weekly
     ? `${weekly.replace(/[A-Z][a-z]{2}/g, (day) => dayName(day, "short"))} · ${zone}`
-    : [from, until].map((time) => (time ? exactTime(new Date(time)) : "…")).join(" – ");
+    : [from, until].map((time) => (time ? formatDateTime(new Date(time)) : "…")).join(" – ");
 
 const blank = {
   from: "",
@@ -47,8 +47,8 @@ const blank = {
   reason: "",
 };
 
-function Add({ ruled }: { ruled: Ruled }) {
-  const t = useTexts(texts);
+function AddForm({ target }: { target: RuleTarget }) {
+  const t = useMessages(messages);
   const [isWeekly, setWeekly] = useState(false);
   const [values, setValues] = useState(blank);
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -60,11 +60,11 @@ function Add({ ruled }: { ruled: Ruled }) {
       const time = isWeekly
         ? { weekly: `${from}-${until}`, zone }
         : { from: new Date(from).toISOString(), until: new Date(until).toISOString() };
-      return changeRules(ruled, { add_freezes: [{ ...time, ...(values.reason && { reason: values.reason }) }] });
+      return updateRules(target, { add_freezes: [{ ...time, ...(values.reason && { reason: values.reason }) }] });
     },
     onSuccess: () => setValues(blank),
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     add.mutate();
   };
@@ -75,7 +75,7 @@ function Add({ ruled }: { ruled: Ruled }) {
       setValues({ ...values, [id]: event.currentTarget.value }),
   });
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={handleSubmit}>
       <Stack gap="sm">
         <SegmentedControl
           size="xs"
@@ -104,7 +104,7 @@ function Add({ ruled }: { ruled: Ruled }) {
           {isEmpty ? t("empty_freeze") : t("zone", { zone })}
         </Text>
         <TextInput {...field("reason")} />
-        {add.error && <Failure error={add.error} />}
+        {add.error && <ErrorAlert error={add.error} />}
         <Group justify="flex-end">
           <Button type="submit" loading={add.isPending} disabled={isEmpty}>
             {t("add_freeze")}
@@ -116,34 +116,34 @@ function Add({ ruled }: { ruled: Ruled }) {
 }
 
 // The node takes all freeze times at once, and the page can still show one that has just been removed.
-const removeFreeze = async (ruled: Ruled, removed: Freeze) => {
-  const freezes = await currentFreezes(ruled);
+const removeFreeze = async (target: RuleTarget, removed: Freeze) => {
+  const freezes = await fetchFreezes(target);
   const text = JSON.stringify(removed);
-  return changeRules(ruled, { freezes: freezes.filter((one) => JSON.stringify(one) !== text) });
+  return updateRules(target, { freezes: freezes.filter((freeze) => JSON.stringify(freeze) !== text) });
 };
 
-function Remove({ ruled, freeze }: { ruled: Ruled; freeze: Freeze }) {
-  const { name } = ruled;
-  const t = useTexts(texts);
-  const [asked, setAsked] = useState(false);
+function RemoveButton({ target, freeze }: { target: RuleTarget; freeze: Freeze }) {
+  const { name } = target;
+  const t = useMessages(messages);
+  const [isConfirming, setConfirming] = useState(false);
   const remove = useMutation({
     scope: { id: `freeze times of ${name}` }, // one after the other
-    mutationFn: () => removeFreeze(ruled, freeze),
-    onMutate: () => setAsked(false),
-    onError: notifyFailed,
+    mutationFn: () => removeFreeze(target, freeze),
+    onMutate: () => setConfirming(false),
+    onError: notifyError,
   });
-  const isOver = () => freeze.until !== undefined && Date.parse(freeze.until) < Date.now();
+  const hasEnded = () => freeze.until !== undefined && Date.parse(freeze.until) < Date.now();
   return (
     <ConfirmPopover
-      opened={asked}
-      close={() => setAsked(false)}
-      question={t("freeze_question", { name })}
-      action={t("freeze_action")}
-      act={() => remove.mutate()}
+      opened={isConfirming}
+      onClose={() => setConfirming(false)}
+      message={t("freeze_question", { name })}
+      confirmLabel={t("freeze_action")}
+      onConfirm={() => remove.mutate()}
     >
       <ActionIcon
         aria-label={t("remove_freeze", { time: describe(freeze) })}
-        onClick={() => (isOver() ? remove.mutate() : setAsked(true))}
+        onClick={() => (hasEnded() ? remove.mutate() : setConfirming(true))}
       >
         <IconTrash size={16} />
       </ActionIcon>
@@ -151,9 +151,9 @@ function Remove({ ruled, freeze }: { ruled: Ruled; freeze: Freeze }) {
   );
 }
 
-export function Freezes(ruled: Ruled) {
-  const { name, freezes = [], frozen_until: until } = ruled;
-  const t = useTexts(texts);
+export function FreezeEditor(target: RuleTarget) {
+  const { name, freezes = [], frozen_until: until } = target;
+  const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   const state = until ? t("frozen") : freezes.length > 0 ? String(freezes.length) : t("no_freezes");
   return (
@@ -171,7 +171,7 @@ export function Freezes(ruled: Ruled) {
       <Modal opened={isOpen} onClose={() => setOpen(false)} title={t("freezes_of", { name })}>
         <Stack gap="md">
           <Text size="sm" c="dimmed">
-            {t("freeze_advice")}
+            {t("freeze_help")}
           </Text>
           {freezes.map((freeze) => (
             <Group key={JSON.stringify(freeze)} justify="space-between" wrap="nowrap">
@@ -183,10 +183,10 @@ export function Freezes(ruled: Ruled) {
                   </Text>
                 )}
               </div>
-              <Remove ruled={ruled} freeze={freeze} />
+              <RemoveButton target={target} freeze={freeze} />
             </Group>
           ))}
-          <Add ruled={ruled} />
+          <AddForm target={target} />
         </Stack>
       </Modal>
     </>

@@ -17,15 +17,15 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
 import { applicationsQuery } from "../../../api/rights";
-import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
-import { texts as grayTexts } from "../../config/gray/texts";
-import { change, changeRules, type Ruled } from "./change";
-import { texts } from "./texts";
+import { ErrorAlert } from "../../../components/Failure";
+import { useMessages } from "../../../i18n";
+import { messages as grayMessages } from "../../config/gray/texts";
+import { updateEnvironment, updateRules, type RuleTarget } from "./change";
+import { messages } from "./texts";
 
-function Form({ environment, close }: { environment: Ruled; close: () => void }) {
-  const t = useTexts(texts);
-  const ofGray = useTexts(grayTexts);
+function Form({ environment, onClose }: { environment: RuleTarget; onClose: () => void }) {
+  const t = useMessages(messages);
+  const tGray = useMessages(grayMessages);
   const { name, steps = defaultSteps } = environment;
   const [isOn, setOn] = useState(environment.steps !== undefined);
   const [instances, setInstances] = useState<string | number>(steps.instances ?? "");
@@ -35,28 +35,28 @@ function Form({ environment, close }: { environment: Ruled; close: () => void })
   const applications = useQuery(applicationsQuery).data ?? [];
   const save = useMutation({
     mutationFn: async () => {
-      const wanted = { instances: Number(instances) || undefined, percents: percents.map(Number), every };
-      if (environment.ofTeam) return changeRules(environment, { steps: isOn ? wanted : null });
-      await change(name, isOn ? { steps: wanted, exempt } : { steps: null, exempt: [] });
+      const requested = { instances: Number(instances) || undefined, percents: percents.map(Number), every };
+      if (environment.team) return updateRules(environment, { steps: isOn ? requested : null });
+      await updateEnvironment(name, isOn ? { steps: requested, exempt } : { steps: null, exempt: [] });
     },
-    onSuccess: close,
+    onSuccess: onClose,
   });
-  const submit = (event: FormEvent) => {
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     save.mutate();
   };
   const isRemoved = !isOn && environment.steps !== undefined;
   return (
-    <Stack component="form" gap="sm" onSubmit={submit}>
+    <Stack component="form" gap="sm" onSubmit={handleSubmit}>
       <Text size="sm" c="dimmed">
-        {t("steps_advice")}
+        {t("steps_help")}
       </Text>
       <Switch label={t("require_steps")} checked={isOn} onChange={(event) => setOn(event.currentTarget.checked)} />
       {isOn && (
         <>
           <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
             <NumberInput
-              label={ofGray("first_step")}
+              label={tGray("first_step")}
               value={instances}
               onChange={setInstances}
               min={0}
@@ -64,25 +64,25 @@ function Form({ environment, close }: { environment: Ruled; close: () => void })
               allowDecimal={false}
             />
             <TextInput
-              label={ofGray("every")}
-              placeholder={ofGray("every_advice")}
+              label={tGray("every")}
+              placeholder={tGray("every_help")}
               value={every}
               onChange={(event) => setEvery(event.currentTarget.value)}
               required
             />
           </SimpleGrid>
           <TagsInput
-            label={ofGray("percents")}
+            label={tGray("percents")}
             value={percents}
             onChange={setPercents}
             splitChars={[",", " ", "%"]}
             acceptValueOnBlur
           />
-          {!environment.ofTeam && (
+          {!environment.team && (
             <TagsInput
               label={t("exempt")}
-              description={t("exempt_advice")}
-              data={applications.map((one) => one.name)}
+              description={t("exempt_help")}
+              data={applications.map((application) => application.name)}
               limit={20}
               value={exempt}
               onChange={setExempt}
@@ -97,21 +97,21 @@ function Form({ environment, close }: { environment: Ruled; close: () => void })
           {t("steps_question", { name })}
         </Alert>
       )}
-      {save.error && <Failure error={save.error} />}
+      {save.error && <ErrorAlert error={save.error} />}
       <Group justify="end">
-        <Button variant="default" onClick={close}>
-          {ofGray("cancel")}
+        <Button variant="default" onClick={onClose}>
+          {tGray("cancel")}
         </Button>
         <Button type="submit" color={isRemoved ? "caution" : undefined} loading={save.isPending}>
-          {isRemoved ? t("steps_action") : ofGray("save")}
+          {isRemoved ? t("steps_action") : tGray("save")}
         </Button>
       </Group>
     </Stack>
   );
 }
 
-export function RequiredSteps(environment: Ruled) {
-  const t = useTexts(texts);
+export function RequiredSteps(environment: RuleTarget) {
+  const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   const close = () => setOpen(false);
   const title = t("steps_of", { name: environment.name });
@@ -129,7 +129,7 @@ export function RequiredSteps(environment: Ruled) {
       </Button>
       {isOpen && (
         <Modal opened onClose={close} title={title} size="lg">
-          <Form environment={environment} close={close} />
+          <Form environment={environment} onClose={close} />
         </Modal>
       )}
     </>

@@ -5,32 +5,32 @@ import { useMutation } from "@tanstack/react-query";
 
 import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
-import { notifyFailed } from "../../../components/notify";
-import { useTexts } from "../../../i18n";
-import { change, changeRules, type Ruled } from "./change";
-import { texts } from "./texts";
+import { notifyError } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { updateEnvironment, updateRules, type RuleTarget } from "./change";
+import { messages } from "./texts";
 
 type Environment = Schemas["Environment"];
 
-export function Approvals(ruled: Ruled) {
-  const { name, approvals = 0 } = ruled;
-  const t = useTexts(texts);
+export function ApprovalsSelect(target: RuleTarget) {
+  const { name, approvals = 0 } = target;
+  const t = useMessages(messages);
   const [fewer, setFewer] = useState<number>();
   const close = () => setFewer(undefined);
   const save = useMutation({
-    mutationFn: (body: { approvals?: number }) => changeRules(ruled, body),
-    onError: notifyFailed,
+    mutationFn: (body: { approvals?: number }) => updateRules(target, body),
+    onError: notifyError,
     onSettled: close,
   });
   const choose = (count: number) => (count < approvals ? setFewer(count) : save.mutate({ approvals: count }));
   return (
     <ConfirmPopover
       opened={fewer !== undefined}
-      close={close}
-      question={fewer ? t("fewer_question", { name, after: fewer, before: approvals }) : t("none_question", { name })}
-      action={t(fewer ? "fewer_action" : "none_action")}
-      act={() => save.mutate({ approvals: fewer })}
-      isBusy={save.isPending}
+      onClose={close}
+      message={fewer ? t("fewer_question", { name, after: fewer, before: approvals }) : t("none_question", { name })}
+      confirmLabel={t(fewer ? "fewer_action" : "none_action")}
+      onConfirm={() => save.mutate({ approvals: fewer })}
+      isLoading={save.isPending}
     >
       <div>
         <NativeSelect
@@ -48,23 +48,23 @@ export function Approvals(ruled: Ruled) {
   );
 }
 
-export function RefusedWarnings({ name, refuse_warnings: refused = [] }: Environment) {
-  const t = useTexts(texts);
-  const [asked, setAsked] = useState(false);
-  const close = () => setAsked(false);
+export function RefuseWarningsSwitch({ name, refuse_warnings: refused = [] }: Environment) {
+  const t = useMessages(messages);
+  const [isConfirming, setConfirming] = useState(false);
+  const close = () => setConfirming(false);
   const save = useMutation({
-    mutationFn: (body: Schemas["EnvironmentChange"]) => change(name, body),
-    onError: notifyFailed,
+    mutationFn: (body: Schemas["EnvironmentChange"]) => updateEnvironment(name, body),
+    onError: notifyError,
     onSettled: close,
   });
   return (
     <ConfirmPopover
-      opened={asked}
-      close={close}
-      question={t("warnings_question", { name })}
-      action={t("warnings_action")}
-      act={() => save.mutate({ refuse_warnings: [] })}
-      isBusy={save.isPending}
+      opened={isConfirming}
+      onClose={close}
+      message={t("warnings_question", { name })}
+      confirmLabel={t("warnings_action")}
+      onConfirm={() => save.mutate({ refuse_warnings: [] })}
+      isLoading={save.isPending}
     >
       <div>
         <Switch
@@ -72,7 +72,7 @@ export function RefusedWarnings({ name, refuse_warnings: refused = [] }: Environ
           aria-label={t("strict_of", { name })}
           title={refused.join(", ")}
           onChange={(event) =>
-            event.currentTarget.checked ? save.mutate({ refuse_warnings: ["all"] }) : setAsked(true)
+            event.currentTarget.checked ? save.mutate({ refuse_warnings: ["all"] }) : setConfirming(true)
           }
         />
       </div>

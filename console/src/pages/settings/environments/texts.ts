@@ -1,9 +1,9 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("settings.environments", {
+export const messages = defineMessages("settings.environments", {
   en: {
     title: "Environments",
-    advice:
+    help:
       "Environments appear in this order on every page. Production environments are highlighted, and named on the publish button.",
     name: "Environment",
     description: "Description",
@@ -21,7 +21,7 @@ export const texts = defineTexts("settings.environments", {
     freezes_of: "Freeze times for {{name}}",
     no_freezes: "none",
     frozen: "frozen",
-    freeze_advice: "During a freeze time, the environment cannot be changed, except in an emergency.",
+    freeze_help: "During a freeze time, the environment cannot be changed, except in an emergency.",
     remove_freeze: "Remove {{time}}",
     repeats: "Repeat",
     once: "Once",
@@ -56,7 +56,7 @@ export const texts = defineTexts("settings.environments", {
     new_name: "New environment",
     copy_of: "As a copy of",
     copy_title: "Create {{name}} as a copy of {{from}}",
-    copy_advice:
+    copy_help:
       "The copies keep the addresses and passwords from {{from}}. Drafts, rules, roles and access keys are not copied.",
     copy_gray: "The gray releases of {{key}} are not copied.",
     copy_none: "None (empty)",
@@ -78,18 +78,18 @@ export const texts = defineTexts("settings.environments", {
     steps_of: "Steps for {{name}}",
     steps_required: "in steps",
     no_steps: "all at once",
-    steps_advice:
+    steps_help:
       "Each change reaches a few instances first, and stops if they refuse it or are lost. New configs, rollbacks and emergency changes are published immediately.",
     require_steps: "Roll out each change in steps",
     exempt: "Exempt applications",
-    exempt_advice:
+    exempt_help:
       "Their writes through the Consul, Nacos and Apollo APIs are published immediately. Other applications cannot write through these APIs.",
     steps_question: "Changes in {{name}} will reach all instances at once. Subscribers will be notified.",
     steps_action: "Stop requiring steps",
   },
   zh: {
     title: "环境",
-    advice: "所有页面都按此顺序显示环境。生产环境会特别标记，其名称也会显示在发布按钮上。",
+    help: "所有页面都按此顺序显示环境。生产环境会特别标记，其名称也会显示在发布按钮上。",
     name: "环境",
     description: "说明",
     description_of: "{{name}} 的说明",
@@ -106,7 +106,7 @@ export const texts = defineTexts("settings.environments", {
     freezes_of: "{{name}} 的封网时间",
     no_freezes: "无",
     frozen: "封网中",
-    freeze_advice: "在封网时间内，环境不接受变更，紧急发布除外。",
+    freeze_help: "在封网时间内，环境不接受变更，紧急发布除外。",
     remove_freeze: "删除 {{time}}",
     repeats: "重复",
     once: "仅一次",
@@ -140,7 +140,7 @@ export const texts = defineTexts("settings.environments", {
     new_name: "新建环境",
     copy_of: "复制自",
     copy_title: "复制 {{from}}，创建 {{name}}",
-    copy_advice: "副本沿用 {{from}} 的地址和密码。草稿、规则、角色和访问密钥不会复制。",
+    copy_help: "副本沿用 {{from}} 的地址和密码。草稿、规则、角色和访问密钥不会复制。",
     copy_gray: "{{key}} 的灰度发布不会复制。",
     copy_none: "不复制（空环境）",
     copy_cancel: "取消",
@@ -159,10 +159,10 @@ export const texts = defineTexts("settings.environments", {
     steps_of: "{{name}} 的分批发布",
     steps_required: "分批",
     no_steps: "直接发布",
-    steps_advice: "开启后，每次变更先下发给少数实例；实例拒绝或失联时自动停止。新建配置、回滚和紧急发布仍直接生效。",
+    steps_help: "开启后，每次变更先下发给少数实例；实例拒绝或失联时自动停止。新建配置、回滚和紧急发布仍直接生效。",
     require_steps: "每次变更都分批发布",
     exempt: "豁免的应用",
-    exempt_advice: "这些应用通过 Consul、Nacos 和 Apollo 协议的写入会直接发布，其他应用的此类写入会被拒绝。",
+    exempt_help: "这些应用通过 Consul、Nacos 和 Apollo 协议的写入会直接发布，其他应用的此类写入会被拒绝。",
     steps_question: "{{name}} 的变更将同时下发给所有实例。订阅者会收到通知。",
     steps_action: "不再要求分批",
   },

@@ -1,32 +1,32 @@
 import { Badge, Button, Group, Loader, Table, Text } from "@mantine/core";
 import { useInfiniteQuery, useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { Failure } from "../../../components/Failure";
-import { ShowMore } from "../../../components/More";
-import { notifyDone, notifyFailed } from "../../../components/notify";
-import { exactTime } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
-import { actionName, actionTexts } from "../../audit/actions";
+import { ErrorAlert } from "../../../components/Failure";
+import { LoadMoreButton } from "../../../components/More";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { formatDateTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
+import { actionName, actionMessages } from "../../audit/actions";
 import { deliveriesQuery, retryDeliveries } from "./data";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 const colors = { delivered: "teal", failed: "failure", waiting: "yellow" } as const;
 
 // The last messages of a subscription, and what their receiver said.
-export function Deliveries({ name }: { name: string }) {
-  const t = useTexts(texts);
-  const tAction = useTexts(actionTexts);
+export function DeliveryTable({ name }: { name: string }) {
+  const t = useMessages(messages);
+  const tAction = useMessages(actionMessages);
   const client = useQueryClient();
   const pages = useInfiniteQuery(deliveriesQuery(name));
   const { error, refetch } = pages;
   const data = pages.data?.pages.flatMap(({ items }) => items);
   const retry = useMutation({
     mutationFn: (ids?: number[]) => retryDeliveries(name, ids),
-    onSuccess: () => notifyDone(t("retried")),
-    onError: notifyFailed,
+    onSuccess: () => notifySuccess(t("retried")),
+    onError: notifyError,
     onSettled: () => client.invalidateQueries({ queryKey: ["subscriptions", name] }),
   });
-  if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
+  if (error && !data) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (!data) return <Loader m="sm" />;
   if (data.length === 0) return <Text size="sm">{t("no_deliveries")}</Text>;
   return (
@@ -43,32 +43,32 @@ export function Deliveries({ name }: { name: string }) {
             </Table.Tr>
           </Table.Thead>
           <Table.Tbody>
-            {data.map((one) => {
-              const time = exactTime(new Date(one.time));
+            {data.map((item) => {
+              const time = formatDateTime(new Date(item.time));
               return (
-                <Table.Tr key={one.id}>
+                <Table.Tr key={item.id}>
                   <Table.Td style={{ whiteSpace: "nowrap" }}>{time}</Table.Td>
                   <Table.Td>
-                    {actionName(tAction, one.action)}{" "}
+                    {actionName(tAction, item.action)}{" "}
                     <Text span size="xs" className="mono" c="dimmed">
-                      {one.target}
-                      {one.changes > 1 && ` +${one.changes - 1}`}
+                      {item.target}
+                      {item.changes > 1 && ` +${item.changes - 1}`}
                     </Text>
                   </Table.Td>
                   <Table.Td>
-                    <Badge color={colors[one.state]} title={t("attempts", { count: one.attempts })}>
-                      {t(one.state)}
+                    <Badge color={colors[item.state]} title={t("attempts", { count: item.attempts })}>
+                      {t(item.state)}
                     </Badge>
                   </Table.Td>
                   <Table.Td className="mono">
-                    {one.status > 0 && one.status} {one.response.slice(0, 120)}
+                    {item.status > 0 && item.status} {item.response.slice(0, 120)}
                   </Table.Td>
                   <Table.Td>
                     <Button
                       size="compact-xs"
                       variant="default"
                       disabled={retry.isPending}
-                      onClick={() => retry.mutate([one.id])}
+                      onClick={() => retry.mutate([item.id])}
                       aria-label={t("retry_this", { time })}
                     >
                       {t("retry")}
@@ -80,7 +80,7 @@ export function Deliveries({ name }: { name: string }) {
           </Table.Tbody>
         </Table>
       </Table.ScrollContainer>
-      <ShowMore of={pages} />
+      <LoadMoreButton query={pages} />
       {data.some(({ state }) => state !== "delivered") && (
         <Group justify="flex-end" mt="xs">
           <Button size="xs" variant="default" loading={retry.isPending} onClick={() => retry.mutate(undefined)}>

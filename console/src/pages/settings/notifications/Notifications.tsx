@@ -16,40 +16,40 @@ import { ApplicationName } from "../../../components/ApplicationName";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed, notifyWarning } from "../../../components/notify";
-import { ShownOnce, useSecrets } from "../../../components/ShownOnce";
-import { exactTime } from "../../../components/Time";
-import { useTexts } from "../../../i18n";
+import { ErrorAlert } from "../../../components/Failure";
+import { notifySuccess, notifyError, notifyWarning } from "../../../components/notify";
+import { OneTimeSecrets, useOneTimeSecrets } from "../../../components/ShownOnce";
+import { formatDateTime } from "../../../components/Time";
+import { useMessages } from "../../../i18n";
 import { deleteSubscription, subscriptionsQuery, testSubscription, type Subscription } from "./data";
-import { Deliveries } from "./Deliveries";
+import { DeliveryTable } from "./Deliveries";
 import { SubscriptionForm } from "./SubscriptionForm";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 function Actions({ subscription: { name, form }, edit }: { subscription: Subscription; edit: () => void }) {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const client = useQueryClient();
-  const [isAsked, setAsked] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
   const show = () => client.invalidateQueries({ queryKey: ["subscriptions"] });
   const test = useMutation({
     mutationFn: () => testSubscription(name),
-    onSuccess: ({ accepted, status, response: answer }) => {
-      if (!accepted) notifyFailed(t("refused", { name, answer: `${status || ""} ${answer}`.trim() }));
-      else if (form === "email" && answer) notifyWarning(t("partly_accepted", { name, answer }));
-      else notifyDone(t("accepted", { name }));
+    onSuccess: ({ accepted, status, response }) => {
+      if (!accepted) notifyError(t("refused", { name, answer: `${status || ""} ${response}`.trim() }));
+      else if (form === "email" && response) notifyWarning(t("partly_accepted", { name, answer: response }));
+      else notifySuccess(t("accepted", { name }));
     },
-    onError: notifyFailed,
+    onError: notifyError,
     onSettled: show,
   });
-  const remove = useMutation({ mutationFn: () => deleteSubscription(name), onError: notifyFailed, onSettled: show });
+  const remove = useMutation({ mutationFn: () => deleteSubscription(name), onError: notifyError, onSettled: show });
   return (
     <ConfirmPopover
-      opened={isAsked}
-      close={() => setAsked(false)}
-      question={t("remove_question")}
-      action={t("remove")}
-      act={() => remove.mutate()}
-      isBusy={remove.isPending}
+      opened={isConfirming}
+      onClose={() => setConfirming(false)}
+      message={t("remove_question")}
+      confirmLabel={t("remove")}
+      onConfirm={() => remove.mutate()}
+      isLoading={remove.isPending}
     >
       <Box display="inline-block">
         <Menu position="bottom-end">
@@ -65,7 +65,7 @@ function Actions({ subscription: { name, form }, edit }: { subscription: Subscri
             <Menu.Item leftSection={<IconPencil size={15} />} onClick={edit}>
               {t("edit")}
             </Menu.Item>
-            <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
+            <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setConfirming(true)}>
               {t("remove")}
             </Menu.Item>
           </Menu.Dropdown>
@@ -76,24 +76,24 @@ function Actions({ subscription: { name, form }, edit }: { subscription: Subscri
 }
 
 export default function Notifications() {
-  const t = useTexts(texts);
+  const t = useMessages(messages);
   const { data, error, refetch } = useQuery(subscriptionsQuery);
   const [opened, setOpened] = useState<string>();
   const [form, setForm] = useState<Subscription | "new">();
-  const { secrets, show, done } = useSecrets();
+  const { secrets, show, onDismiss } = useOneTimeSecrets();
   const toggle = ({ name }: Subscription) => setOpened(name === opened ? undefined : name);
 
   const columns: Column<Subscription>[] = [
     {
       id: "name",
       title: t("name"),
-      sort: ({ name }) => name,
-      cell: (one) => {
-        const isOpen = one.name === opened;
+      sortValue: ({ name }) => name,
+      cell: (subscription) => {
+        const isOpen = subscription.name === opened;
         const Icon = isOpen ? IconChevronDown : IconChevronRight;
         return (
-          <UnstyledButton fz="sm" onClick={() => toggle(one)} aria-expanded={isOpen} mih={24}>
-            <Icon size={14} /> {one.name}
+          <UnstyledButton fz="sm" onClick={() => toggle(subscription)} aria-expanded={isOpen} mih={24}>
+            <Icon size={14} /> {subscription.name}
           </UnstyledButton>
         );
       },
@@ -101,7 +101,7 @@ export default function Notifications() {
     {
       id: "place",
       title: t("place"),
-      wide: true,
+      hideOnMobile: true,
       cell: ({ environment, application }) =>
         environment || application ? (
           <Group gap={6} wrap="nowrap">
@@ -115,10 +115,10 @@ export default function Notifications() {
     {
       id: "form",
       title: t("form"),
-      wide: true,
-      cell: ({ form: one, address }) => (
+      hideOnMobile: true,
+      cell: ({ form: item, address }) => (
         <span>
-          {t(one)}{" "}
+          {t(item)}{" "}
           <Text span size="xs" c="dimmed" className="mono" title={address}>
             {address}
           </Text>
@@ -131,7 +131,7 @@ export default function Notifications() {
       width: 120,
       cell: ({ failing, paused }) =>
         paused ? (
-          <Badge color="gray" title={t("paused_why")}>
+          <Badge color="gray" title={t("paused_explanation")}>
             {t("paused")}
           </Badge>
         ) : failing ? (
@@ -140,7 +140,7 @@ export default function Notifications() {
             title={t("failing_since", {
               reason: failing.reason,
               count: failing.attempts,
-              time: exactTime(new Date(failing.since)),
+              time: formatDateTime(new Date(failing.since)),
             })}
           >
             {t("failing")}
@@ -154,21 +154,21 @@ export default function Notifications() {
       title: t("actions"),
       width: 80,
       align: "right",
-      cell: (one) => <Actions subscription={one} edit={() => setForm(one)} />,
+      cell: (subscription) => <Actions subscription={subscription} edit={() => setForm(subscription)} />,
     },
   ];
   return (
     <>
       <Group justify="space-between" mb="md">
         <Text size="sm" c="dimmed">
-          {t("advice")}
+          {t("help")}
         </Text>
         <Button leftSection={<IconPlus size={16} />} onClick={() => setForm("new")}>
           {t("add")}
         </Button>
       </Group>
-      <ShownOnce secrets={secrets} copy={t("copy")} copied={t("copied")} leave={t("leave")} done={done} />
-      {error && <Failure error={error} retry={() => void refetch()} />}
+      <OneTimeSecrets secrets={secrets} copyLabel={t("copy")} dismissLabel={t("copied")} leavePrompt={t("leave")} onDismiss={onDismiss} />
+      {error && <ErrorAlert error={error} onRetry={() => void refetch()} />}
       {!data && !error && <Skeleton h={160} />}
       {data?.length === 0 && <EmptyState mt="xl" icon={<IconBell size={36} stroke={1.5} />} title={t("none")} />}
       {data && data.length > 0 && (
@@ -177,15 +177,15 @@ export default function Notifications() {
           columns={columns}
           rows={data}
           id={({ name }) => name}
-          open={toggle}
-          details={({ name }) => name === opened && <Deliveries name={name} />}
+          onRowClick={toggle}
+          renderDetails={({ name }) => name === opened && <DeliveryTable name={name} />}
         />
       )}
       {form && (
         <SubscriptionForm
           subscription={form === "new" ? undefined : form}
-          close={() => setForm(undefined)}
-          made={(name, value) => show({ id: name, title: t("once", { name }), value })}
+          onClose={() => setForm(undefined)}
+          onCreated={(name, value) => show({ id: name, title: t("once", { name }), value })}
         />
       )}
     </>

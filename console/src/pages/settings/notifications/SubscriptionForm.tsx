@@ -2,37 +2,37 @@ import { useState, type FormEvent } from "react";
 import { Button, Group, Modal, MultiSelect, NativeSelect, Select, Stack, Switch, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/rights";
 import { useApplicationOption } from "../../../components/ApplicationName";
-import { Failure } from "../../../components/Failure";
-import { language, languages, useTexts } from "../../../i18n";
+import { ErrorAlert } from "../../../components/Failure";
+import { getLanguage, languages, useMessages } from "../../../i18n";
 import {
   events,
   forms,
   putSubscription,
   subscriptionsQuery,
-  usualEvents,
-  type Change,
+  defaultEvents,
+  type SubscriptionChange,
   type Subscription,
 } from "./data";
-import { texts } from "./texts";
+import { messages } from "./texts";
 
 interface Props {
   subscription?: Subscription | undefined; // that is changed; absent: a new one
-  close: () => void;
-  made: (name: string, secret: string) => void; // shown once
+  onClose: () => void;
+  onCreated: (name: string, secret: string) => void; // shown once
 }
 
-export function SubscriptionForm({ subscription, close, made }: Props) {
-  const t = useTexts(texts);
+export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
+  const t = useMessages(messages);
   const applicationOption = useApplicationOption();
   const client = useQueryClient();
-  const may = useMay();
-  const everywhere = useMayEverywhere()("manage_applications");
+  const can = useCan();
+  const canEverywhere = useCanEverywhere()("manage_applications");
   const environments = (useQuery(environmentsQuery).data ?? []).map(({ name }) => name);
   const applications = (useQuery(applicationsQuery).data ?? [])
     .map(({ name }) => name)
-    .filter((application) => may("manage_applications", { application }));
+    .filter((application) => can("manage_applications", { application }));
   const existing = useQuery(subscriptionsQuery).data ?? [];
   const [name, setName] = useState(subscription?.name ?? "");
   const [address, setAddress] = useState("");
@@ -40,9 +40,9 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
   const [fields, setFields] = useState({
     environment: subscription?.environment ?? "",
     application: subscription?.application ?? "",
-    events: subscription?.events ?? [...usualEvents],
+    events: subscription?.events ?? [...defaultEvents],
     form: subscription?.form ?? ("webhook" as Subscription["form"]),
-    language: subscription?.language ?? language(),
+    language: subscription?.language ?? getLanguage(),
     values: subscription?.values ?? true,
   });
   const set = (changed: Partial<typeof fields>) => setFields({ ...fields, ...changed });
@@ -52,25 +52,25 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
 
   const save = useMutation({
     mutationFn: () => {
-      const body: Change = { ...fields, ...(address && { address }), ...(isRobot && secret && { secret }) };
+      const body: SubscriptionChange = { ...fields, ...(address && { address }), ...(isRobot && secret && { secret }) };
       return putSubscription(name.trim(), body);
     },
-    onSuccess: async ({ secret: shown }) => {
-      if (shown) made(name.trim(), shown);
+    onSuccess: async ({ secret: visible }) => {
+      if (visible) onCreated(name.trim(), visible);
       await client.invalidateQueries({ queryKey: ["subscriptions"] });
-      close();
+      onClose();
     },
   });
   // The node would change that one, and its messages would go to the new address.
-  const isTaken = !subscription && !save.isPending && existing.some((one) => one.name === name.trim());
-  const submit = (event: FormEvent) => {
+  const isTaken = !subscription && !save.isPending && existing.some((item) => item.name === name.trim());
+  const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
     if (!isTaken) save.mutate();
   };
 
   return (
-    <Modal opened onClose={close} title={subscription ? subscription.name : t("add")}>
-      <form onSubmit={submit}>
+    <Modal opened onClose={onClose} title={subscription ? subscription.name : t("add")}>
+      <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           {!subscription && (
             <TextInput
@@ -95,11 +95,11 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
             />
             <Select
               label={t("application")}
-              placeholder={everywhere ? t("any_application") : undefined}
+              placeholder={canEverywhere ? t("any_application") : undefined}
               data={applications.map(applicationOption)}
               value={fields.application || null}
               onChange={(application) => set({ application: application ?? "" })}
-              required={!everywhere}
+              required={!canEverywhere}
               clearable
               searchable
               limit={100}
@@ -112,7 +112,7 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
               label: t(value === "environment" || value === "application" ? `event-${value}` : value),
             }))}
             value={fields.events}
-            onChange={(chosen) => set({ events: chosen as Subscription["events"] })}
+            onChange={(selected) => set({ events: selected as Subscription["events"] })}
             required
           />
           <NativeSelect
@@ -134,7 +134,7 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
           {isRobot && (
             <TextInput
               label={t("secret")}
-              description={t("secret_advice")}
+              description={t("secret_help")}
               value={secret}
               onChange={(event) => setSecret(event.currentTarget.value)}
               autoComplete="off"
@@ -152,15 +152,15 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
               )}
               <Switch
                 label={t("values")}
-                description={t("values_advice")}
+                description={t("values_help")}
                 checked={fields.values}
                 onChange={(event) => set({ values: event.currentTarget.checked })}
               />
             </>
           )}
-          {save.error && <Failure error={save.error} />}
+          {save.error && <ErrorAlert error={save.error} />}
           <Group justify="end" mt="xs">
-            <Button variant="default" onClick={close}>
+            <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
             <Button type="submit" loading={save.isPending}>

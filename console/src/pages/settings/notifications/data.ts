@@ -1,9 +1,9 @@
-import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
 import { dependsOn, dependsOnAnyCommit } from "../../../api/dependencies";
 
 export type Subscription = Schemas["Subscription"];
 export type Delivery = Schemas["Delivery"];
-export type Change = Schemas["SubscriptionChange"];
+export type SubscriptionChange = Schemas["SubscriptionChange"];
 
 export const forms = [
   "webhook",
@@ -35,22 +35,22 @@ export const events = [
   "operation",
   "all",
 ] as const satisfies Subscription["events"];
-export const usualEvents = events.slice(0, 7);
+export const defaultEvents = events.slice(0, 7);
 
 export const subscriptionsQuery = {
   queryKey: ["subscriptions"],
   queryFn: () =>
-    askAll((cursor) => api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } })),
+    fetchAllPages((cursor) => api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } })),
   meta: dependsOnAnyCommit, // a message about any change can fail
 };
 
-const of = (subscription: string) => ({ params: { path: { subscription } } });
+const pathParams = (subscription: string) => ({ params: { path: { subscription } } });
 
 export const deliveriesQuery = (name: string) => ({
   queryKey: ["subscriptions", name, "deliveries"],
   queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) => {
-    const params = { ...of(name).params, query: { limit: 50, cursor } };
-    return ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }));
+    const params = { ...pathParams(name).params, query: { limit: 50, cursor } };
+    return unwrap(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }));
   },
   initialPageParam: undefined as string | undefined,
   getNextPageParam: (last: { next?: string }) => last.next,
@@ -58,20 +58,20 @@ export const deliveriesQuery = (name: string) => ({
   meta: dependsOn(["subscription"]),
 });
 
-export const putSubscription = (name: string, body: Change) =>
-  ask(api.PUT("/v1/notifications/subscriptions/{subscription}", { ...of(name), body }));
+export const putSubscription = (name: string, body: SubscriptionChange) =>
+  unwrap(api.PUT("/v1/notifications/subscriptions/{subscription}", { ...pathParams(name), body }));
 
 export const deleteSubscription = (name: string) =>
-  ask(api.DELETE("/v1/notifications/subscriptions/{subscription}", of(name)));
+  unwrap(api.DELETE("/v1/notifications/subscriptions/{subscription}", pathParams(name)));
 
 export const testSubscription = (name: string) =>
-  ask(api.POST("/v1/notifications/subscriptions/{subscription}/test", of(name)));
+  unwrap(api.POST("/v1/notifications/subscriptions/{subscription}/test", pathParams(name)));
 
 // Without `deliveries` all that were given up.
 export const retryDeliveries = (name: string, deliveries?: number[]) =>
-  ask(
+  unwrap(
     api.POST("/v1/notifications/subscriptions/{subscription}/retry", {
-      ...of(name),
+      ...pathParams(name),
       body: deliveries ? { deliveries } : {},
     }),
   );

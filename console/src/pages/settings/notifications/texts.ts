@@ -1,9 +1,9 @@
-import { defineTexts } from "../../../i18n";
+import { defineMessages } from "../../../i18n";
 
-export const texts = defineTexts("notifications", {
+export const messages = defineMessages("notifications", {
   en: {
     title: "Subscriptions",
-    advice: "Get notified by webhook, chat or email when configs change.",
+    help: "Get notified by webhook, chat or email when configs change.",
     add: "New subscription",
     edit: "Edit",
     none: "No subscriptions yet",
@@ -20,7 +20,7 @@ export const texts = defineTexts("notifications", {
     state: "State",
     active: "active",
     paused: "paused",
-    paused_why:
+    paused_explanation:
       "The user who set the address can no longer manage this subscription. To resume, check the address and save it.",
     failing: "failing",
     failing_since: "{{reason}} ({{count}} attempts, since {{time}})",
@@ -60,10 +60,10 @@ export const texts = defineTexts("notifications", {
     address_spring: "http://HOST:PORT of the application",
     address_kept: "Leave empty to keep {{address}}",
     secret: "Bot secret",
-    secret_advice: "Starts with SEC. Only needed if the bot requires signatures.",
+    secret_help: "Starts with SEC. Only needed if the bot requires signatures.",
     language: "Message language",
     values: "Include changed values",
-    values_advice: "Only clearly harmless values are included, such as flags, ports and timeouts.",
+    values_help: "Only clearly harmless values are included, such as flags, ports and timeouts.",
     create: "Add",
     save: "Save",
     cancel: "Cancel",
@@ -96,7 +96,7 @@ export const texts = defineTexts("notifications", {
   },
   zh: {
     title: "订阅",
-    advice: "配置变更时，通过 Webhook、聊天工具或电子邮件通知相关人员和程序。",
+    help: "配置变更时，通过 Webhook、聊天工具或电子邮件通知相关人员和程序。",
     add: "新建订阅",
     edit: "编辑",
     none: "还没有订阅",
@@ -113,7 +113,7 @@ export const texts = defineTexts("notifications", {
     state: "状态",
     active: "已启用",
     paused: "已暂停",
-    paused_why: "设置地址的用户已无权管理此订阅。请检查地址并重新保存，即可恢复。",
+    paused_explanation: "设置地址的用户已无权管理此订阅。请检查地址并重新保存，即可恢复。",
     failing: "发送失败",
     failing_since: "{{reason}}（自 {{time}} 起已尝试 {{count}} 次）",
     actions: "操作",
@@ -152,10 +152,10 @@ export const texts = defineTexts("notifications", {
     address_spring: "应用的地址，http://HOST:PORT",
     address_kept: "留空则不修改（{{address}}）",
     secret: "机器人密钥",
-    secret_advice: "机器人启用签名时填写，以 SEC 开头",
+    secret_help: "机器人启用签名时填写，以 SEC 开头",
     language: "通知语言",
     values: "通知中包含变更的值",
-    values_advice: "只包含明确无害的值，例如开关、端口和超时时间。",
+    values_help: "只包含明确无害的值，例如开关、端口和超时时间。",
     create: "添加",
     save: "保存",
     cancel: "取消",
