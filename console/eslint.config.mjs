@@ -31,7 +31,7 @@ export default defineConfig(
         {
           selector:
             "MemberExpression[property.name=/^toLocale(Date|Time)String$/], MemberExpression[object.callee.name='Date'][property.name='toLocaleString'], NewExpression[callee.property.name='DateTimeFormat']",
-          message: "Show times with src/components/Time.tsx.",
+          message: "Show times with src/components/RelativeTime.tsx.",
         },
       ],
     },

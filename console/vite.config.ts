@@ -29,9 +29,9 @@ const defaultSteps: Plugin = {
   },
 };
 
-// Each import() of our sources waits for a node that is away: see src/api/modules.ts.
-const patientImports: Plugin = {
-  name: "patient-imports",
+// Each import() of our sources waits for a node that is away: see src/api/loadModule.ts.
+const retryImports: Plugin = {
+  name: "retry-imports",
   transform(code, id) {
     const sources = join(import.meta.dirname, "src/");
     if (!id.startsWith(sources)) return null;
@@ -40,7 +40,7 @@ const patientImports: Plugin = {
       /\bimport\("([^"]+)"\)/g,
       (call, path) => `loadModule("${nameOf(path)}", () => ${call})`,
     );
-    return changed === code ? null : { code: `import { loadModule } from "/src/api/modules";${changed}`, map: null };
+    return changed === code ? null : { code: `import { loadModule } from "/src/api/loadModule";${changed}`, map: null };
   },
 };
 
@@ -58,7 +58,7 @@ const chunkGroups: Rolldown.CodeSplittingGroup[] = [
 export default defineConfig(({ command }) => ({
   // Relative, so that the console works below any path. The server adapts the links of index.html to each page.
   base: command === "build" ? "./" : "/console/",
-  plugins: [react(), chineseErrors, defaultSteps, patientImports],
+  plugins: [react(), chineseErrors, defaultSteps, retryImports],
   // The server puts a new random value in place of @NONCE@ for each answer.
   html: command === "build" ? { cspNonce: "@NONCE@" } : {},
   build: {

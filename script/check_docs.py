@@ -223,11 +223,11 @@ def user_facing_texts():
     ]
     readmes = [*ROOT.glob("README*.md"), *ROOT.glob("clients/*/README*.md")]
     pages = [*readmes, *(page for directory in directories for page in directory.glob("*.md"))]
-    for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[tT]exts.ts"), *ROOT.glob("po/*.po")]:
+    for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[mM]essages.ts"), *ROOT.glob("po/*.po")]:
         yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
     # Small components and notifications have their texts among the code. Only the Chinese ones can be told from it.
     for file in [*ROOT.glob("console/src/**/*.ts*"), *SRC.glob("server/notifications/*.cc")]:
-        if not file.match("*[tT]exts.ts"):
+        if not file.match("*[mM]essages.ts"):
             yield file, " ".join(re.findall(r"[\u3400-\u9fff]+", file.read_text()))
 
 

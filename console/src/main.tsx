@@ -2,7 +2,7 @@ import "./nonce";
 import "./app/styles"; // first: the rules of components come after the library's, and win
 import { createRoot } from "react-dom/client";
 
-import { loadRevision } from "./api/live";
+import { loadRevision } from "./api/liveUpdates";
 import { loadInitialSession } from "./api/session";
 import { App } from "./app/App";
 

@@ -6,8 +6,8 @@ import type { Page } from "playwright-core";
 
 import { findViolations } from "./axe.ts";
 import { setUpConsole } from "./console.ts";
-import { emptyPages, seed, seededPages } from "./places.ts";
-import { goTo, waitForIdle } from "./quiet.ts";
+import { emptyPages, seed, seededPages } from "./pages.ts";
+import { goTo, waitForIdle } from "./idle.ts";
 
 const console = setUpConsole({ empty: true, keepPages: true });
 

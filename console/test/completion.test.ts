@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Text } from "@codemirror/state";
 
-import { getCursorContext } from "../src/editor/complete/place.ts";
-import { getSchemaProperties, getSchemaValues } from "../src/editor/complete/schema.ts";
+import { getCursorContext } from "../src/editor/completion/cursorContext.ts";
+import { getSchemaProperties, getSchemaValues } from "../src/editor/completion/schema.ts";
 
 const schema = {
   properties: {

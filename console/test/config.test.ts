@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { findViolations } from "./axe.ts";
 import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { waitForIdle } from "./quiet.ts";
+import { waitForIdle } from "./idle.ts";
 
 const console = setUpConsole({
   prepare: async (node) => {

@@ -15,7 +15,7 @@ import type { ViteDevServer } from "vite";
 import { launchBrowser, newContext, type ViewOptions } from "./browser.ts";
 import { addManyApplications, Cluster } from "./cluster.ts";
 import { Node, TIMEOUT, type Server } from "./node.ts";
-import { watchRequests } from "./quiet.ts";
+import { watchRequests } from "./idle.ts";
 
 export class ConsoleFixture {
   browser!: Browser;
@@ -31,7 +31,7 @@ export class ConsoleFixture {
     await this.node.start(settings);
     this.browser = await launchBrowser();
     if (from && from !== "vite") {
-      const { serveBuild } = await import("./built.ts");
+      const { serveBuild } = await import("./serveBuild.ts");
       this.built = await serveBuild(this.node.url, from?.includes("/") ? from : undefined);
       return;
     }

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import type { Page } from "playwright-core";
 
 import { setUpConsole } from "./console.ts";
-import { goTo } from "./quiet.ts";
+import { goTo } from "./idle.ts";
 
 const console = setUpConsole({
   prepare: async (node) => {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { findViolations } from "./axe.ts";
 import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { waitForIdle } from "./quiet.ts";
+import { waitForIdle } from "./idle.ts";
 
 const console = setUpConsole();
 const { node } = console;

@@ -5,10 +5,10 @@ import { focusManager, QueryClient, QueryObserver, type QueryMeta } from "@tanst
 import type { Page } from "playwright-core";
 
 import { dependsOn, dependsOnListed, type ChangeEvent } from "../src/api/dependencies.ts";
-import { changesSince, createQueryRefresher } from "../src/api/live.ts";
+import { changesSince, createQueryRefresher } from "../src/api/liveUpdates.ts";
 import { setUpConsole } from "./console.ts";
 import { eventually } from "./node.ts";
-import { waitForIdle } from "./quiet.ts";
+import { waitForIdle } from "./idle.ts";
 
 const console = setUpConsole({
   prepare: async (node) => {

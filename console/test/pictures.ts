@@ -7,7 +7,7 @@ import type { Page } from "playwright-core";
 import { ConsoleFixture } from "./console.ts";
 import { Fleet } from "./fleet.ts";
 import { eventually, type Server } from "./node.ts";
-import { waitForIdle } from "./quiet.ts";
+import { waitForIdle } from "./idle.ts";
 import { createFakeClock, requireFonts, root, saveImage } from "./studio.ts";
 
 const samples = join(root, "tests/data/petclinic-config");

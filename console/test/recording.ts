@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 
 import { launchBrowser, newContext } from "./browser.ts";
 import { eventually, binaryPath, TIMEOUT } from "./node.ts";
-import { goTo, waitForIdle, watchRequests } from "./quiet.ts";
+import { goTo, waitForIdle, watchRequests } from "./idle.ts";
 import { createFakeClock, requireFonts, saveImage } from "./studio.ts";
 
 const words = {

@@ -63,7 +63,7 @@ test("Approve waits for the difference", async () => {
   const page = await console.open("/changes", as("ben"));
   let release!: () => void;
   const released = new Promise<void>((resolve) => (release = resolve));
-  await page.route(/DifferenceView.*\.(js|tsx)/, (route) => released.then(() => route.continue()));
+  await page.route(/DiffView.*\.(js|tsx)/, (route) => released.then(() => route.continue()));
   await page.goto(`${console.url}/console/changes/${await open([await raised(20)])}`, { waitUntil: "commit" });
   await page.getByRole("button", { name: "Approve", disabled: true }).waitFor();
   release();

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { findViolations } from "./axe.ts";
 import { manyApplications } from "./cluster.ts";
 import { setUpConsole } from "./console.ts";
-import { waitForIdle } from "./quiet.ts";
+import { waitForIdle } from "./idle.ts";
 
 const as = (username: string) => ({ username, password: `a password of ${username}` });
 

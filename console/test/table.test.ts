@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { findValueRange } from "../src/editor/valueInLine.ts";
+import { findValueRange } from "../src/editor/findValueRange.ts";
 import { valueId, isSameValue, parseValues, setValueInText } from "../src/pages/app/values/document.ts";
 import { buildRows } from "../src/pages/config/table/rows.ts";
 import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";

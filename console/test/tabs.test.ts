@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { mergeKeepingBoth } from "../src/editor/merge.ts";
-import { findAutosave, writeAutosave } from "../src/pages/config/kept.ts";
-import type { InitialBuffer, BaseRelease } from "../src/pages/config/open.ts";
-import { createBuffer, getSavedText, type BufferState } from "../src/pages/config/sheet.ts";
+import { findAutosave, writeAutosave } from "../src/pages/config/autosave.ts";
+import type { InitialBuffer, BaseRelease } from "../src/pages/config/initialBuffer.ts";
+import { createBuffer, getSavedText, type BufferState } from "../src/pages/config/buffer.ts";
 
 const key = { env: "dev", app: "shop", cluster: "default", name: "tabs.yaml" };
 const old = "port: 1\nname: shop\nsize: 1\n";

@@ -7,7 +7,7 @@ import { findViolations } from "./axe.ts";
 import { setUpConsole } from "./console.ts";
 import { Fleet } from "./fleet.ts";
 import { eventually } from "./node.ts";
-import { goTo, waitForIdle } from "./quiet.ts";
+import { goTo, waitForIdle } from "./idle.ts";
 
 const password = "a-long-password-1";
 const console = setUpConsole({ prepare: (node) => node.addUser("ben", password, { role: "admin" }) });

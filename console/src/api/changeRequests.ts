@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 
 import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOn, dependsOnListed } from "./dependencies";
-import { formatAddress, qualifiedConfigName, parseAddress, configScope, type ConfigAddress } from "./keys";
-import { useCan } from "./rights";
-import { emergencyHeader } from "./rules";
+import { formatAddress, qualifiedConfigName, parseAddress, configScope, type ConfigAddress } from "./address";
+import { useCan } from "./authorization";
+import { emergencyHeader } from "./publishRules";
 
 export type ChangeRequest = Schemas["ChangeRequest"];
 export type ChangeRequestDetail = Schemas["ChangeRequestWithContent"];

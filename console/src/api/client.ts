@@ -7,7 +7,7 @@ import { parseApiError } from "./errors";
 import type { components, paths } from "./schema";
 import { userHeader } from "./session";
 import { fetchWithRetry } from "./transport";
-import { basePath } from "./root";
+import { basePath } from "./basePath";
 
 export type Schemas = components["schemas"];
 

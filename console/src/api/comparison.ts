@@ -3,8 +3,8 @@ import { queryOptions } from "@tanstack/react-query";
 
 import { api, unwrap, type Schemas } from "./client";
 import { dependsOn } from "./dependencies";
-import { parseAddress } from "./keys";
-import { progressiveQuery } from "./longQuery";
+import { parseAddress } from "./address";
+import { progressiveQuery } from "./progressiveQuery";
 
 // `includeEnvironmentKeys`: the values that a promotion from left to right would keep count as differences, such as addresses and passwords.
 // `skip_secrets`: for a comparison that the user has not asked for. A look at a secret is audited.

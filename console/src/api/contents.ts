@@ -1,7 +1,7 @@
 // The text of a config, or of its draft.
 import { api, type Schemas } from "./client";
 import { isNotFound } from "./errors";
-import type { ConfigAddress } from "./keys";
+import type { ConfigAddress } from "./address";
 
 export interface ConfigContent {
   content: string;

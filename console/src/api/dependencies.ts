@@ -1,8 +1,8 @@
-// Each query declares in its `meta` which commits change its data. ESLint requires that. live.ts repeats the query.
+// Each query declares in its `meta` which commits change its data. ESLint requires that. liveUpdates.ts repeats the query.
 //
 //   meta: dependsOn(["config"], { env, app })
 //   meta: { live: false }                        never repeated after a commit
-import { parseAddress } from "./keys";
+import { parseAddress } from "./address";
 
 // `kind` is the part of an audit action before the dot. Kinds without a place have no environment and application.
 export interface ChangeEvent {

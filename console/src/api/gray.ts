@@ -2,8 +2,8 @@
 import { api, unwrap, type Schemas } from "./client";
 import { dependsOn, dependsOnListed } from "./dependencies";
 import { isConflict } from "./errors";
-import { formatAddress, parseAddress, type ConfigAddress } from "./keys";
-import { emergencyHeader } from "./rules";
+import { formatAddress, parseAddress, type ConfigAddress } from "./address";
+import { emergencyHeader } from "./publishRules";
 
 export type GrayRelease = Schemas["GrayRelease"];
 export type GrayChange = Schemas["GrayChange"];

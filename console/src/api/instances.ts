@@ -3,8 +3,8 @@ import { useQuery, type QueryClient } from "@tanstack/react-query";
 
 import { api, unwrap, type Schemas } from "./client";
 import { dependsOn } from "./dependencies";
-import { formatAddress, type ConfigAddress } from "./keys";
-import { environmentsQuery } from "./rights";
+import { formatAddress, type ConfigAddress } from "./address";
+import { environmentsQuery } from "./authorization";
 
 export type Instance = Schemas["Instance"];
 export type NodeId = Schemas["NodeId"];

@@ -1,6 +1,6 @@
 // Waits for the node's next commit, again and again.
 import type { ChangeEvent } from "./dependencies";
-import { basePath } from "./root";
+import { basePath } from "./basePath";
 
 // What the commits after `after` up to `revision` have touched. Without `changed`, everything may have changed.
 export interface RevisionUpdate {

@@ -1,6 +1,6 @@
 // Rollbacks of several configs in one revision.
 import { api, unwrap, type Schemas } from "./client";
-import { emergencyHeader } from "./rules";
+import { emergencyHeader } from "./publishRules";
 
 // What one revision has changed; with `force` also configs that were changed again. Or all of a scope, such as prod/shop,
 // back to a revision or a time. Or one config back to a release.

@@ -1,7 +1,7 @@
 // JSON Schemas: what configs can contain. Each applies to a pattern: a key in which "*" matches any text without "/".
 import { api, unwrap, fetchAllPages, type Schemas } from "./client";
 import { dependsOn } from "./dependencies";
-import { formatAddress, parseAddress, type ConfigAddress } from "./keys";
+import { formatAddress, parseAddress, type ConfigAddress } from "./address";
 
 export type SchemaInfo = Schemas["SchemaInfo"];
 export type SavedSchema = Schemas["SavedSchema"];

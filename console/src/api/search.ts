@@ -1,6 +1,6 @@
 // Looking for configs by name, by key and by content, with several words in any order: "shop prod server.port".
 import { api, unwrap, type Schemas } from "./client";
-import { parseAddress, type ConfigAddress } from "./keys";
+import { parseAddress, type ConfigAddress } from "./address";
 
 export interface SearchScope {
   environment?: string | undefined;

@@ -3,7 +3,7 @@ import { createStore, useStore } from "./store";
 import { parseApiError } from "./errors";
 import type { components } from "./schema";
 import { loginRequiredAt } from "./transport";
-import { consoleBasePath, basePath } from "./root";
+import { consoleBasePath, basePath } from "./basePath";
 
 export interface Session {
   user: null | { name: string; display_name?: string; expires_at: string; grants: components["schemas"]["Grant"][] };

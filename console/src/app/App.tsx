@@ -10,9 +10,9 @@ import { useStore } from "../api/store";
 import { useMessages } from "../i18n";
 import { Login } from "../pages/login/Login";
 import { resolveAccessibleColors } from "./contrast";
-import { ServerUnavailable } from "./NodeAway";
+import { ServerUnavailable } from "./ServerUnavailable";
 import { router } from "./router";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import { createAppTheme } from "./theme";
 
 const queryClient = new QueryClient({

@@ -33,20 +33,20 @@ import {
 } from "@tabler/icons-react";
 
 import { useWaitingRequests } from "../api/changeRequests";
-import { useLiveUpdates } from "../api/live";
+import { useLiveUpdates } from "../api/liveUpdates";
 import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
 import { offlineSince } from "../api/transport";
 import { useNavigation } from "../components/navigation";
-import { formatDateTime } from "../components/Time";
+import { formatDateTime } from "../components/RelativeTime";
 import { getLanguage, languages, setLanguage, useMessages, type Language } from "../i18n";
-import { ReloginDialog } from "../pages/login/LoginAgain";
-import { openPalette, CommandPalette } from "../palette/Palette";
+import { ReloginDialog } from "../pages/login/ReloginDialog";
+import { openPalette, CommandPalette } from "../palette/CommandPalette";
 import classes from "./Shell.module.css";
-import { messages } from "./texts";
-import { consoleBasePath, basePath } from "../api/root";
+import { messages } from "./messages";
+import { consoleBasePath, basePath } from "../api/basePath";
 
-const ChangePasswordDialog = lazy(() => import("./ChangePassword"));
+const ChangePasswordDialog = lazy(() => import("./ChangePasswordDialog"));
 
 function Preferences() {
   const t = useMessages(messages);

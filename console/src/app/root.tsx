@@ -5,7 +5,7 @@ import { IconError404, IconMoodSad } from "@tabler/icons-react";
 import { formatError } from "../api/errors";
 import { useMessages } from "../i18n";
 import { Shell } from "./Shell";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 function NotFound() {
   const t = useMessages(messages);

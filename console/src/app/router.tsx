@@ -2,8 +2,8 @@
 import { createRoute, createRouter, lazyRouteComponent } from "@tanstack/react-router";
 
 import { rootRoute } from "./root";
-import { numberParam, enumParam, searchSchema, stringParam } from "./search";
-import { basePath } from "../api/root";
+import { numberParam, enumParam, searchSchema, stringParam } from "./searchParams";
+import { basePath } from "../api/basePath";
 
 const startRoute = createRoute({
   getParentRoute: () => rootRoute,
@@ -15,7 +15,7 @@ const startRoute = createRoute({
     since: enumParam("1h", "24h", "7d"),
     only: enumParam("emergencies"),
   }),
-  component: lazyRouteComponent(() => import("../pages/start/Page")),
+  component: lazyRouteComponent(() => import("../pages/home/Page")),
 });
 
 const appsRoute = createRoute({
@@ -66,7 +66,7 @@ const changesRoute = createRoute({
 const changeRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/changes/$number",
-  component: lazyRouteComponent(() => import("../pages/changes/Request")),
+  component: lazyRouteComponent(() => import("../pages/changes/ChangeRequestPage")),
 });
 
 // from=prod/shop/default&to=staging/shop/default: environments, applications, clusters or single configs.

@@ -3,7 +3,7 @@ import { Badge, Tooltip } from "@mantine/core";
 
 import { useSharedApplication } from "../api/session";
 import { useMessages } from "../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // For places that take only a string: "shop", "application (shared)".
 export function useApplicationLabel(): (name: string) => string {

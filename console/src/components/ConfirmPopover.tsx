@@ -2,7 +2,7 @@ import type { ReactElement, ReactNode } from "react";
 import { Button, Group, Popover, Text } from "@mantine/core";
 
 import { useMessages } from "../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 interface Props {
   opened: boolean;

@@ -3,8 +3,8 @@ import { ActionIcon, Tooltip } from "@mantine/core";
 import { IconCheck, IconCopy } from "@tabler/icons-react";
 
 import { useMessages } from "../i18n";
-import { copyText } from "./copy";
-import { messages } from "./texts";
+import { copyText } from "./clipboard";
+import { messages } from "./messages";
 
 export function CopyButton({ value, label }: { value: string; label?: string }) {
   const t = useMessages(messages);

@@ -6,7 +6,7 @@ import { IconChevronDown, IconChevronUp, IconSelector } from "@tabler/icons-reac
 
 import { useMessages } from "../i18n";
 import classes from "./DataTable.module.css";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 export interface Column<T> {
   id: string;

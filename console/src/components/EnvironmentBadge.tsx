@@ -1,10 +1,10 @@
 import { Badge, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { environmentsQuery } from "../api/rights";
+import { environmentsQuery } from "../api/authorization";
 import { useMessages } from "../i18n";
 import { environmentColor } from "./environmentColor";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // Production looks different everywhere: its badge is filled.
 export function EnvironmentBadge({ name, size = "md" }: { name: string; size?: "sm" | "md" | "lg" }) {

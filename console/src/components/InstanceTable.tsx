@@ -14,17 +14,17 @@ import {
   type InstanceList,
   type InstanceFilter,
 } from "../api/instances";
-import { parseAddress } from "../api/keys";
+import { parseAddress } from "../api/address";
 import { useSharedApplication } from "../api/session";
 import { ApplicationName } from "./ApplicationName";
 import { defineMessages, useMessages } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
-import { ErrorAlert } from "./Failure";
-import { StateLabel, StateSummary } from "./instances/States";
+import { ErrorAlert } from "./ErrorAlert";
+import { StateLabel, StateSummary } from "./instances/StateSummary";
 import { ButtonLink, ConfigLink } from "./links";
-import { MissingNodesAlert } from "./MissingNodes";
-import { RelativeTime } from "./Time";
+import { MissingNodesAlert } from "./MissingNodesAlert";
+import { RelativeTime } from "./RelativeTime";
 
 const messages = defineMessages("instances-table", {
   en: {
@@ -308,7 +308,7 @@ function ConsumerApplications({ instances }: { instances: readonly Instance[] })
   );
 }
 
-// The instances and their current versions: <InstanceTable config={key} /> or <InstanceTable application="shop" />.
+// The instances and their current versions: <InstanceTable config={address} /> or <InstanceTable application="shop" />.
 export function InstanceTable(filter: InstanceFilter) {
   const { data, error, refetch } = useInstances(filter);
   const shared = useSharedApplication();

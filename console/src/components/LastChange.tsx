@@ -3,8 +3,8 @@ import { Fragment, type ReactNode } from "react";
 import type { Schemas } from "../api/client";
 import { defineMessages, useMessages } from "../i18n";
 import { AnchorLink } from "./links";
-import { ReleaseSource } from "./Source";
-import { RelativeTime } from "./Time";
+import { ReleaseSource } from "./ReleaseSource";
+import { RelativeTime } from "./RelativeTime";
 
 export type LastChangeInfo = Schemas["LastChange"];
 

@@ -5,7 +5,7 @@ import type { ComponentProps, ReactNode } from "react";
 import { Anchor, Button, Menu, type AnchorProps, type ButtonProps, type MenuItemProps } from "@mantine/core";
 import { createLink } from "@tanstack/react-router";
 
-import { configRouteParams, type ConfigAddress } from "../api/keys";
+import { configRouteParams, type ConfigAddress } from "../api/address";
 
 type WithAnchorProps<P> = P & Omit<ComponentProps<"a">, keyof P>;
 

@@ -11,7 +11,7 @@ import {
   IconUsers,
 } from "@tabler/icons-react";
 
-import { useCan, useCanEverywhere, useIsAuditOnly } from "../api/rights";
+import { useCan, useCanEverywhere, useIsAuditOnly } from "../api/authorization";
 import { defineMessages, useMessages } from "../i18n";
 
 const messages = defineMessages("navigation", {

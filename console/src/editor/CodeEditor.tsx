@@ -19,11 +19,11 @@ import { getLanguage } from "../i18n";
 import { toDiagnostics } from "./diagnostics";
 import { loadLanguage } from "./languages";
 import { detectLineSeparator, replaceText, separator, splitLines } from "./lines";
-import { editorTheme } from "./look";
+import { editorTheme } from "./theme";
 import { phrases } from "./phrases";
-import { encryptedChips } from "./sealedChips";
+import { encryptedChips } from "./encryptedChips";
 import type { Cursor, EditorHandle, EditorProps, Format } from "./types";
-import { findValueRange } from "./valueInLine";
+import { findValueRange } from "./findValueRange";
 
 // Ctrl-Enter belongs to the page: it publishes.
 const keys = defaultKeymap.filter((binding) => binding.key !== "Mod-Enter");
@@ -160,7 +160,7 @@ export default function CodeEditor({
   useEffect(() => {
     if (!view || !schema || Object.keys(schema).length === 0) return;
     let isActive = true;
-    void import("./complete/completion").then(
+    void import("./completion/completion").then(
       ({ schemaCompletion }) =>
         isActive && view.dispatch({ effects: compartments.completion.reconfigure(schemaCompletion(schema, format)) }),
     );

@@ -1,7 +1,7 @@
 // The errors of a node in the current language. Needs no browser, like the code that makes requests.
 import i18next from "i18next";
 
-import { renderErrorMessage, type ErrorTemplates } from "./sentence";
+import { renderErrorMessage, type ErrorTemplates } from "./errorMessage";
 
 let chineseErrors: ErrorTemplates = {};
 let loading: Promise<void> | undefined;

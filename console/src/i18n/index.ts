@@ -1,7 +1,7 @@
-// Texts stand beside the component that shows them, in both languages; the compiler refuses one that lacks a language.
+// Messages are defined next to the component that shows them, in both languages; the compiler refuses one that lacks a language.
 //
-//   const texts = defineMessages("audit", { en: { found_one: "{{count}} record", … }, zh: { found_other: "…", … } });
-//   const t = useMessages(texts);
+//   const messages = defineMessages("audit", { en: { found_one: "{{count}} record", … }, zh: { found_other: "…", … } });
+//   const t = useMessages(messages);
 //   t("found", { count: 3 })
 import i18next from "i18next";
 import { initReactI18next, useTranslation } from "react-i18next";

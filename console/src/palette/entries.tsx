@@ -20,18 +20,18 @@ import {
   type Icon,
 } from "@tabler/icons-react";
 
-import { formatAddress, configRouteParams, type ConfigAddress } from "../api/keys";
-import { useRecentConfigs } from "../api/recent";
-import { applicationsQuery, useCan, useCanEverywhere } from "../api/rights";
+import { formatAddress, configRouteParams, type ConfigAddress } from "../api/address";
+import { useRecentConfigs } from "../api/recentConfigs";
+import { applicationsQuery, useCan, useCanEverywhere } from "../api/authorization";
 import { tokenizeQuery, type SearchHit } from "../api/search";
 import { logOut } from "../api/session";
 import { ApplicationName } from "../components/ApplicationName";
 import { EnvironmentBadge } from "../components/EnvironmentBadge";
-import { SearchHitLine } from "../components/HitLine";
+import { SearchHitLine } from "../components/SearchHitLine";
 import { useNavigation } from "../components/navigation";
 import { getLanguage, setLanguage, useMessages } from "../i18n";
-import classes from "./Commands.module.css";
-import { messages } from "./texts";
+import classes from "./CommandDialog.module.css";
+import { messages } from "./messages";
 
 export type Dialog = "commands" | "shortcuts" | "application";
 

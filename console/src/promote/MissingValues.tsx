@@ -1,10 +1,10 @@
 import { Alert, Checkbox, Stack, Text, TextInput } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
-import { parseAddress } from "../api/keys";
+import { parseAddress } from "../api/address";
 import { useMessages } from "../i18n";
 import { qualifyKey } from "./choices";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // By qualifyKey(). true: the value of the source. Absent or empty: the key is omitted.
 export type MissingValueInputs = Record<string, string | true>;

@@ -2,13 +2,13 @@ import { Anchor, Badge, Checkbox, Code, Group, Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
 import { formatError } from "../api/errors";
-import { parseAddress } from "../api/keys";
+import { parseAddress } from "../api/address";
 import { useUser } from "../api/session";
-import { RelativeTime } from "../components/Time";
+import { RelativeTime } from "../components/RelativeTime";
 import { useMessages } from "../i18n";
 import { hasPattern } from "./choices";
-import classes from "./Promote.module.css";
-import { messages } from "./texts";
+import classes from "./PromoteDialog.module.css";
+import { messages } from "./messages";
 
 type PromotionItem = Schemas["PromotedConfig"];
 

@@ -1,5 +1,5 @@
 // What the user has decided about single keys, as the patterns `take` and `keep` of a promotion.
-import { parseAddress } from "../api/keys";
+import { parseAddress } from "../api/address";
 
 export interface KeyChoices {
   take: string[];

@@ -1,10 +1,10 @@
 import { lazy, Suspense, useState } from "react";
 import { useQuery } from "@tanstack/react-query";
 
-import type { ConfigAddress } from "../api/keys";
-import { environmentsQuery, useCan } from "../api/rights";
+import type { ConfigAddress } from "../api/address";
+import { environmentsQuery, useCan } from "../api/authorization";
 
-const PromoteDialog = lazy(() => import("./Promote"));
+const PromoteDialog = lazy(() => import("./PromoteDialog"));
 
 // Promotes one config. `targets`: where the user may; `next`: the first of them after the config's environment.
 export function usePromote({ env, app, cluster, name }: ConfigAddress) {

@@ -2,15 +2,15 @@ import { Badge, Box, Group, Paper, Stack, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { allGrayQuery, groupGrayReleases, type GrayGroup } from "../../api/gray";
-import { parseAddress } from "../../api/keys";
+import { parseAddress } from "../../api/address";
 import { useMessages } from "../../i18n";
 import { EnvironmentBadge } from "../EnvironmentBadge";
-import { StateSummary } from "../instances/States";
+import { StateSummary } from "../instances/StateSummary";
 import { AnchorLink, ConfigLink } from "../links";
-import { MissingNodesAlert } from "../MissingNodes";
-import { RelativeTime } from "../Time";
-import { messages } from "./texts";
-import { useGrayFormatters } from "./words";
+import { MissingNodesAlert } from "../MissingNodesAlert";
+import { RelativeTime } from "../RelativeTime";
+import { messages } from "./messages";
+import { useGrayFormatters } from "./formatters";
 
 function Row({ gray }: { gray: GrayGroup }) {
   const t = useMessages(messages);

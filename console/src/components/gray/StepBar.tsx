@@ -3,11 +3,11 @@ import { IconCheck, IconPlayerPauseFilled } from "@tabler/icons-react";
 
 import type { GrayRelease } from "../../api/gray";
 import { useMessages } from "../../i18n";
-import { formatDateTime } from "../Time";
-import classes from "./Picture.module.css";
+import { formatDateTime } from "../RelativeTime";
+import classes from "./GrayProgress.module.css";
 import { formatCountdown, listSteps, timeLeft } from "./progress";
-import { messages } from "./texts";
-import { useGrayFormatters } from "./words";
+import { messages } from "./messages";
+import { useGrayFormatters } from "./formatters";
 
 function useNow() {
   const [now, setNow] = useState(Date.now);

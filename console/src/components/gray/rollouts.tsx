@@ -4,12 +4,12 @@ import { IconStairsUp } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 
 import type { Schemas } from "../../api/client";
-import { configRouteParams, parseAddress } from "../../api/keys";
-import { usePublishRules } from "../../api/rules";
+import { configRouteParams, parseAddress } from "../../api/address";
+import { usePublishRules } from "../../api/publishRules";
 import { useMessages } from "../../i18n";
 import { notifySuccess } from "../notify";
-import { messages } from "./texts";
-import { useGrayFormatters } from "./words";
+import { messages } from "./messages";
+import { useGrayFormatters } from "./formatters";
 
 // Nothing where these applications are published at once.
 export function StepsNotice({ environments, apps }: { environments: readonly string[]; apps: readonly string[] }) {

@@ -1,14 +1,14 @@
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useCan, useCanEverywhere } from "../../api/rights";
+import { useCan, useCanEverywhere } from "../../api/authorization";
 import { teamsQuery } from "../../api/teams";
 import { usersQuery } from "../../api/users";
 import { TabbedPage } from "../../components/TabbedPage";
 import { useMessages } from "../../i18n";
-import AccessKeys from "../app/keys/Keys";
+import AccessKeys from "../app/keys/AccessKeys";
 import { Teams } from "./teams/Teams";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import { Users } from "./users/Users";
 
 const route = getRouteApi("/access");

@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../api/client";
-import { rolesQuery } from "../../api/rights";
+import { rolesQuery } from "../../api/authorization";
 import { defineMessages, getLanguage, useMessages } from "../../i18n";
 
 export const roleMessages = defineMessages("roles", {

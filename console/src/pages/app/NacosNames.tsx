@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { api, unwrap } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // The groups, and parts of groups, that mappings lead to the application.
 export default function NacosNames({ app }: { app: string }) {

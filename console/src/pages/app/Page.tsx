@@ -4,25 +4,25 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
-import { applicationsQuery, useCan, useIsAuditOnly } from "../../api/rights";
+import { applicationsQuery, useCan, useIsAuditOnly } from "../../api/authorization";
 import { useSharedApplication } from "../../api/session";
 import { SharedBadge } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
 import { useMessages } from "../../i18n";
 import { ConfigActions } from "./configs/ConfigActions";
-import { ConfigsTab } from "./configs/Configs";
-import { useConfigMatrix } from "./configs/useMatrix";
-import { messages } from "./texts";
+import { ConfigsTab } from "./configs/ConfigsTab";
+import { useConfigMatrix } from "./configs/useConfigMatrix";
+import { messages } from "./messages";
 
 const route = getRouteApi("/apps/$app");
 
 const InstanceTable = lazy(() =>
   import("../../components/InstanceTable").then((module) => ({ default: module.InstanceTable })),
 );
-const AccessTab = lazy(() => import("./access/Access"));
-const AccessKeys = lazy(() => import("./keys/Keys"));
-const ExplainTab = lazy(() => import("./explain/Explain"));
-const ConnectTab = lazy(() => import("./connect/Connect"));
+const AccessTab = lazy(() => import("./access/AccessTab"));
+const AccessKeys = lazy(() => import("./keys/AccessKeys"));
+const ExplainTab = lazy(() => import("./explain/ExplainTab"));
+const ConnectTab = lazy(() => import("./connect/ConnectTab"));
 const NacosNames = lazy(() => import("./NacosNames"));
 
 export default function ApplicationPage() {

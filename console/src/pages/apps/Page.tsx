@@ -5,29 +5,29 @@ import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
 import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { toggleFavorite, useFavorites } from "../../api/favourites";
-import { changeTimes } from "../../api/live";
-import { applicationsQuery, useCan } from "../../api/rights";
+import { toggleFavorite, useFavorites } from "../../api/favorites";
+import { changeTimes } from "../../api/liveUpdates";
+import { applicationsQuery, useCan } from "../../api/authorization";
 import { useStore } from "../../api/store";
 import { SharedBadge } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { Page } from "../../components/Page";
-import { RelativeTime } from "../../components/Time";
+import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { useActivityColumns } from "./activityColumns";
 import classes from "./Apps.module.css";
 import { isExampleApplication } from "./example/definition";
 import { useCanUseExample } from "./example/permission";
-import { Onboarding } from "./FirstApplication";
-import { RecentConfigs } from "./Recent";
-import { messages } from "./texts";
+import { Onboarding } from "./Onboarding";
+import { RecentConfigs } from "./RecentConfigs";
+import { messages } from "./messages";
 
 const route = getRouteApi("/apps");
 
-const NewApplicationDialog = lazy(() => import("./NewApplication"));
-const ExampleDialog = lazy(() => import("./example/Example"));
-const ImportDialog = lazy(() => import("../../import/Import"));
+const NewApplicationDialog = lazy(() => import("./NewApplicationDialog"));
+const ExampleDialog = lazy(() => import("./example/ExampleDialog"));
+const ImportDialog = lazy(() => import("../../import/ImportDialog"));
 
 type Application = Schemas["Application"];
 

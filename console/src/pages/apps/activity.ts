@@ -7,8 +7,8 @@ import { api, fetchAllPages, type Schemas } from "../../api/client";
 import { dependsOnListed } from "../../api/dependencies";
 import { allGrayQuery } from "../../api/gray";
 import { isComplete, uniqueProcesses, useInstances, type Instance } from "../../api/instances";
-import { parseAddress } from "../../api/keys";
-import { useCan } from "../../api/rights";
+import { parseAddress } from "../../api/address";
+import { useCan } from "../../api/authorization";
 
 export const draftsQuery = {
   queryKey: ["drafts"],

@@ -6,13 +6,13 @@ import { IconGitPullRequest, IconPencil, IconStairsUp } from "@tabler/icons-reac
 import type { Schemas } from "../../api/client";
 import { groupGrayReleases } from "../../api/gray";
 import { countStates, isComplete, isUnhealthy, useInstances, type Instance } from "../../api/instances";
-import { configRouteParams, parseAddress } from "../../api/keys";
+import { configRouteParams, parseAddress } from "../../api/address";
 import type { Column } from "../../components/DataTable";
-import { StateSummary } from "../../components/instances/States";
+import { StateSummary } from "../../components/instances/StateSummary";
 import { useMessages } from "../../i18n";
 import { uniqueProcessesByEnvironment, useActivity } from "./activity";
 import classes from "./Apps.module.css";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // On a phone the cells have no headings, so only those with content are shown.
 function EmptyCell({ isKnown }: { isKnown: boolean }) {

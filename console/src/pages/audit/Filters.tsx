@@ -2,7 +2,7 @@ import { useState } from "react";
 import { Autocomplete, Box, Button, Chip, Group, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { applicationsQuery, environmentsQuery, useCan } from "../../api/rights";
+import { applicationsQuery, environmentsQuery, useCan } from "../../api/authorization";
 import { usersQuery } from "../../api/users";
 import { minutesAgo, TimeInput } from "../../components/TimeInput";
 import { useMessages } from "../../i18n";
@@ -10,7 +10,7 @@ import { actions } from "./actionNames";
 import { actionName, actionMessages, outcomeName, outcomes, outcomeMessages } from "./actions";
 import classes from "./Audit.module.css";
 import type { Filters as Values } from "./records";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 interface FieldProps {
   label: string;

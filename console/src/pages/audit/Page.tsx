@@ -12,21 +12,21 @@ import {
 } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useCanEverywhere } from "../../api/rights";
+import { useCanEverywhere } from "../../api/authorization";
 import { DataTable, type Column } from "../../components/DataTable";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { notifyError } from "../../components/notify";
 import { Page as Frame } from "../../components/Page";
-import { formatDateTime } from "../../components/Time";
+import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { actionName, actionMessages, outcomeName, outcomeMessages } from "./actions";
 import classes from "./Audit.module.css";
-import { RecordDetails } from "./Details";
+import { RecordDetails } from "./RecordDetails";
 import { Filters } from "./Filters";
-import { ScopePicker } from "./Places";
+import { ScopePicker } from "./ScopePicker";
 import { isEmergency, useAuditRecords, formatReason, type AuditRecord, type Filters as Values } from "./records";
-import { exportRecords } from "./save";
-import { messages } from "./texts";
+import { exportRecords } from "./export";
+import { messages } from "./messages";
 
 const route = getRouteApi("/audit");
 

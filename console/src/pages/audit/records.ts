@@ -27,7 +27,7 @@ export function formatReason({ after, comment }: AuditRecord): string {
   return [reason, comment].filter((comment) => typeof comment === "string" && comment !== "").join(" · ");
 }
 
-// The answer may also be lines of text, where one asks for that: see save.ts.
+// The answer may also be lines of text, where one asks for that: see export.ts.
 const fetchRecords = (query: Filters & { limit: number; cursor?: string }, signal: AbortSignal) =>
   unwrap(api.GET("/v1/audit", { params: { query: toAuditQuery(query) }, signal })) as Promise<Schemas["AuditPage"]>;
 

@@ -4,9 +4,9 @@ import { getHotkeyHandler } from "@mantine/hooks";
 
 import type { ChangeRequestDetail } from "../../api/changeRequests";
 import type { Schemas } from "../../api/client";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import { useReview } from "./useReview";
 
 interface Props {

@@ -10,17 +10,17 @@ import {
   type ProposedConfig,
   type ReviewEvent,
 } from "../../api/changeRequests";
-import { parseAddress } from "../../api/keys";
+import { parseAddress } from "../../api/address";
 import { ApplicationName } from "../../components/ApplicationName";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { ConfigLink } from "../../components/links";
-import { Diff } from "../../editor/Difference";
+import { Diff } from "../../editor/Diff";
 import type { DiffProps } from "../../editor/types";
 import { useMessages } from "../../i18n";
-import { releaseQuery } from "../config/data";
+import { releaseQuery } from "../config/queries";
 import { CommentForm } from "./CommentForm";
-import { messages } from "./texts";
-import { startsThread, CommentThread } from "./Thread";
+import { messages } from "./messages";
+import { startsThread, CommentThread } from "./CommentThread";
 
 interface Props {
   request: ChangeRequestDetail;

@@ -9,19 +9,19 @@ import {
   useWaitingRequests,
   type ChangeRequest,
 } from "../../api/changeRequests";
-import { parseAddress } from "../../api/keys";
+import { parseAddress } from "../../api/address";
 import { useUser } from "../../api/session";
 import { useApplicationLabel } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { AnchorLink, ButtonLink } from "../../components/links";
-import { LoadMoreButton } from "../../components/More";
+import { LoadMoreButton } from "../../components/Pagination";
 import { Page as Frame } from "../../components/Page";
-import { RelativeTime } from "../../components/Time";
+import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
-import { ApprovalsBadge, StatusBadge } from "./Status";
-import { messages } from "./texts";
+import { ApprovalsBadge, StatusBadge } from "./StatusBadge";
+import { messages } from "./messages";
 
 const route = getRouteApi("/changes");
 

@@ -5,12 +5,12 @@ import { IconCheck, IconClock } from "@tabler/icons-react";
 import { unscheduleChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
 import { isRollout } from "../../api/gray";
 import { notifyError } from "../../components/notify";
-import { formatDateTime } from "../../components/Time";
+import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { buttonVariant, type NextStep } from "./nextStep";
-import { usePublishBlockers } from "./obstacles";
-import { PublishDialog } from "./Publish";
-import { messages } from "./texts";
+import { usePublishBlockers } from "./usePublishBlockers";
+import { PublishDialog } from "./PublishDialog";
+import { messages } from "./messages";
 
 interface Props {
   request: ChangeRequestDetail; // open

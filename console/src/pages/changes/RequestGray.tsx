@@ -2,15 +2,15 @@ import { Alert, Group, Paper } from "@mantine/core";
 
 import { isClosed, type ChangeRequestDetail } from "../../api/changeRequests";
 import { isRollout } from "../../api/gray";
-import { configRouteParams, parseAddress, configScope } from "../../api/keys";
-import { useCan } from "../../api/rights";
-import { ErrorAlert } from "../../components/Failure";
-import { GrayProgress } from "../../components/gray/Picture";
+import { configRouteParams, parseAddress, configScope } from "../../api/address";
+import { useCan } from "../../api/authorization";
+import { ErrorAlert } from "../../components/ErrorAlert";
+import { GrayProgress } from "../../components/gray/GrayProgress";
 import { ButtonLink } from "../../components/links";
 import { useMessages } from "../../i18n";
 import { GrayActions } from "../config/gray/GrayActions";
 import { GraySummary } from "../config/gray/GraySummary";
-import { messages } from "../config/gray/texts";
+import { messages } from "../config/gray/messages";
 import { useGrays } from "./useGrays";
 
 // The gray releases with the contents of a request, or why the latest one was abandoned.

@@ -5,10 +5,10 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { reviewChangeRequest, updateChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
 import { buttonVariant, type NextStep } from "./nextStep";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // The user who created an access key counts as an author of what the key writes.
 function isAuthorByKey({ author, authors, configs, events }: ChangeRequestDetail, user: string) {

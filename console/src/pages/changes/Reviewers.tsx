@@ -4,9 +4,9 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { IconCheck } from "@tabler/icons-react";
 
 import { isClosed, updateChangeRequest, type ChangeRequestDetail } from "../../api/changeRequests";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 const maxNames = 12; // of the users who could approve; the field offers the others
 

@@ -1,6 +1,6 @@
 import type { ChangeRequestDetail, RequestPermissions } from "../../api/changeRequests";
 import { awaitsPromotion } from "../../api/gray";
-import { usePublishBlockers } from "./obstacles";
+import { usePublishBlockers } from "./usePublishBlockers";
 import { useGrays } from "./useGrays";
 
 export type NextStep = "request_review_again" | "edit" | "publish" | "approve" | "comment";

@@ -5,22 +5,22 @@ import { getRouteApi } from "@tanstack/react-router";
 import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
 import { comparisonQuery, environmentComparisonQuery } from "../../api/comparison";
-import { rolesQuery, useCan } from "../../api/rights";
-import { ErrorAlert } from "../../components/Failure";
+import { rolesQuery, useCan } from "../../api/authorization";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink } from "../../components/links";
-import { ScanProgress } from "../../components/More";
+import { ScanProgress } from "../../components/Pagination";
 import { Page as Frame } from "../../components/Page";
-import { RelativeTime } from "../../components/Time";
+import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
-import { ComparisonTable } from "./Configs";
-import { ConfigPairDiff } from "./Pair";
-import { completeScope, formatScope, resolveAddress, parseScope, type Scope } from "./places";
-import { ScopePickers } from "./Places";
+import { ComparisonTable } from "./ComparisonTable";
+import { ConfigPairDiff } from "./ConfigPairDiff";
+import { completeScope, formatScope, resolveAddress, parseScope, type Scope } from "./scopes";
+import { ScopePickers } from "./ScopePickers";
 import { configsQuery, draftsQuery, isSame, buildRows } from "./rows";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
-const PromoteDialog = lazy(() => import("../../promote/Promote"));
+const PromoteDialog = lazy(() => import("../../promote/PromoteDialog"));
 
 const route = getRouteApi("/compare");
 

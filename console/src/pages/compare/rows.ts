@@ -3,8 +3,8 @@ import { queryOptions } from "@tanstack/react-query";
 
 import { api, fetchAllPages, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
-import { progressiveQuery } from "../../api/longQuery";
-import { formatScope, relativeName, type Scope } from "./places";
+import { progressiveQuery } from "../../api/progressiveQuery";
+import { formatScope, relativeName, type Scope } from "./scopes";
 
 type Config = Schemas["Config"];
 

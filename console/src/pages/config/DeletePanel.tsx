@@ -4,16 +4,16 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { createChangeRequest } from "../../api/changeRequests";
-import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/keys";
-import { usePublishRules } from "../../api/rules";
+import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/address";
+import { usePublishRules } from "../../api/publishRules";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
-import { deleteConfig } from "./changes";
-import type { Release } from "./data";
+import { deleteConfig } from "./mutations";
+import type { Release } from "./queries";
 import { PanelFrame } from "./PanelFrame";
-import { InstanceCount } from "./Readers";
-import { messages } from "./texts";
+import { InstanceCount } from "./InstanceStatus";
+import { messages } from "./messages";
 
 interface Props {
   address: ConfigAddress;

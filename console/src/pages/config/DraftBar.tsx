@@ -1,13 +1,13 @@
 import { Button, Group, NativeSelect, Text } from "@mantine/core";
 
 import { notifyError } from "../../components/notify";
-import { RelativeTime } from "../../components/Time";
+import { RelativeTime } from "../../components/RelativeTime";
 import type { Format } from "../../editor/types";
 import { useMessages } from "../../i18n";
-import type { Draft } from "./data";
+import type { Draft } from "./queries";
 import { formatNames } from "./formats";
-import { messages } from "./texts";
-import type { EditorBuffer } from "./useSheet";
+import { messages } from "./messages";
+import type { EditorBuffer } from "./useBuffer";
 import classes from "./DraftBar.module.css";
 
 interface Props {

@@ -2,14 +2,14 @@ import { Group, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 
-import { formatAddress, qualifiedConfigName, configRouteParams, type ConfigAddress } from "../../api/keys";
-import { environmentsQuery, useCan } from "../../api/rights";
+import { formatAddress, qualifiedConfigName, configRouteParams, type ConfigAddress } from "../../api/address";
+import { environmentsQuery, useCan } from "../../api/authorization";
 import { environmentColor } from "../../components/environmentColor";
-import { FreezeIndicator } from "../../components/FreezeMark";
+import { FreezeIndicator } from "../../components/FreezeIndicator";
 import { useMessages } from "../../i18n";
-import { siblingsQuery } from "./data";
+import { siblingsQuery } from "./queries";
 import classes from "./EnvironmentTabs.module.css";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // The same config in the other environments. "≠": its text differs from this one's; "–": it is not there.
 export function EnvironmentTabs({ address }: { address: ConfigAddress }) {

@@ -4,18 +4,18 @@ import { useInfiniteQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { IconHistory, IconRestore } from "@tabler/icons-react";
 
-import { configScope, type ConfigAddress } from "../../api/keys";
-import { useCan } from "../../api/rights";
-import { ErrorAlert } from "../../components/Failure";
+import { configScope, type ConfigAddress } from "../../api/address";
+import { useCan } from "../../api/authorization";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
-import type { Release } from "./data";
-import { selectReleases, historyQuery, releaseId, findReleaseIndex, wasRolledBack } from "./history/data";
+import type { Release } from "./queries";
+import { selectReleases, historyQuery, releaseId, findReleaseIndex, wasRolledBack } from "./history/queries";
 import { GrayContent } from "./history/GrayContent";
 import classes from "./history/History.module.css";
-import { ReleaseDiff } from "./history/Releases";
-import { RollbackConfirmation } from "./history/RollBack";
-import { messages } from "./history/texts";
-import { ReleaseList } from "./history/Versions";
+import { ReleaseDiff } from "./history/ReleaseDiff";
+import { RollbackConfirmation } from "./history/RollbackConfirmation";
+import { messages } from "./history/messages";
+import { ReleaseList } from "./history/ReleaseList";
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 const height = "max(240px, calc(100vh - 430px))";

@@ -4,11 +4,11 @@ import { Button, Group, Radio, Stack, Text } from "@mantine/core";
 import { useMessages } from "../../i18n";
 import { isConflict, resolveConflicts, merge, type Conflict } from "../../editor/merge";
 import classes from "./MergePanel.module.css";
-import { formatRemoteChange } from "./names";
+import { formatRemoteChange } from "./formatRemoteChange";
 import { PanelFrame } from "./PanelFrame";
-import type { MergeInput } from "./takeOver";
-import { messages } from "./texts";
-import type { EditorBuffer } from "./useSheet";
+import type { MergeInput } from "./remoteChange";
+import { messages } from "./messages";
+import type { EditorBuffer } from "./useBuffer";
 
 type Choice = "theirs" | "mine" | "both";
 

@@ -1,9 +1,9 @@
 import { useEffect, useMemo } from "react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { formatAddress, type ConfigAddress } from "../../api/keys";
-import { recordVisit } from "../../api/recent";
-import { ConfigLoader } from "./Config";
+import { formatAddress, type ConfigAddress } from "../../api/address";
+import { recordVisit } from "../../api/recentConfigs";
+import { ConfigLoader } from "./ConfigLoader";
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 

@@ -1,17 +1,17 @@
 import { lazy, Suspense } from "react";
 import { Loader } from "@mantine/core";
 
-import type { ConfigAddress } from "../../api/keys";
+import type { ConfigAddress } from "../../api/address";
 import { notifyError } from "../../components/notify";
 import type { Format, Problem } from "../../editor/types";
-import type { PublishOutcome } from "./changes";
-import type { Release } from "./data";
+import type { PublishOutcome } from "./mutations";
+import type { Release } from "./queries";
 import { DeletePanel } from "./DeletePanel";
 import { PublishPanel } from "./PublishPanel";
-import { RollbackPanel } from "./RollBackPanel";
-import { RemoteChangePanel } from "./TheirsPanel";
+import { RollbackPanel } from "./RollbackPanel";
+import { RemoteChangePanel } from "./RemoteChangePanel";
 import type { usePanel } from "./usePanel";
-import type { EditorBuffer } from "./useSheet";
+import type { EditorBuffer } from "./useBuffer";
 
 const MergePanel = lazy(() => import("./MergePanel"));
 

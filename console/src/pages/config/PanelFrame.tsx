@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { CloseButton, Group, Stack, Title } from "@mantine/core";
 
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import classes from "./Workspace.module.css";
 
 // As the `ref` of a panel. On small screens it opens below the editor, outside of the window.

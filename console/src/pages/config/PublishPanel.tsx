@@ -6,23 +6,23 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { createChangeRequest } from "../../api/changeRequests";
 import { isConflict } from "../../api/errors";
-import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/keys";
+import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/address";
 import { useStore } from "../../api/store";
 import { offlineSince } from "../../api/transport";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { StepsNotice, useAnnounceRollout } from "../../components/gray/rollouts";
-import { usePublishMode } from "../../components/useWays";
-import { Diff } from "../../editor/Difference";
+import { usePublishMode } from "../../components/usePublishMode";
+import { Diff } from "../../editor/Diff";
 import type { Format, Problem } from "../../editor/types";
 import { useMessages } from "../../i18n";
-import { discardDraft, publishDraft, publishText, type PublishOutcome } from "./changes";
-import { setCachedDraft, type Release } from "./data";
+import { discardDraft, publishDraft, publishText, type PublishOutcome } from "./mutations";
+import { setCachedDraft, type Release } from "./queries";
 import { PanelFrame } from "./PanelFrame";
-import { ProblemList } from "./Problems";
-import { InstanceCount } from "./Readers";
-import { messages } from "./texts";
-import type { EditorBuffer } from "./useSheet";
+import { ProblemList } from "./ProblemList";
+import { InstanceCount } from "./InstanceStatus";
+import { messages } from "./messages";
+import type { EditorBuffer } from "./useBuffer";
 
 interface Props {
   address: ConfigAddress;

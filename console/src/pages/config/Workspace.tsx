@@ -5,8 +5,8 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { grayQuery } from "../../api/gray";
-import { formatAddress, configScope, type ConfigAddress } from "../../api/keys";
-import { environmentsQuery, useCan } from "../../api/rights";
+import { formatAddress, configScope, type ConfigAddress } from "../../api/address";
+import { environmentsQuery, useCan } from "../../api/authorization";
 import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
 import { InstanceTable } from "../../components/InstanceTable";
@@ -14,34 +14,34 @@ import { notifyError, notifyWarning } from "../../components/notify";
 import { Editor } from "../../editor/Editor";
 import type { Cursor, Format } from "../../editor/types";
 import { useMessages } from "../../i18n";
-import { ConfigActions } from "./Actions";
-import { publishText, type PublishOutcome } from "./changes";
-import { draftQuery, latestReleaseQuery, releaseQuery, type Release } from "./data";
+import { ConfigActions } from "./ConfigActions";
+import { publishText, type PublishOutcome } from "./mutations";
+import { draftQuery, latestReleaseQuery, releaseQuery, type Release } from "./queries";
 import { DraftBar } from "./DraftBar";
 import { placeholders, detectFormat } from "./formats";
-import { ConfigLayout } from "./Frame";
+import { ConfigLayout } from "./ConfigLayout";
 import { History } from "./History";
 import { Notices } from "./Notices";
-import type { InitialBuffer } from "./open";
+import type { InitialBuffer } from "./initialBuffer";
 import { Panel } from "./Panel";
-import { ProblemList } from "./Problems";
-import { getSavedText } from "./sheet";
+import { ProblemList } from "./ProblemList";
+import { getSavedText } from "./buffer";
 import { supportsTableView } from "./table/entries";
 import { KeyTable } from "./table/KeyTable";
-import { messages } from "./texts";
-import { useValidation } from "./useCheck";
+import { messages } from "./messages";
+import { useValidation } from "./useValidation";
 import { useDraft } from "./useDraft";
-import { useRemoteChanges } from "./useFollowing";
+import { useRemoteChanges } from "./useRemoteChanges";
 import { usePanel } from "./usePanel";
-import { useBuffer } from "./useSheet";
+import { useBuffer } from "./useBuffer";
 import { cursorAt, explainSearchParams, findValueAtCursor, type ValueTarget } from "./values/target";
-import { messages as valueMessages } from "./values/texts";
+import { messages as valueMessages } from "./values/messages";
 import { useBlame } from "./values/useBlame";
 import { PlaintextSecretsWarning, ValueBar } from "./values/ValueBar";
 import classes from "./Workspace.module.css";
 
 const SchemaTab = lazy(() => import("./schema/SchemaTab"));
-const EncryptDialog = lazy(() => import("./values/SealDialog"));
+const EncryptDialog = lazy(() => import("./values/EncryptDialog"));
 const GrayReleases = lazy(() => import("./gray/GrayReleases"));
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
@@ -113,7 +113,7 @@ export function Workspace({ address, latest, opened }: Props) {
 
   // What publishing needs is here before the node that it comes from may be away.
   useEffect(() => {
-    void Promise.all([import("../../editor/difference/DifferenceView"), import("./MergePanel")]).catch(() => undefined);
+    void Promise.all([import("../../editor/diff/DiffView"), import("./MergePanel")]).catch(() => undefined);
   }, []);
 
   // Another person's draft is looked at before it is replaced.

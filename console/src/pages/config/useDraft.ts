@@ -1,16 +1,16 @@
 import { useCallback } from "react";
 import { useQueryClient } from "@tanstack/react-query";
 
-import type { ConfigAddress } from "../../api/keys";
+import type { ConfigAddress } from "../../api/address";
 import { useUser } from "../../api/session";
 import { notifySuccess } from "../../components/notify";
 import type { Format } from "../../editor/types";
 import { useMessages } from "../../i18n";
-import { discardDraft, saveDraft } from "./changes";
-import { setCachedDraft } from "./data";
-import { getSavedText } from "./sheet";
-import { messages } from "./texts";
-import type { EditorBuffer } from "./useSheet";
+import { discardDraft, saveDraft } from "./mutations";
+import { setCachedDraft } from "./queries";
+import { getSavedText } from "./buffer";
+import { messages } from "./messages";
+import type { EditorBuffer } from "./useBuffer";
 
 // Saving replaces only the draft that the text continues. `replacedRevision` names another one that the user has looked at.
 export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: Format) {

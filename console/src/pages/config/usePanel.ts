@@ -1,14 +1,14 @@
 import { useCallback, useState } from "react";
 import { useQueryClient } from "@tanstack/react-query";
 
-import type { ConfigAddress } from "../../api/keys";
+import type { ConfigAddress } from "../../api/address";
 import { notifySuccess, notifyError } from "../../components/notify";
 import { useMessages } from "../../i18n";
-import type { Release } from "./data";
-import { formatRemoteChange } from "./names";
-import { loadMergeInput, type MergeInput, type RemoteChange } from "./takeOver";
-import { messages } from "./texts";
-import type { EditorBuffer } from "./useSheet";
+import type { Release } from "./queries";
+import { formatRemoteChange } from "./formatRemoteChange";
+import { loadMergeInput, type MergeInput, type RemoteChange } from "./remoteChange";
+import { messages } from "./messages";
+import type { EditorBuffer } from "./useBuffer";
 
 export type PanelState =
   | { name: "publish" | "roll-back" | "delete" }

@@ -3,9 +3,9 @@ import { IconPercentage } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 
 import { allGrayQuery, groupGrayReleases } from "../../api/gray";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { GrayRows } from "../../components/gray/RunningGrayReleases";
-import { messages } from "../../components/gray/texts";
+import { messages } from "../../components/gray/messages";
 import { Page } from "../../components/Page";
 import { useMessages } from "../../i18n";
 

@@ -3,14 +3,14 @@ import { IconCircleCheck } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { countStates, isComplete, isUnhealthy, uniqueProcesses, useInstances, type Instance } from "../../api/instances";
-import { parseAddress } from "../../api/keys";
-import { ErrorAlert } from "../../components/Failure";
-import { StateSummary } from "../../components/instances/States";
+import { parseAddress } from "../../api/address";
+import { ErrorAlert } from "../../components/ErrorAlert";
+import { StateSummary } from "../../components/instances/StateSummary";
 import { IncompleteListAlerts, InstanceRows, NoInstances } from "../../components/InstanceTable";
 import { Page } from "../../components/Page";
-import { ScopeFilter } from "../../components/PlaceFilter";
+import { ScopeFilter } from "../../components/ScopeFilter";
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 const route = getRouteApi("/instances");
 

@@ -5,8 +5,8 @@ import { useStore } from "../../api/store";
 import { getLanguage, languages, setLanguage, useMessages, type Language } from "../../i18n";
 import classes from "./Login.module.css";
 import { LoginForm } from "./LoginForm";
-import { messages } from "./texts";
-import { consoleBasePath } from "../../api/root";
+import { messages } from "./messages";
+import { consoleBasePath } from "../../api/basePath";
 
 export function Login() {
   const t = useMessages(messages);

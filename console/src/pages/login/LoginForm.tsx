@@ -5,8 +5,8 @@ import { formatError } from "../../api/errors";
 import { logIn, session } from "../../api/session";
 import { useStore } from "../../api/store";
 import { useMessages } from "../../i18n";
-import { messages } from "./texts";
-import { basePath } from "../../api/root";
+import { messages } from "./messages";
+import { basePath } from "../../api/basePath";
 
 const ssoErrors = ["refused", "unavailable", "expired", "failed", "second_factor"] as const;
 

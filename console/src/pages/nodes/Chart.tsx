@@ -5,9 +5,9 @@ import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 
 import { getLanguage, useMessages } from "../../i18n";
-import { formatClockTime, formatMetric, summarize, type Metric, type RecentMetrics } from "./figures";
+import { formatClockTime, formatMetric, summarize, type Metric, type RecentMetrics } from "./metrics";
 import classes from "./Nodes.module.css";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 const height = 130;
 const resolveColor = (name: string, isDark: boolean) =>

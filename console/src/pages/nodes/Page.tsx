@@ -3,19 +3,19 @@ import { Button, Skeleton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconPlus } from "@tabler/icons-react";
 
-import { useCanEverywhere } from "../../api/rights";
-import { ErrorAlert } from "../../components/Failure";
+import { useCanEverywhere } from "../../api/authorization";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { Page as Frame } from "../../components/Page";
 import { useMessages } from "../../i18n";
-import { AddNodeDialog } from "./AddNode";
-import { StorageCards } from "./Copies";
-import { EncryptionCard } from "./Encryption";
-import { nodeName } from "./group";
-import { MetricsPanel } from "./LastHour";
-import { MemberTable } from "./Members";
+import { AddNodeDialog } from "./AddNodeDialog";
+import { StorageCards } from "./StorageCards";
+import { EncryptionCard } from "./EncryptionCard";
+import { nodeName } from "./clusterHealth";
+import { MetricsPanel } from "./MetricsPanel";
+import { MemberTable } from "./MemberTable";
 import { clusterQuery } from "./queries";
-import { HealthSummary } from "./Summary";
-import { messages } from "./texts";
+import { HealthSummary } from "./HealthSummary";
+import { messages } from "./messages";
 
 export default function Page() {
   const t = useMessages(messages);

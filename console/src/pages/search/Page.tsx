@@ -6,18 +6,18 @@ import { IconClockExclamation, IconDownload, IconSearch, IconSearchOff } from "@
 import { getRouteApi } from "@tanstack/react-router";
 
 import { ApiError } from "../../api/errors";
-import { formatAddress } from "../../api/keys";
-import { progressiveQuery } from "../../api/longQuery";
-import { applicationsQuery, environmentsQuery } from "../../api/rights";
+import { formatAddress } from "../../api/address";
+import { progressiveQuery } from "../../api/progressiveQuery";
+import { applicationsQuery, environmentsQuery } from "../../api/authorization";
 import { searchConfigs, maxLinesPerConfig, parseSearchQuery, tokenizeQuery, type SearchScope, type SearchResult } from "../../api/search";
-import { ErrorAlert } from "../../components/Failure";
+import { ErrorAlert } from "../../components/ErrorAlert";
 import { AnchorLink } from "../../components/links";
-import { ScanProgress } from "../../components/More";
+import { ScanProgress } from "../../components/Pagination";
 import { Page } from "../../components/Page";
-import { ScopeFilter } from "../../components/PlaceFilter";
+import { ScopeFilter } from "../../components/ScopeFilter";
 import { useMessages } from "../../i18n";
-import { SearchResults, exportHits } from "./Results";
-import { messages } from "./texts";
+import { SearchResults, exportHits } from "./SearchResults";
+import { messages } from "./messages";
 
 const route = getRouteApi("/search");
 

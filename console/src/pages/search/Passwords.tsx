@@ -2,15 +2,15 @@ import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { progressiveQuery } from "../../api/longQuery";
+import { progressiveQuery } from "../../api/progressiveQuery";
 import { searchConfigs, type SearchResult } from "../../api/search";
-import { ErrorAlert } from "../../components/Failure";
-import { ScanProgress } from "../../components/More";
+import { ErrorAlert } from "../../components/ErrorAlert";
+import { ScanProgress } from "../../components/Pagination";
 import { Page } from "../../components/Page";
-import { ScopeFilter } from "../../components/PlaceFilter";
+import { ScopeFilter } from "../../components/ScopeFilter";
 import { useMessages } from "../../i18n";
-import { SearchResults } from "./Results";
-import { messages } from "./texts";
+import { SearchResults } from "./SearchResults";
+import { messages } from "./messages";
 
 const route = getRouteApi("/passwords");
 

@@ -1,11 +1,11 @@
 import { lazy } from "react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { useCan, useCanEverywhere } from "../../api/rights";
+import { useCan, useCanEverywhere } from "../../api/authorization";
 import { TabbedPage } from "../../components/TabbedPage";
 import { useMessages } from "../../i18n";
 import Environments from "./environments/Environments";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 const route = getRouteApi("/settings");
 

@@ -5,14 +5,14 @@ import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { api, unwrap, type Schemas } from "../../../api/client";
-import { useCanEverywhere } from "../../../api/rights";
+import { useCanEverywhere } from "../../../api/authorization";
 import { teamsQuery } from "../../../api/teams";
 import { DataTable, type Column } from "../../../components/DataTable";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { TeamDetails } from "./Team";
-import { messages } from "./texts";
+import { TeamDetails } from "./TeamDetails";
+import { messages } from "./messages";
 
 const route = getRouteApi("/access");
 

@@ -5,7 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { IconDots, IconHistory, IconLock, IconLockOpen, IconPassword, IconTrash } from "@tabler/icons-react";
 
 import { api, unwrap, type Schemas } from "../../../api/client";
-import { useCan, useCanEverywhere } from "../../../api/rights";
+import { useCan, useCanEverywhere } from "../../../api/authorization";
 import { useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
@@ -13,7 +13,7 @@ import { useNotifyDependents } from "../../../components/dependents";
 import { notifySuccess, notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
 import { generatePassword } from "./password";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 type User = Schemas["User"];
 

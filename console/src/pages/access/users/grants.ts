@@ -2,7 +2,7 @@ import { api, unwrap, type Schemas } from "../../../api/client";
 import { useApplicationLabel } from "../../../components/ApplicationName";
 import { useMessages } from "../../../i18n";
 import { roleMessages } from "../roles";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 export type Grant = Schemas["Grant"];
 

@@ -15,21 +15,21 @@ import {
 import { getRouteApi } from "@tanstack/react-router";
 
 import { encodePath } from "../../../api/client";
-import { useCan } from "../../../api/rights";
+import { useCan } from "../../../api/authorization";
 import { MenuLink } from "../../../components/links";
 import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
-import type { ConfigMatrix } from "./useMatrix";
-import { basePath } from "../../../api/root";
+import { messages } from "./messages";
+import type { ConfigMatrix } from "./useConfigMatrix";
+import { basePath } from "../../../api/basePath";
 
 const route = getRouteApi("/apps/$app");
 
-const PointInTimeRollbackDialog = lazy(() => import("../../../rollback/BackToTime"));
-const DeleteApplicationDialog = lazy(() => import("./DeleteApplication"));
-const ImportDialog = lazy(() => import("../../../import/Import"));
-const NewConfigDialog = lazy(() => import("./NewConfig"));
-const PublishDraftsDialog = lazy(() => import("./PublishDrafts"));
-const PromoteDialog = lazy(() => import("../../../promote/Promote"));
+const PointInTimeRollbackDialog = lazy(() => import("../../../rollback/PointInTimeRollbackDialog"));
+const DeleteApplicationDialog = lazy(() => import("./DeleteApplicationDialog"));
+const ImportDialog = lazy(() => import("../../../import/ImportDialog"));
+const NewConfigDialog = lazy(() => import("./NewConfigDialog"));
+const PublishDraftsDialog = lazy(() => import("./PublishDraftsDialog"));
+const PromoteDialog = lazy(() => import("../../../promote/PromoteDialog"));
 
 // What can be done with the configs as a whole; beside the page's title.
 export function ConfigActions({ app, matrix }: { app: string; matrix: ConfigMatrix }) {

@@ -1,6 +1,6 @@
 // The configs of an application as rows, its environments as columns.
 import type { Schemas } from "../../../api/client";
-import { parseAddress } from "../../../api/keys";
+import { parseAddress } from "../../../api/address";
 
 export type Config = Schemas["Config"];
 export type Draft = Schemas["Draft"];

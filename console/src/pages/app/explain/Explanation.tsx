@@ -3,14 +3,14 @@ import { Alert, Badge, Button, Group, Paper, Stack, Text, Title } from "@mantine
 import { IconAlertTriangle, IconEye, IconLock } from "@tabler/icons-react";
 
 import type { Schemas } from "../../../api/client";
-import { parseAddress } from "../../../api/keys";
-import { useCan } from "../../../api/rights";
+import { parseAddress } from "../../../api/address";
+import { useCan } from "../../../api/authorization";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { LastChange } from "../../../components/LastChange";
 import { AnchorLink, ConfigLink } from "../../../components/links";
 import { useMessages } from "../../../i18n";
-import classes from "./Explain.module.css";
-import { messages } from "./texts";
+import classes from "./ExplainTab.module.css";
+import { messages } from "./messages";
 
 type Source = Schemas["KeySource"];
 

@@ -1,16 +1,16 @@
 import { IconArrowsDiff, IconGitPullRequest, IconPencil, IconPlus } from "@tabler/icons-react";
 
 import type { GrayRelease } from "../../../api/gray";
-import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/keys";
-import { consoleBasePath } from "../../../api/root";
+import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/address";
+import { consoleBasePath } from "../../../api/basePath";
 import { listSteps } from "../../../components/gray/progress";
-import { useGrayFormatters } from "../../../components/gray/words";
-import { RelativeTime } from "../../../components/Time";
+import { useGrayFormatters } from "../../../components/gray/formatters";
+import { RelativeTime } from "../../../components/RelativeTime";
 import { useMessages } from "../../../i18n";
 import { getLayers, type ConfigSlot } from "./groups";
 import { compareHref, configHref } from "./plainLinks";
-import { messages } from "./texts";
-import type { PendingChanges } from "./useMarks";
+import { messages } from "./messages";
+import type { PendingChanges } from "./usePendingChanges";
 import classes from "./Values.module.css";
 
 function GrayLink({ gray }: { gray: GrayRelease }) {

@@ -2,21 +2,21 @@ import { useState, type ReactNode } from "react";
 import { ActionIcon, Button, Skeleton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconLock } from "@tabler/icons-react";
 
-import { parseAddress, configScope } from "../../../api/keys";
-import { useCan } from "../../../api/rights";
+import { parseAddress, configScope } from "../../../api/address";
+import { useCan } from "../../../api/authorization";
 import { useUser } from "../../../api/session";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
-import { withWordBreaks } from "./breakable";
+import { withWordBreaks } from "./withWordBreaks";
 import { ConfigCell } from "./ConfigCell";
 import { hasKeys } from "./document";
 import type { ValueEdit } from "./edits";
 import { getContents, isLarge, isSecret, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";
 import { configHref } from "./plainLinks";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import type { KeyRowsResult } from "./useKeyRows";
-import type { PendingChanges } from "./useMarks";
+import type { PendingChanges } from "./usePendingChanges";
 import { ValueCell } from "./ValueCell";
 import classes from "./Values.module.css";
 

@@ -2,15 +2,15 @@ import { useState } from "react";
 import { ActionIcon } from "@mantine/core";
 import { IconCheck, IconEqualNot, IconX } from "@tabler/icons-react";
 
-import { parseAddress } from "../../../api/keys";
-import { TextWithEncryptedChips } from "../../../components/SealedText";
+import { parseAddress } from "../../../api/address";
+import { TextWithEncryptedChips } from "../../../components/TextWithEncryptedChips";
 import type { Translator } from "../../../i18n";
-import { withWordBreaks } from "./breakable";
+import { withWordBreaks } from "./withWordBreaks";
 import { canAddKey, needsQuotes, type Value } from "./document";
 import { cellId, focusCell, setPendingValue, usePendingValue, type ValueEdit, type EditTarget } from "./edits";
 import { hasEncryptedValue, type KeyCell, type KeyRow } from "./keyRows";
 import { configHref } from "./plainLinks";
-import type { messages } from "./texts";
+import type { messages } from "./messages";
 import classes from "./Values.module.css";
 
 interface Props {

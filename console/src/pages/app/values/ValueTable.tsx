@@ -3,7 +3,7 @@ import { Alert, Button, Checkbox, EmptyState, Group as Line, Text } from "@manti
 import { IconSearch } from "@tabler/icons-react";
 
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { FreezeIndicator } from "../../../components/FreezeMark";
+import { FreezeIndicator } from "../../../components/FreezeIndicator";
 import { AnchorLink } from "../../../components/links";
 import { useMessages } from "../../../i18n";
 import { rowId } from "../configs/matrix";
@@ -13,12 +13,12 @@ import { focusCell, type ValueEdit } from "./edits";
 import { createFilter, type Filter } from "./filter";
 import { isLarge, isProfileConfig, isOptional, type ConfigGroup } from "./groups";
 import { useLinkClickHandler } from "./plainLinks";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import { useKeyRows } from "./useKeyRows";
-import { usePendingChanges } from "./useMarks";
+import { usePendingChanges } from "./usePendingChanges";
 import classes from "./Values.module.css";
 
-const ReviewEditDialog = lazy(() => import("./ReviewEdit"));
+const ReviewEditDialog = lazy(() => import("./ReviewEditDialog"));
 
 interface Props extends Filter {
   app: string;

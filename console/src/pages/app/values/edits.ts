@@ -2,7 +2,7 @@
 // They stay in memory only: a value can be a password, and must not outlast the login.
 import { useSyncExternalStore } from "react";
 
-import { formatAddress, type ConfigAddress } from "../../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../../api/address";
 import { createStore } from "../../../api/store";
 import type { Format } from "../../../editor/types";
 import type { Config } from "../configs/matrix";

@@ -1,7 +1,7 @@
 // Which configs and keys the filters leave.
 import { isIdentical, getLayers, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";
-import type { PendingChanges } from "./useMarks";
+import type { PendingChanges } from "./usePendingChanges";
 
 export interface Filter {
   text: string; // in lower case

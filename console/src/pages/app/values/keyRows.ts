@@ -1,5 +1,5 @@
 // The keys of a config as rows, with the value that each environment has, and the values that are on their way.
-import { encryptedValuePattern } from "../../../api/sealed";
+import { encryptedValuePattern } from "../../../api/encryption";
 import { isSameValue, type KeyName, type Value, type Values } from "./document";
 
 export type Origin = "own" | "default" | "shared";

@@ -4,8 +4,8 @@ import type { MouseEvent } from "react";
 import { useRouter } from "@tanstack/react-router";
 
 import { encodePath } from "../../../api/client";
-import { formatAddress, type ConfigAddress } from "../../../api/keys";
-import { consoleBasePath } from "../../../api/root";
+import { formatAddress, type ConfigAddress } from "../../../api/address";
+import { consoleBasePath } from "../../../api/basePath";
 
 export const configHref = ({ env, app, cluster, name }: ConfigAddress) =>
   `${consoleBasePath}apps/${[app, env, cluster].map(encodeURIComponent).join("/")}/${encodePath(name)}`;

@@ -4,14 +4,14 @@ import { keepPreviousData, useQuery, type QueryClient } from "@tanstack/react-qu
 import { api, unwrap } from "../../../api/client";
 import { isNotFound } from "../../../api/errors";
 import type { GrayRelease } from "../../../api/gray";
-import { parseAddress, configScope } from "../../../api/keys";
-import { useCan } from "../../../api/rights";
-import { recordRevision, readDraft, releaseQuery } from "../../config/data";
+import { parseAddress, configScope } from "../../../api/address";
+import { useCan } from "../../../api/authorization";
+import { recordRevision, readDraft, releaseQuery } from "../../config/queries";
 import type { Config, Draft } from "../configs/matrix";
 import { hasKeys, parseValues, type Values } from "./document";
 import { isSecret, getLayers, type ConfigGroup, type ConfigSlot } from "./groups";
 import { buildKeyRows, type Column, type KeyRow, type Layer } from "./keyRows";
-import type { PendingChanges } from "./useMarks";
+import type { PendingChanges } from "./usePendingChanges";
 
 export interface KeyRowsResult {
   rows: KeyRow[];

@@ -1,8 +1,8 @@
 // Loads and removes the example, with the ordinary requests and the permissions of the user.
 import { openRequestsQuery } from "../../../api/changeRequests";
 import { api, unwrap, fetchAllPages } from "../../../api/client";
-import { parseAddress } from "../../../api/keys";
-import { applicationsQuery, environmentsQuery } from "../../../api/rights";
+import { parseAddress } from "../../../api/address";
+import { applicationsQuery, environmentsQuery } from "../../../api/authorization";
 import { configsQuery, draftsQuery } from "../../app/configs/queries";
 import { applications, environments, isExampleApplication, steps } from "./definition";
 

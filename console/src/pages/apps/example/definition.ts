@@ -2,7 +2,7 @@
 import definition from "../../../../../examples/petclinic/example.json?raw";
 
 import type { Schemas } from "../../../api/client";
-import { parseAddress } from "../../../api/keys";
+import { parseAddress } from "../../../api/address";
 
 export interface Step {
   demo_only?: boolean;

@@ -1,4 +1,4 @@
-import { useCanEverywhere } from "../../../api/rights";
+import { useCanEverywhere } from "../../../api/authorization";
 
 // Whether the user may send all requests that load and remove the example.
 export function useCanUseExample(): boolean {

@@ -3,12 +3,12 @@ import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { abandonGray, awaitsPromotion, isRollout, pauseGray, promoteGray, putGray, type GrayRelease } from "../../../api/gray";
-import { qualifiedConfigName, parseAddress } from "../../../api/keys";
-import { usePublishRules } from "../../../api/rules";
+import { qualifiedConfigName, parseAddress } from "../../../api/address";
+import { usePublishRules } from "../../../api/publishRules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifySuccess, notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // Pause, abandon and promote. They also apply to the other gray releases of its group.
 export function GrayActions({ gray, withPromote = true }: { gray: GrayRelease; withPromote?: boolean }) {

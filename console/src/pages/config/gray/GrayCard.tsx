@@ -3,16 +3,16 @@ import { Button, Group, Paper, Skeleton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { grayTextQuery, isRollout, type GrayRelease } from "../../../api/gray";
-import { parseAddress } from "../../../api/keys";
-import { ErrorAlert } from "../../../components/Failure";
-import { GrayProgress } from "../../../components/gray/Picture";
-import { Diff } from "../../../editor/Difference";
+import { parseAddress } from "../../../api/address";
+import { ErrorAlert } from "../../../components/ErrorAlert";
+import { GrayProgress } from "../../../components/gray/GrayProgress";
+import { Diff } from "../../../editor/Diff";
 import { useMessages } from "../../../i18n";
-import { releaseQuery, type Release } from "../data";
+import { releaseQuery, type Release } from "../queries";
 import { GrayActions } from "./GrayActions";
 import GrayForm from "./GrayForm";
 import { GraySummary } from "./GraySummary";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // The published text and the gray one.
 function GrayDiff({ gray, latest }: { gray: GrayRelease; latest: Release }) {

@@ -6,17 +6,17 @@ import defaultSteps from "virtual:default-steps";
 
 import { createChangeRequest } from "../../../api/changeRequests";
 import { putGray, type GrayRelease } from "../../../api/gray";
-import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../../api/keys";
-import { useCan } from "../../../api/rights";
-import { usePublishRules } from "../../../api/rules";
-import { ErrorAlert } from "../../../components/Failure";
+import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../../api/address";
+import { useCan } from "../../../api/authorization";
+import { usePublishRules } from "../../../api/publishRules";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
 import { hasSteps, toRuleForm, toChange, withoutSteps } from "./rule";
 import { RuleFields } from "./RuleFields";
 import { StepFields } from "./StepFields";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 interface Props {
   address: ConfigAddress;

@@ -3,15 +3,15 @@ import { useQuery } from "@tanstack/react-query";
 import { IconPercentage, IconPlus } from "@tabler/icons-react";
 
 import { grayQuery } from "../../../api/gray";
-import type { ConfigAddress } from "../../../api/keys";
-import { ErrorAlert } from "../../../components/Failure";
+import type { ConfigAddress } from "../../../api/address";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import type { Format } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
-import type { Release } from "../data";
-import { PromotedAlert } from "../Outcome";
+import type { Release } from "../queries";
+import { PromotedAlert } from "../OutcomeAlerts";
 import { GrayCard } from "./GrayCard";
 import GrayForm from "./GrayForm";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 interface Props {
   address: ConfigAddress;

@@ -1,12 +1,12 @@
 import { Badge, Group, Text } from "@mantine/core";
 
 import type { GrayRelease } from "../../../api/gray";
-import { parseAddress } from "../../../api/keys";
-import { useGrayFormatters } from "../../../components/gray/words";
+import { parseAddress } from "../../../api/address";
+import { useGrayFormatters } from "../../../components/gray/formatters";
 import { ConfigLink } from "../../../components/links";
-import { RelativeTime } from "../../../components/Time";
+import { RelativeTime } from "../../../components/RelativeTime";
 import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 const Values = ({ values }: { values: string[] }) =>
   values.map((value) => (

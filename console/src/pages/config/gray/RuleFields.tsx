@@ -1,13 +1,13 @@
 import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
 
 import { useInstanceCounts } from "../../../api/instances";
-import { parseAddress } from "../../../api/keys";
+import { parseAddress } from "../../../api/address";
 import { useSharedApplication } from "../../../api/session";
 import { useMessages } from "../../../i18n";
 import { hasSteps, effectivePercent, type RuleForm } from "./rule";
-import { InstanceSelection, type Subject } from "./Selection";
+import { InstanceSelection, type Subject } from "./InstanceSelection";
 import { fieldOrder } from "./StepFields";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 interface Props extends Subject {
   rule: RuleForm;

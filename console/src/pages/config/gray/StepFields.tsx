@@ -2,7 +2,7 @@ import { Group, NativeSelect, NumberInput, SimpleGrid, Stack, Switch, TagsInput,
 
 import { useMessages } from "../../../i18n";
 import { hasSteps, canChooseFirst, type RuleForm, type StepsForm } from "./rule";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 export function StepFields({ rule, onChange }: { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
   const t = useMessages(messages);

@@ -1,7 +1,7 @@
 // Converts between the fields of the form and the rule and the steps in the API. It imports only types, so that a test
 // needs no browser.
 import type { GrayRelease, GrayChange } from "../../../api/gray";
-import type { RequiredSteps } from "../../../api/rules";
+import type { RequiredSteps } from "../../../api/publishRules";
 
 export interface StepsForm {
   isOn: boolean | undefined; // absent: the user has not chosen

@@ -2,15 +2,15 @@ import { Loader } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { grayTextQuery } from "../../../api/gray";
-import { formatAddress, type ConfigAddress } from "../../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../../api/address";
 import { useRevealed } from "../../../api/revealed";
-import { ErrorAlert } from "../../../components/Failure";
-import { Diff } from "../../../editor/Difference";
+import { ErrorAlert } from "../../../components/ErrorAlert";
+import { Diff } from "../../../editor/Diff";
 import { useMessages } from "../../../i18n";
-import { releaseQuery, type Release } from "../data";
-import { SecretPlaceholder } from "../Masked";
-import type { GrayHistoryEntry } from "./data";
-import { messages } from "./texts";
+import { releaseQuery, type Release } from "../queries";
+import { SecretPlaceholder } from "../SecretPlaceholder";
+import type { GrayHistoryEntry } from "./queries";
+import { messages } from "./messages";
 
 interface Props {
   address: ConfigAddress;

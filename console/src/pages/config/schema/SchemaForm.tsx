@@ -3,15 +3,15 @@ import { Alert, Box, Button, Group, List, Stack, Text, TextInput } from "@mantin
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { formatError } from "../../../api/errors";
-import { parseAddress, type ConfigAddress } from "../../../api/keys";
+import { parseAddress, type ConfigAddress } from "../../../api/address";
 import { inferSchema, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { ConfigLink } from "../../../components/links";
 import { notifyWarning } from "../../../components/notify";
 import { Editor } from "../../../editor/Editor";
 import type { EditorHandle } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 // Which published configs would not satisfy it, and where.
 function ValidationSummary({ checked: { checked, unsatisfied, configs } }: { checked: SavedSchema }) {

@@ -3,17 +3,17 @@ import { Button, EmptyState, Group, Loader, Paper, Stack, Text } from "@mantine/
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { IconPlus, IconRuler2 } from "@tabler/icons-react";
 
-import type { ConfigAddress } from "../../../api/keys";
+import type { ConfigAddress } from "../../../api/address";
 import { deleteSchema, matchesPattern, schemasQuery, schemaTextQuery, type SchemaInfo } from "../../../api/schemas";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyError } from "../../../components/notify";
-import { RelativeTime } from "../../../components/Time";
+import { RelativeTime } from "../../../components/RelativeTime";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
 import { useMessages } from "../../../i18n";
 import { SchemaForm } from "./SchemaForm";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 function Schema({ address, schema, canChange }: { address: ConfigAddress; schema: SchemaInfo; canChange: boolean }) {
   const t = useMessages(messages);

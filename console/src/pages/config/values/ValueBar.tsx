@@ -2,10 +2,10 @@ import { Button, Group, Text } from "@mantine/core";
 import { IconHelpCircle, IconLock, IconLockOpen, IconUserSearch } from "@tabler/icons-react";
 
 import type { Schemas } from "../../../api/client";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { LastChange } from "../../../components/LastChange";
 import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
+import { messages } from "./messages";
 import type { useBlame } from "./useBlame";
 
 const styleProps = { size: "compact-sm", variant: "subtle", color: "gray" } as const;

@@ -1,8 +1,8 @@
 // The value that is to be encrypted, revealed or explained.
-import type { ConfigAddress } from "../../../api/keys";
-import { encryptedValuePattern } from "../../../api/sealed";
+import type { ConfigAddress } from "../../../api/address";
+import { encryptedValuePattern } from "../../../api/encryption";
 import type { Cursor, Format } from "../../../editor/types";
-import { findValueRange } from "../../../editor/valueInLine";
+import { findValueRange } from "../../../editor/findValueRange";
 import { parseEntries, supportsTableView } from "../table/entries";
 import type { Entry } from "../table/entry";
 

@@ -3,11 +3,11 @@ import { useMediaQuery } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 
 import { api, unwrap } from "../../../api/client";
-import { formatAddress, type ConfigAddress } from "../../../api/keys";
+import { formatAddress, type ConfigAddress } from "../../../api/address";
 import { changeAuthor, type LastChangeInfo } from "../../../components/LastChange";
-import { formatDate } from "../../../components/Time";
+import { formatDate } from "../../../components/RelativeTime";
 import type { BlameData } from "../../../editor/types";
-import type { BaseRelease } from "../open";
+import type { BaseRelease } from "../initialBuffer";
 
 function formatLabel(change: LastChangeInfo, isMobile: boolean) {
   if (change.unknown || !change.time) return `≤ ${change.release}`;

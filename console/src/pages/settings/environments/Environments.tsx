@@ -16,20 +16,20 @@ import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
 import { api, unwrap, fetchAllPages, type Schemas } from "../../../api/client";
 import { dependsOn } from "../../../api/dependencies";
-import { environmentsQuery, useCanEverywhere } from "../../../api/rights";
+import { environmentsQuery, useCanEverywhere } from "../../../api/authorization";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { environmentColor } from "../../../components/environmentColor";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { updateEnvironment } from "./change";
-import { CopyEnvironmentDialog } from "./Copy";
-import { FreezeEditor } from "./Freezes";
+import { updateEnvironment } from "./mutations";
+import { CopyEnvironmentDialog } from "./CopyEnvironmentDialog";
+import { FreezeEditor } from "./FreezeEditor";
 import { RequiredSteps } from "./RequiredSteps";
 import { ApprovalsSelect, RefuseWarningsSwitch } from "./Rules";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 type Environment = Schemas["Environment"];
 

@@ -16,12 +16,12 @@ import {
 import { useMutation, useQuery } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
-import { applicationsQuery } from "../../../api/rights";
-import { ErrorAlert } from "../../../components/Failure";
+import { applicationsQuery } from "../../../api/authorization";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
-import { messages as grayMessages } from "../../config/gray/texts";
-import { updateEnvironment, updateRules, type RuleTarget } from "./change";
-import { messages } from "./texts";
+import { messages as grayMessages } from "../../config/gray/messages";
+import { updateEnvironment, updateRules, type RuleTarget } from "./mutations";
+import { messages } from "./messages";
 
 function Form({ environment, onClose }: { environment: RuleTarget; onClose: () => void }) {
   const t = useMessages(messages);

@@ -7,8 +7,8 @@ import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { updateEnvironment, updateRules, type RuleTarget } from "./change";
-import { messages } from "./texts";
+import { updateEnvironment, updateRules, type RuleTarget } from "./mutations";
+import { messages } from "./messages";
 
 type Environment = Schemas["Environment"];
 

@@ -16,15 +16,15 @@ import { ApplicationName } from "../../../components/ApplicationName";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifySuccess, notifyError, notifyWarning } from "../../../components/notify";
-import { OneTimeSecrets, useOneTimeSecrets } from "../../../components/ShownOnce";
-import { formatDateTime } from "../../../components/Time";
+import { OneTimeSecrets, useOneTimeSecrets } from "../../../components/OneTimeSecrets";
+import { formatDateTime } from "../../../components/RelativeTime";
 import { useMessages } from "../../../i18n";
-import { deleteSubscription, subscriptionsQuery, testSubscription, type Subscription } from "./data";
-import { DeliveryTable } from "./Deliveries";
+import { deleteSubscription, subscriptionsQuery, testSubscription, type Subscription } from "./queries";
+import { DeliveryTable } from "./DeliveryTable";
 import { SubscriptionForm } from "./SubscriptionForm";
-import { messages } from "./texts";
+import { messages } from "./messages";
 
 function Actions({ subscription: { name, form }, edit }: { subscription: Subscription; edit: () => void }) {
   const t = useMessages(messages);

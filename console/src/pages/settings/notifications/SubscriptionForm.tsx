@@ -2,9 +2,9 @@ import { useState, type FormEvent } from "react";
 import { Button, Group, Modal, MultiSelect, NativeSelect, Select, Stack, Switch, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/rights";
+import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/authorization";
 import { useApplicationOption } from "../../../components/ApplicationName";
-import { ErrorAlert } from "../../../components/Failure";
+import { ErrorAlert } from "../../../components/ErrorAlert";
 import { getLanguage, languages, useMessages } from "../../../i18n";
 import {
   events,
@@ -14,8 +14,8 @@ import {
   defaultEvents,
   type SubscriptionChange,
   type Subscription,
-} from "./data";
-import { messages } from "./texts";
+} from "./queries";
+import { messages } from "./messages";
 
 interface Props {
   subscription?: Subscription | undefined; // that is changed; absent: a new one

@@ -1,0 +1,41 @@
+// What an environment and a team ask of a change before it is published.
+import { useQuery } from "@tanstack/react-query";
+
+import type { Schemas } from "./client";
+import { environmentsQuery } from "./authorization";
+
+export type RequiredSteps = NonNullable<Schemas["Environment"]["steps"]>;
+
+export interface PublishRules {
+  approvals: number; // of others, in a change request
+  frozenUntil: string | undefined; // no ordinary change before
+  freezeReason: string; // of the freeze time
+  isBlocked: boolean; // nothing is published there without a change request
+  steps: RequiredSteps | undefined; // in which each change is rolled out
+}
+
+// For a change of these applications, or of these configs as qualifiedConfigName() names them.
+// The node has added the rules of the environment to those of each team.
+export function usePublishRules(): (environment: string, ...applications: string[]) => PublishRules {
+  const environments = useQuery(environmentsQuery).data ?? [];
+  return (name, ...applications) => {
+    const environment = environments.find((environment) => environment.name === name);
+    const teams = (environment?.teams ?? []).filter((team) =>
+      applications.some((application) => team.applications.includes(application.split("/")[0] ?? "") || team.configs?.includes(application)),
+    );
+    const ruleSets = [...teams, ...(environment ? [environment] : [])];
+    const approvals = Math.max(0, ...ruleSets.map((item) => item.approvals ?? 0));
+    const frozen = ruleSets.find((item) => item.frozen_until !== undefined);
+    return {
+      approvals,
+      frozenUntil: frozen?.frozen_until,
+      freezeReason: frozen?.frozen_reason ?? "",
+      isBlocked: approvals > 0 || frozen !== undefined,
+      steps: ruleSets.find((item) => item.steps !== undefined)?.steps,
+    };
+  };
+}
+
+// Publishes without approvals and during freeze times. The history shows the reason.
+export const emergencyHeader = (reason: string | undefined) =>
+  reason === undefined ? {} : { "X-Config-Emergency": encodeURIComponent(reason) };

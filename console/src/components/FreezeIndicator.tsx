@@ -1,0 +1,33 @@
+import { Group, Tooltip } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { IconSnowflake } from "@tabler/icons-react";
+
+import { environmentsQuery } from "../api/authorization";
+import { usePublishRules } from "../api/publishRules";
+import { useMessages } from "../i18n";
+import { messages } from "./messages";
+import { formatDateTime } from "./RelativeTime";
+
+// Stands beside the name of an environment while it is in a freeze time. `subject`: an application or a config, as for
+// usePublishRules(), because its team can have more freeze times.
+export function FreezeIndicator({ environment, subject }: { environment: string; subject: string }) {
+  const t = useMessages(messages);
+  // A freeze time begins and ends without a commit.
+  useQuery({
+    ...environmentsQuery,
+    refetchInterval: ({ state }) =>
+      state.data?.some((item) => item.name === environment && (item.freezes ?? item.teams)) && 30_000,
+  });
+  const { frozenUntil, freezeReason } = usePublishRules()(environment, subject);
+  if (!frozenUntil) return null;
+  const values = { environment, time: formatDateTime(new Date(frozenUntil)), reason: freezeReason };
+  const label = t(freezeReason ? "frozen_because" : "frozen", values);
+  return (
+    <Tooltip label={label} events={{ hover: true, focus: false, touch: true }} multiline maw={300}>
+      <Group component="span" role="img" aria-label={label} gap={2} wrap="nowrap" flex="none" fz="xs">
+        <IconSnowflake size={14} />
+        {t("frozen_mark")}
+      </Group>
+    </Tooltip>
+  );
+}

@@ -1,0 +1,71 @@
+// The ways to change what is published: directly, by a change request, or in an emergency.
+import { useState } from "react";
+
+import { qualifiedConfigName, type ConfigAddress } from "../api/address";
+import { useCan } from "../api/authorization";
+import { usePublishRules } from "../api/publishRules";
+import { defineMessages, useMessages } from "../i18n";
+import { formatDateTime } from "./RelativeTime";
+
+const messages = defineMessages("ways", {
+  en: {
+    needs_approvals_one: "Changes in {{env}} need {{count}} approval.",
+    needs_approvals_other: "Changes in {{env}} need {{count}} approvals.",
+    frozen: "{{env}} is frozen until {{time}}. {{reason}}",
+    no_publishing: "You do not have permission to publish in {{env}}. Other users can review and publish your change.",
+    emergency_help:
+      "This bypasses approvals and freeze times. Your reason is recorded in the history and the audit log.",
+    open_request: "Open a change request",
+    review_first: "Request a review first",
+    publish_directly: "Publish without a review",
+    emergency: "Emergency publish",
+  },
+  zh: {
+    needs_approvals_other: "{{env}} 环境的变更需要其他 {{count}} 人批准后才能发布。",
+    frozen: "{{env}} 环境处于封网时间，{{time}} 之前不接受变更。{{reason}}",
+    no_publishing: "您没有 {{env}} 环境的发布权限，可以请其他人评审并发布您的修改。",
+    emergency_help: "紧急发布会跳过审批和封网时间，原因会显示在发布历史和审计日志中。",
+    open_request: "提交变更申请",
+    review_first: "先请他人评审",
+    publish_directly: "不经评审直接发布",
+    emergency: "紧急发布",
+  },
+});
+
+export type PublishMode = "publish" | "request" | "emergency";
+
+// What the environments of `addresses` ask for decides which way is offered first; the others are one click away.
+export function usePublishMode(addresses: readonly ConfigAddress[], canPublish: boolean, canEdit: boolean) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const getRules = usePublishRules();
+  const configNamesInEnvironment = (env: string) => addresses.filter((address) => address.env === env).map(qualifiedConfigName);
+  const rules = [...new Set(addresses.map(({ env }) => env))].map((env) => ({ env, ...getRules(env, ...configNamesInEnvironment(env)) }));
+  const isBlocked = rules.some((rule) => rule.isBlocked);
+  const canPublishEmergency =
+    canPublish &&
+    addresses.every(
+      (key) =>
+        !getRules(key.env, qualifiedConfigName(key)).isBlocked ||
+        can("emergency", { environment: key.env, application: key.app }),
+    );
+  const [selected, setMode] = useState<PublishMode>();
+  const defaultMode: PublishMode = canPublish && !isBlocked ? "publish" : "request";
+  const mode = selected ?? defaultMode;
+  const notes = [
+    !canPublish && t("no_publishing", { env: rules.map(({ env }) => env).join(", ") }),
+    ...rules.flatMap(({ env, approvals, frozenUntil, freezeReason }) => [
+      approvals > 0 && t("needs_approvals", { env, count: approvals }),
+      frozenUntil && t("frozen", { env, time: formatDateTime(new Date(frozenUntil)), reason: freezeReason }),
+    ]),
+    mode === "emergency" && t("emergency_help"),
+  ].filter(Boolean);
+  const alternatives = (
+    [
+      { mode: "request", label: t(defaultMode === "publish" ? "review_first" : "open_request"), isAvailable: canEdit },
+      { mode: "publish", label: t("publish_directly"), isAvailable: canPublish && !isBlocked },
+      { mode: "emergency", label: t("emergency"), isAvailable: canPublishEmergency && isBlocked },
+    ] as const
+  ).filter((item) => item.isAvailable && item.mode !== mode);
+  return { mode, setMode, notes, alternatives };
+}

@@ -1,0 +1,33 @@
+import { Alert, Skeleton } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+
+import { readPublished } from "../api/contents";
+import { dependsOn } from "../api/dependencies";
+import { parseAddress } from "../api/address";
+import { ErrorAlert } from "../components/ErrorAlert";
+import { Diff } from "../editor/Diff";
+import { useMessages } from "../i18n";
+import { messages } from "./messages";
+
+// What is published now, and what the import would publish.
+export function ImportDiff({ name, content }: { name: string; content: Uint8Array }) {
+  const t = useMessages(messages);
+  const published = useQuery({
+    queryKey: ["import", name],
+    queryFn: () => readPublished(parseAddress(name)),
+    meta: dependsOn(["config"], parseAddress(name)),
+  });
+  if (published.error) return <ErrorAlert error={published.error} />;
+  if (!published.data) return <Skeleton h={80} />;
+  if (published.data.secret) return <Alert py="xs">{t("secret")}</Alert>;
+  return (
+    <Diff
+      before={published.data.content}
+      after={new TextDecoder().decode(content)}
+      format={published.data.format}
+      beforeLabel={{ name: t("published", { version: published.data.release }) }}
+      afterLabel={{ name: t("imported") }}
+      height="18rem"
+    />
+  );
+}

@@ -1,0 +1,16 @@
+import { api, unwrap } from "../../../api/client";
+import { notifySuccess, notifyError } from "../../../components/notify";
+import { translate } from "../../../i18n";
+import { messages } from "./changeMessages";
+
+const t = translate(messages);
+
+const undoRevision = (revision: number) =>
+  unwrap(api.POST("/v1/revisions/{revision}/rollback", { params: { path: { revision } } })).then(
+    () => notifySuccess(t("undone")),
+    notifyError,
+  );
+
+// One line that says what a commit has done; it can be taken back whole.
+export const notifyCommitted = (action: "published" | "deleted", revision: number, count: number) =>
+  notifySuccess(t(action, { count }), { label: t("undo"), onClick: () => void undoRevision(revision) });

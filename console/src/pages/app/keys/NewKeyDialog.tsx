@@ -1,0 +1,160 @@
+import { useState, type FormEvent } from "react";
+import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, Text, TextInput } from "@mantine/core";
+import { useMutation, useQuery } from "@tanstack/react-query";
+
+import { api, unwrap } from "../../../api/client";
+import { applicationsQuery, environmentsQuery, useCan } from "../../../api/authorization";
+import { useUser } from "../../../api/session";
+import { useApplicationOption } from "../../../components/ApplicationName";
+import { ErrorAlert } from "../../../components/ErrorAlert";
+import { formatDate } from "../../../components/RelativeTime";
+import { useMessages } from "../../../i18n";
+import { messages } from "./messages";
+
+export function NewKeyDialog({
+  app: fixed,
+  onClose,
+  onCreated,
+}: {
+  app?: string | undefined;
+  onClose: () => void;
+  onCreated: (id: string, key: string) => void;
+}) {
+  const t = useMessages(messages);
+  const applicationOption = useApplicationOption();
+  const can = useCan();
+  const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
+  const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
+  const [app, setApp] = useState<string | null>(fixed ?? null);
+  const [others, setOthers] = useState<string[]>([]);
+  const [includeSecrets, setSecrets] = useState(true);
+  const [selected, setEnvironment] = useState<string | null>(null);
+  const isForAll = useUser().grants.some(
+    ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
+  );
+  const allowed = environments.filter((environment) => can("manage_keys", { environment, application: app ?? undefined }));
+  const environment = selected ?? (isForAll ? null : (allowed[0] ?? null));
+  const [name, setName] = useState("");
+  const [description, setDescription] = useState("");
+  const [addresses, setAddresses] = useState<string[]>([]);
+  const [expires, setExpires] = useState("");
+  // A key gets no more than its creator has.
+  const canInAllScopes = (permission: "reveal" | "manage_users") =>
+    (environment ? [environment] : environments).every((environment) =>
+      [app ?? undefined, ...others].every((application) => can(permission, { environment, application })),
+    );
+  const secrets = includeSecrets && canInAllScopes("reveal");
+
+  const create = useMutation({
+    mutationFn: () => {
+      const expires_at = expires ? new Date(`${expires}T23:59:59`).toISOString() : undefined;
+      const body = {
+        applications: [app ?? "", ...others],
+        secrets,
+        environment: environment ?? undefined,
+        name: name.trim() || undefined,
+        description: description || undefined,
+        addresses,
+        expires_at,
+      };
+      return unwrap(api.POST("/v1/keys", { body }));
+    },
+    onSuccess: ({ id, key }) => {
+      onCreated(id, key);
+      onClose();
+    },
+  });
+  const handleSubmit = (event: FormEvent) => {
+    event.preventDefault();
+    create.mutate();
+  };
+
+  return (
+    <Modal opened onClose={onClose} title={t("new")}>
+      <form onSubmit={handleSubmit}>
+        <Stack gap="sm">
+          {fixed === undefined && (
+            <Select
+              label={t("application")}
+              data={applications
+                .map((application) => application.name)
+                .filter((item) => can("manage_keys", { application: item }))
+                .map(applicationOption)}
+              value={app}
+              onChange={setApp}
+              searchable
+              limit={50}
+              required
+              data-autofocus
+            />
+          )}
+          <Select
+            label={t("environment")}
+            data={allowed}
+            value={environment}
+            onChange={setEnvironment}
+            placeholder={t("every")}
+            clearable={isForAll}
+            data-autofocus={fixed !== undefined || undefined}
+          />
+          <TagsInput
+            label={t("others")}
+            description={t("others_help")}
+            value={others}
+            onChange={setOthers}
+            acceptValueOnBlur
+          />
+          <Checkbox
+            label={t("secrets")}
+            checked={secrets}
+            disabled={!canInAllScopes("reveal")}
+            description={canInAllScopes("reveal") ? undefined : t("secrets_need_role")}
+            onChange={(event) => setSecrets(event.currentTarget.checked)}
+          />
+          <TextInput
+            label={t("name")}
+            description={t("name_help")}
+            value={name}
+            onChange={(event) => setName(event.currentTarget.value)}
+          />
+          <TextInput
+            label={t("description")}
+            placeholder={t("description_help")}
+            value={description}
+            onChange={(event) => setDescription(event.currentTarget.value)}
+          />
+          <TagsInput
+            label={t("addresses")}
+            description={t("addresses_help")}
+            value={addresses}
+            onChange={setAddresses}
+            splitChars={[",", " "]}
+            acceptValueOnBlur
+          />
+          <TextInput
+            type="date"
+            label={t("expires")}
+            description={t("expires_help")}
+            value={expires}
+            min={formatDate(new Date())}
+            onChange={(event) => setExpires(event.currentTarget.value)}
+          />
+          {!canInAllScopes("manage_users") && (
+            <Text size="xs" c="dimmed">
+              {t("delegated_help")}
+            </Text>
+          )}
+          {create.error && <ErrorAlert error={create.error} />}
+          <Group justify="end" mt="xs">
+            <Button variant="default" onClick={onClose}>
+              {t("cancel")}
+            </Button>
+            <Button type="submit" loading={create.isPending}>
+              {t("create")}
+            </Button>
+          </Group>
+        </Stack>
+      </form>
+    </Modal>
+  );
+}

@@ -1,8 +1,0 @@
-import { OneTimeSecrets, type OneTimeSecret } from "../../../components/ShownOnce";
-import { useMessages } from "../../../i18n";
-import { messages } from "./texts";
-
-export function NewKeySecrets({ secrets, onDismiss }: { secrets: OneTimeSecret[]; onDismiss: (secret: OneTimeSecret) => void }) {
-  const t = useMessages(messages);
-  return <OneTimeSecrets secrets={secrets} copyLabel={t("copy")} dismissLabel={t("copied")} leavePrompt={t("leave")} onDismiss={onDismiss} />;
-}

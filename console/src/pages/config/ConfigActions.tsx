@@ -1,0 +1,126 @@
+import { ActionIcon, Button, Menu } from "@mantine/core";
+import {
+  IconArrowBackUp,
+  IconArrowsDiff,
+  IconArrowUpRight,
+  IconDots,
+  IconDownload,
+  IconLink,
+  IconLock,
+  IconLockOpen,
+  IconTrash,
+} from "@tabler/icons-react";
+import { useNavigate } from "@tanstack/react-router";
+
+import { formatAddress, qualifiedConfigName, configScope, type ConfigAddress } from "../../api/address";
+import { useCan } from "../../api/authorization";
+import { usePublishRules } from "../../api/publishRules";
+import { copyText } from "../../components/clipboard";
+import { notifySuccess, notifyError } from "../../components/notify";
+import { useMessages } from "../../i18n";
+import { usePromote } from "../../promote/usePromote";
+import type { Release } from "./queries";
+import { download } from "./download";
+import { messages } from "./messages";
+import { useRollout } from "./useGrayOverrideWarning";
+import type { usePanel } from "./usePanel";
+import type { EditorBuffer } from "./useBuffer";
+
+interface Props {
+  address: ConfigAddress;
+  latest: Release | null;
+  buffer: EditorBuffer;
+  canEdit: boolean;
+  canPublish: boolean;
+  panels: ReturnType<typeof usePanel>;
+  setSecret: (secret: boolean) => Promise<void>;
+}
+
+// In the order of Apollo's portal.
+export function ConfigActions({ address, latest, buffer, canEdit, canPublish, panels, setSecret }: Props) {
+  const t = useMessages(messages);
+  const rollout = useRollout(address);
+  const can = useCan();
+  const navigate = useNavigate();
+  const { env, app, cluster, name } = address;
+  const isLive = latest !== null && !latest.deleted;
+  const { isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
+  const isSame = isLive ? !buffer.isUnsaved && !buffer.draft : buffer.text.trim() === "";
+  const promote = usePromote(address);
+
+  return (
+    <>
+      {(canPublish || canEdit) && (
+        <Button
+          onClick={panels.openPublish}
+          variant={panels.panel ? "default" : "filled"}
+          disabled={isSame}
+          title="Ctrl-Enter"
+        >
+          {t(canPublish && !isBlocked ? "publish" : "request")}
+        </Button>
+      )}
+      {canPublish && latest && (latest.release > 1 || latest.deleted || rollout) && (
+        <Button
+          variant="default"
+          leftSection={<IconArrowBackUp size={16} />}
+          onClick={() => panels.setPanel({ name: "roll-back" })}
+        >
+          {t("roll_back")}
+        </Button>
+      )}
+      <Menu position="bottom-end" width={240}>
+        <Menu.Target>
+          <ActionIcon variant="default" size={36} aria-label={t("more")}>
+            <IconDots size={18} />
+          </ActionIcon>
+        </Menu.Target>
+        <Menu.Dropdown>
+          <Menu.Item
+            leftSection={<IconLink size={15} />}
+            onClick={() => void copyText(window.location.href).then(() => notifySuccess(t("link_copied")))}
+          >
+            {t("copy_link")}
+          </Menu.Item>
+          <Menu.Item leftSection={<IconDownload size={15} />} onClick={() => download(name, buffer.getText())}>
+            {t("download")}
+          </Menu.Item>
+          {isLive && (
+            <Menu.Item
+              leftSection={<IconArrowsDiff size={15} />}
+              onClick={() => void navigate({ to: "/compare", search: { from: `${env}/${app}/${cluster}` } })}
+            >
+              {t("compare_environments")}
+            </Menu.Item>
+          )}
+          {isLive && promote.targets.length > 0 && (
+            <Menu.Item leftSection={<IconArrowUpRight size={15} />} onClick={() => promote.open()}>
+              {t("promote")}
+            </Menu.Item>
+          )}
+          {isLive && canPublish && (!latest.secret || can("reveal", { environment: env, application: app })) && (
+            <Menu.Item
+              leftSection={latest.secret ? <IconLockOpen size={15} /> : <IconLock size={15} />}
+              onClick={() => void setSecret(!latest.secret).catch(notifyError)}
+            >
+              {latest.secret ? t("make_plain") : t("make_secret")}
+            </Menu.Item>
+          )}
+          {isLive && can("remove", configScope(address)) && (
+            <>
+              <Menu.Divider />
+              <Menu.Item
+                leftSection={<IconTrash size={15} />}
+                onClick={() => panels.setPanel({ name: "delete" })}
+                aria-label={`${t("delete")}: ${formatAddress(address)}`}
+              >
+                {t("delete")}
+              </Menu.Item>
+            </>
+          )}
+        </Menu.Dropdown>
+      </Menu>
+      {promote.dialog}
+    </>
+  );
+}

@@ -1,0 +1,90 @@
+import type { ReactNode } from "react";
+import { Badge, Group, Text } from "@mantine/core";
+import { IconLock } from "@tabler/icons-react";
+
+import type { ConfigAddress } from "../../api/address";
+import { useSharedApplication } from "../../api/session";
+import { useApplicationLabel } from "../../components/ApplicationName";
+import { Page } from "../../components/Page";
+import { ReleaseSource } from "../../components/ReleaseSource";
+import { RelativeTime } from "../../components/RelativeTime";
+import { useMessages } from "../../i18n";
+import type { Release } from "./queries";
+import { EnvironmentTabs } from "./EnvironmentTabs";
+import { OwnerSelect } from "./OwnerSelect";
+import { InstanceStatus } from "./InstanceStatus";
+import { messages } from "./messages";
+
+interface Props {
+  address: ConfigAddress;
+  latest: Release | null;
+  actions?: ReactNode;
+  children: ReactNode;
+}
+
+function ReleaseMeta({ address, latest }: { address: ConfigAddress; latest: Release | null }) {
+  const t = useMessages(messages);
+  if (!latest) return <span>{t("never_published")}</span>;
+  const reason = [latest.emergency, latest.comment].filter(Boolean).join(" · ");
+  return (
+    <>
+      <span>
+        {latest.deleted ? t("deleted") : t("version", { version: latest.release })} · {latest.author} ·{" "}
+        <RelativeTime at={latest.time} />
+      </span>
+      {latest.source && <ReleaseSource source={latest.source} />}
+      {latest.emergency !== undefined && <Badge color="caution">{t("was_emergency")}</Badge>}
+      {latest.rolled_back_from !== undefined && (
+        <Badge color="gray">{t("was_rollback", { version: latest.rolled_back_from })}</Badge>
+      )}
+      {reason && (
+        <Text span size="sm" maw={280} truncate title={reason}>
+          “{reason}”
+        </Text>
+      )}
+      {!latest.deleted && <InstanceStatus address={address} releaseNumber={latest.release} />}
+    </>
+  );
+}
+
+export function ConfigLayout({ address, latest, actions, children }: Props) {
+  const t = useMessages(messages);
+  const applicationLabel = useApplicationLabel();
+  const { app, env, cluster, name } = address;
+  const isShared = app === useSharedApplication();
+  return (
+    <Page
+      fullHeight
+      documentTitle={`${name} · ${env} · ${app}`}
+      breadcrumbs={[
+        { label: t("applications"), to: "/apps" },
+        { label: applicationLabel(app), to: `/apps/${encodeURIComponent(app)}` },
+        ...(cluster === "default"
+          ? []
+          : [{ label: cluster, to: `/apps/${encodeURIComponent(app)}?cluster=${encodeURIComponent(cluster)}` }]),
+      ]}
+      title={
+        <Group gap="xs" wrap="nowrap">
+          <span className="ellipsis" title={name}>
+            {name}
+          </span>
+          {latest?.secret && (
+            <Badge color="grape" leftSection={<IconLock size={11} />}>
+              {t("secret")}
+            </Badge>
+          )}
+        </Group>
+      }
+      subtitle={
+        <Group gap="xs">
+          <EnvironmentTabs address={address} />
+          <ReleaseMeta address={address} latest={latest} />
+          {isShared && <OwnerSelect address={address} />}
+        </Group>
+      }
+      actions={actions}
+    >
+      {children}
+    </Page>
+  );
+}

@@ -1,0 +1,98 @@
+import { useEffect } from "react";
+import { Text } from "@mantine/core";
+import { useQuery, useQueryClient } from "@tanstack/react-query";
+
+import { grayQuery } from "../../api/gray";
+import { sumStates, totalInstances, useInstanceCounts } from "../../api/instances";
+import type { ConfigAddress } from "../../api/address";
+import { useGrayFormatters } from "../../components/gray/formatters";
+import { StateSummary } from "../../components/instances/StateSummary";
+import { ConfigLink } from "../../components/links";
+import { useMissingNodesMessage } from "../../components/MissingNodesAlert";
+import { useMessages } from "../../i18n";
+import { messages } from "./messages";
+
+// How many programs read a config now, and how many of them have this version of it. `incomplete` is a sentence if
+// the list is not whole. Without an answer, `isKnown` is false and the numbers are 0.
+function useInstanceStats(address: ConfigAddress, releaseNumber: number, fastPolling = false) {
+  const { data, error } = useInstanceCounts(address, { fastPolling });
+  const counts = error ? undefined : data;
+  const items = counts?.items ?? [];
+  const sum = (subset: typeof items) => sumStates(subset.map(({ states }) => states));
+  const countActive = (subset: typeof items) => totalInstances({ ...sum(subset), refused: 0, lost: 0 });
+  const states = sum(items);
+  return {
+    isKnown: counts !== undefined,
+    incomplete: useMissingNodesMessage(counts?.missing_nodes, counts?.filling),
+    states,
+    total: totalInstances(states),
+    current: countActive(items.filter((item) => !item.gray && item.release >= releaseNumber)),
+    older: countActive(items.filter((item) => !item.gray && item.release < releaseNumber)),
+    countOnGray: (name: string) => countActive(items.filter((item) => item.gray === name)),
+  };
+}
+
+// "3 instances read it.", with their states; nothing while that is unknown.
+export function InstanceCount({ address }: { address: ConfigAddress }) {
+  const t = useMessages(messages);
+  const { isKnown, incomplete, total, states } = useInstanceStats(address, 0);
+  if (total === 0) return isKnown && (incomplete || t("no_instances"));
+  return (
+    <>
+      {t("read_by", { count: total })} <StateSummary counts={states} /> {incomplete}
+    </>
+  );
+}
+
+// "Live on 3 of 3 instances", or "18 have version 1 · 2 have canary (10%)"
+export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddress; releaseNumber: number }) {
+  const t = useMessages(messages);
+  const { formatName } = useGrayFormatters();
+  const grays = useQuery(grayQuery(address)).data ?? [];
+  const { isKnown, incomplete, total, current, older, states, countOnGray } = useInstanceStats(address, releaseNumber, grays.length > 0);
+  if (!isKnown) return null;
+  if (total === 0 && !incomplete) return <span>{t("no_instances")}</span>;
+  const needsAttention = incomplete || (grays.length === 0 ? current < total : older + states.refused + states.lost > 0);
+  const parts =
+    grays.length === 0
+      ? [t("readers", { current, count: total })]
+      : [
+          t("on_release", { count: current, version: releaseNumber }),
+          ...grays.map((gray) => t("have_gray", { count: countOnGray(gray.name), name: formatName(gray) })),
+          older > 0 && t("have_older", { count: older }),
+        ];
+  return (
+    <>
+      <ConfigLink to={address} tab="instances">
+        <Text
+          span
+          size="sm"
+          c={needsAttention ? "caution" : grays.length > 0 ? "violet" : states.unknown > 0 ? "dimmed" : "teal"}
+        >
+          {[...(total > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
+        </Text>
+      </ConfigLink>
+      <StateSummary counts={states} />
+    </>
+  );
+}
+
+// Just after a publish it is worth looking more often than every few seconds.
+export function usePolledInstanceStats(address: ConfigAddress, releaseNumber: number) {
+  const client = useQueryClient();
+  const readers = useInstanceStats(address, releaseNumber);
+  const isComplete = readers.total > 0 && readers.current === readers.total;
+  useEffect(() => {
+    if (isComplete) return;
+    const timer = setInterval(
+      () => void client.invalidateQueries({ queryKey: ["instances"] }, { cancelRefetch: false }),
+      1000,
+    );
+    const end = setTimeout(() => clearInterval(timer), 20_000);
+    return () => {
+      clearInterval(timer);
+      clearTimeout(end);
+    };
+  }, [client, isComplete, releaseNumber]);
+  return readers;
+}

@@ -1,0 +1,59 @@
+// Text that was typed and neither saved nor published yet: kept in this browser for its user, so that closing the page
+// loses nothing. That of secrets stays in memory.
+import { formatAddress, type ConfigAddress } from "../../api/address";
+import { session } from "../../api/session";
+
+// What a text was made from. Tabs that have begun from different versions keep a text each.
+export interface AutosaveBase {
+  from: { version: number; revision: number } | null; // a release; null: the newest
+  draft: number | null; // the revision of the draft that it continues
+}
+
+export interface Autosave extends AutosaveBase {
+  text: string;
+  time: string;
+}
+
+const memory = new Map<string, Autosave[]>();
+export const storageKey = (address: ConfigAddress) => `typed:${session.get()?.user?.name ?? ""}:${formatAddress(address)}`;
+
+export const isSameBase = (a: AutosaveBase, b: AutosaveBase) =>
+  a.draft === b.draft && (!a.from || !b.from || a.from.revision === b.from.revision);
+
+function read(address: ConfigAddress): Autosave[] {
+  const result = memory.get(storageKey(address));
+  if (result) return result;
+  try {
+    const list: unknown = JSON.parse(localStorage.getItem(storageKey(address)) ?? "[]");
+    return Array.isArray(list) ? (list as Autosave[]) : [];
+  } catch {
+    return [];
+  }
+}
+
+function write(address: ConfigAddress, list: Autosave[], isSecret: boolean) {
+  const key = storageKey(address);
+  memory.delete(key);
+  if (isSecret || list.length === 0) localStorage.removeItem(key);
+  if (list.length === 0) return;
+  try {
+    if (!isSecret) return localStorage.setItem(key, JSON.stringify(list));
+  } catch {
+    // the browser's space is used up
+  }
+  memory.set(key, list);
+}
+
+const others = (address: ConfigAddress, base: AutosaveBase) => read(address).filter((key) => !isSameBase(key, base));
+
+export const writeAutosave = (address: ConfigAddress, autosave: Autosave, isSecret: boolean) =>
+  write(address, [...others(address, autosave), autosave], isSecret);
+
+export const removeAutosave = (address: ConfigAddress, base: AutosaveBase) => write(address, others(address, base), memory.has(storageKey(address)));
+
+// Without `base` the text that was typed last.
+export const findAutosave = (address: ConfigAddress, base?: AutosaveBase): Autosave | undefined =>
+  read(address).findLast((key) => !base || isSameBase(key, base));
+
+// Whether closing the page would lose something.
+export const isOnlyInMemory = (address: ConfigAddress) => memory.has(storageKey(address));

@@ -1,0 +1,122 @@
+import { useState } from "react";
+import { Alert, Badge, Checkbox, Group, Paper, ScrollArea, Skeleton, Stack, Text, TextInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
+import { IconAlertTriangle } from "@tabler/icons-react";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+
+import { api, unwrap, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
+import { formatError } from "../../../api/errors";
+import { parseAddress } from "../../../api/address";
+import { useMessages } from "../../../i18n";
+import { toRule, toSteps, type RuleForm } from "./rule";
+import { messages } from "./messages";
+
+export interface Subject {
+  configs: string[]; // of its configs
+  group?: number | undefined; // the change request from which it starts
+}
+
+const maxRows = 100;
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+function usePreview(body: Schemas["PreviewedRule"]) {
+  const [debounced] = useDebouncedValue(JSON.stringify(body), 250);
+  return useQuery({
+    queryKey: ["instances", "preview", debounced],
+    queryFn: () => unwrap(api.POST("/v1/gray/preview", { body: JSON.parse(debounced) as typeof body })),
+    placeholderData: keepPreviousData,
+    refetchInterval: 5000 * body.configs.length,
+    retry: false,
+    meta: dependsOn(["config"], ...body.configs.map(parseAddress)),
+  });
+}
+
+// The instances, and which of them the rule selects, as the node computes it. A tick makes one a member.
+export function InstanceSelection({ rule, onChange, configs, group }: Subject & { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
+  const t = useMessages(messages);
+  const [filter, setFilter] = useState("");
+  const steps = toSteps(rule);
+  const autoSelectedCount = steps?.instances ?? 0;
+  const { percent, ...audience } = toRule(rule);
+  const first = autoSelectedCount > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
+  const { data, error } = usePreview({ configs, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
+  const warn = (text: string) => (
+    <Alert color="yellow" py="xs" icon={<IconAlertTriangle />} role="status">
+      {text}
+    </Alert>
+  );
+  if (error) return warn(formatError(error));
+  if (!data) return <Skeleton h={60} />;
+
+  const { items, incomplete } = data;
+  const reached =
+    autoSelectedCount > 0
+      ? Math.min(autoSelectedCount, items.filter(({ matches }) => matches).length)
+      : items.filter(({ selected }) => selected).length;
+  const numbers = { number: reached, count: items.length };
+  const result = items
+    .filter(({ name, ip: address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
+    // In a long list the selected ones would be out of sight.
+    .sort((a, b) => (items.length > maxRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
+  const toggle = (name: string) => {
+    const others = rule.members.filter((member) => member !== name);
+    onChange({ ...rule, members: rule.members.includes(name) ? others : [...others, name] });
+  };
+  return (
+    <Stack gap={6} role="group" aria-label={t("selection")}>
+      {reached > 0 ? (
+        <Text size="sm" role="status">
+          {t(autoSelectedCount > 0 ? "node_chooses" : "selects", numbers)}
+        </Text>
+      ) : items.length > 0 ? (
+        warn(t("selects_none", numbers))
+      ) : (
+        !incomplete && warn(t("no_instances"))
+      )}
+      {incomplete && warn(t("incomplete"))}
+      {(items.length > 12 || filter) && (
+        <TextInput
+          size="xs"
+          aria-label={t("find")}
+          placeholder={t("find")}
+          value={filter}
+          onChange={(event) => setFilter(event.currentTarget.value)}
+          onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
+        />
+      )}
+      {result.length > 0 && (
+        <Paper withBorder>
+          <ScrollArea.Autosize mah={176} type="auto" scrollbars="y">
+            {result.slice(0, maxRows).map(({ name, ip: address, selected }) => (
+              <Group key={`${name} ${address}`} gap="xs" px="xs" h={30} wrap="nowrap">
+                <Checkbox
+                  size="xs"
+                  label={<span className="mono">{name}</span>}
+                  checked={rule.members.includes(name)}
+                  onChange={() => toggle(name)}
+                  classNames={{ label: "ellipsis" }}
+                  styles={{ labelWrapper: { minWidth: 0 }, label: { fontSize: "var(--mantine-font-size-sm)" } }}
+                  miw={0}
+                />
+                <Text size="xs" c="dimmed" className="mono" visibleFrom="xs">
+                  {address !== name && address}
+                </Text>
+                {selected && (
+                  <Badge size="sm" color="violet" ml="auto" flex="none">
+                    {t("gets_it")}
+                  </Badge>
+                )}
+              </Group>
+            ))}
+            {result.length > maxRows && (
+              <Text size="xs" c="dimmed" p="xs">
+                {t("more_instances", { number: result.length - maxRows })}
+              </Text>
+            )}
+          </ScrollArea.Autosize>
+        </Paper>
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,36 @@
+import { useEffect, useRef } from "react";
+
+import type { ConfigAddress } from "../../api/address";
+import { isOnlyInMemory, storageKey } from "./autosave";
+import type { BufferState, createBuffer } from "./buffer";
+
+// Keeps what is typed in the browser until a node has stored it. All tabs with the same config, begun from the same
+// version, have one text: each shows what was typed in the others.
+export function useAutosave(
+  address: ConfigAddress,
+  { syncAutosave }: ReturnType<typeof createBuffer>,
+  content: BufferState,
+  isSecret: boolean,
+) {
+  const secret = useRef(isSecret);
+
+  useEffect(() => {
+    secret.current = isSecret;
+    syncAutosave(isSecret);
+  }, [syncAutosave, content, isSecret]);
+
+  useEffect(() => {
+    const follow = (event: StorageEvent) => event.key === storageKey(address) && syncAutosave(secret.current);
+    const leave = (event: BeforeUnloadEvent) => {
+      syncAutosave(secret.current);
+      if (isOnlyInMemory(address)) event.preventDefault();
+    };
+    window.addEventListener("storage", follow);
+    window.addEventListener("beforeunload", leave);
+    return () => {
+      window.removeEventListener("storage", follow);
+      window.removeEventListener("beforeunload", leave);
+      syncAutosave(secret.current);
+    };
+  }, [address, syncAutosave]);
+}

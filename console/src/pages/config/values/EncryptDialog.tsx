@@ -1,0 +1,95 @@
+import { useState, type FormEvent } from "react";
+import { Button, Group, Modal, Stack, Text, Textarea } from "@mantine/core";
+import { useMutation } from "@tanstack/react-query";
+import { IconEye } from "@tabler/icons-react";
+
+import { configScope, type ConfigAddress } from "../../../api/address";
+import { useCan } from "../../../api/authorization";
+import { isEncrypted, encryptValue, decryptValue } from "../../../api/encryption";
+import { ErrorAlert } from "../../../components/ErrorAlert";
+import { notifyWarning } from "../../../components/notify";
+import { useMessages } from "../../../i18n";
+import { replaceValue } from "../table/entries";
+import type { EditorBuffer } from "../useBuffer";
+import type { ValueTarget } from "./target";
+import { messages } from "./messages";
+
+interface Props {
+  address: ConfigAddress;
+  buffer: EditorBuffer;
+  target: ValueTarget;
+  onClose: () => void;
+}
+
+// Encrypts a value, or reveals and replaces an encrypted one. The plain text stays in this dialog.
+export default function EncryptDialog({ address, buffer, target: { text, entry }, onClose }: Props) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const scope = configScope(address);
+  const wasEncrypted = isEncrypted(entry.value);
+  const canEdit = can("edit_draft", scope);
+  const canReveal = wasEncrypted && can("reveal", scope);
+  const [value, setValue] = useState(wasEncrypted ? "" : entry.value);
+  const decrypt = useMutation({ mutationFn: () => decryptValue(address, entry.value), onSuccess: setValue, gcTime: 0 });
+  const encrypt = useMutation({
+    mutationFn: () => encryptValue(address, value),
+    onSuccess(encrypted) {
+      if (buffer.getText() === text) buffer.replace(replaceValue(text, entry, encrypted));
+      else notifyWarning(t("text_changed"));
+      onClose();
+    },
+  });
+  const handleSubmit = (event: FormEvent) => {
+    event.preventDefault();
+    encrypt.mutate();
+  };
+  const error = encrypt.error ?? decrypt.error;
+  return (
+    <Modal opened onClose={onClose} title={t(wasEncrypted ? "encrypted_title" : "encrypt_this")}>
+      <form onSubmit={handleSubmit}>
+        <Stack gap="sm">
+          <Text size="sm">{t("about", { app: address.app, env: address.env })}</Text>
+          {(canEdit || decrypt.isSuccess) && (
+            <Textarea
+              label={t(wasEncrypted && !decrypt.isSuccess ? "new_value" : "value")}
+              description={entry.key}
+              value={value}
+              onChange={(event) => setValue(event.currentTarget.value)}
+              readOnly={!canEdit}
+              classNames={{ input: "mono" }}
+              spellCheck={false}
+              autoComplete="off"
+              rows={2}
+              data-autofocus
+            />
+          )}
+          <Text size="sm" c="dimmed">
+            {wasEncrypted ? canReveal && t("reveal_audited") : t("history_keeps")}
+          </Text>
+          {error && <ErrorAlert error={error} />}
+          <Group gap="xs" justify="flex-end">
+            {canReveal && !decrypt.isSuccess && (
+              <Button
+                variant="light"
+                mr="auto"
+                leftSection={<IconEye size={16} />}
+                loading={decrypt.isPending}
+                onClick={() => decrypt.mutate()}
+              >
+                {t("reveal")}
+              </Button>
+            )}
+            <Button variant="default" onClick={onClose}>
+              {t("close")}
+            </Button>
+            {canEdit && (
+              <Button type="submit" disabled={value === "" || value === decrypt.data} loading={encrypt.isPending}>
+                {t("encrypt")}
+              </Button>
+            )}
+          </Group>
+        </Stack>
+      </form>
+    </Modal>
+  );
+}

@@ -1,0 +1,191 @@
+import { useState, type FormEvent } from "react";
+import { Alert, Anchor, Button, Checkbox, Group, Loader, Stack, Text, TextInput } from "@mantine/core";
+import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+
+import { isConflict, formatError } from "../api/errors";
+import { parseAddress, configScope } from "../api/address";
+import { useCan } from "../api/authorization";
+import { rollbackPreviewQuery, proposeRollback, rollBack, type RollbackPreview, type RollbackTarget } from "../api/rollback";
+import { ErrorAlert } from "../components/ErrorAlert";
+import { notifySuccess } from "../components/notify";
+import { usePublishMode } from "../components/usePublishMode";
+import { useMessages } from "../i18n";
+import { RollbackChanges } from "./RollbackChanges";
+import { messages } from "./messages";
+import { RollbackWarnings } from "./RollbackWarnings";
+
+interface Props {
+  target: RollbackTarget;
+  title: string; // proposed for a change request
+  onClose: () => void;
+}
+
+// The form itself explains these, and offers another way.
+const isExplained = ({ code, reason }: NonNullable<RollbackPreview["refusal"]>) =>
+  code === "permission_denied" || reason === "change_request_required" || reason === "environment_frozen";
+
+function usePermissions(configs: RollbackPreview["configs"]) {
+  const can = useCan();
+  const addresses = configs.map(({ name, difference }) => ({ ...parseAddress(name), isDeleted: difference === "left_only" }));
+  return {
+    addresses,
+    canPublish: addresses.every((item) => can(item.isDeleted ? "remove" : "publish", configScope(item))),
+    canEdit: addresses.every((item) => can("edit_draft", configScope(item))),
+  };
+}
+
+// The preview by keys, and the rollback in the way that the environment requires.
+export function RollbackForm({ target: requested, title, onClose }: Props) {
+  const t = useMessages(messages);
+  const client = useQueryClient();
+  const navigate = useNavigate();
+  const [force, setForce] = useState(false);
+  const [keepPasswords, setKeepPasswords] = useState(false);
+  const target = { ...requested, ...(force && { force }), keep_passwords: keepPasswords || undefined };
+  const {
+    data: preview,
+    error,
+    isFetching,
+    refetch,
+  } = useQuery({
+    ...rollbackPreviewQuery(target),
+    placeholderData: (before) => before,
+  });
+  const configs = preview?.configs ?? [];
+  const { addresses, canPublish, canEdit } = usePermissions(configs);
+  // Ending a gray release needs no approval.
+  const released = configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
+  const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit);
+  const [input, setInput] = useState<string>();
+  const line = input ?? (mode === "request" ? title : "");
+
+  const mutation = useMutation({
+    mutationFn: async (previewed: RollbackPreview) => {
+      if (mode === "request") {
+        const { number } = await proposeRollback(target, previewed, line);
+        await navigate({ to: "/changes/$number", params: { number: String(number) } });
+      } else {
+        const done = await (mode === "emergency" ? rollBack(target, previewed, "", line) : rollBack(target, previewed, line));
+        notifySuccess(t("done", { count: previewed.config_count, revision: done.revision }));
+      }
+      void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
+      onClose();
+    },
+    onError: (failure) => isConflict(failure) && refetch(),
+  });
+
+  const warnings = <RollbackWarnings preview={preview} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />;
+  if (error) {
+    return (
+      <Stack gap="sm">
+        <ErrorAlert error={error} onRetry={() => void refetch()} />
+        {warnings}
+      </Stack>
+    );
+  }
+  if (!preview) return <Loader m="md" />;
+  if (preview.config_count === 0) {
+    return (
+      <Stack gap="sm">
+        <Text size="sm">{t(preview.not_undone ? "no_configs" : "nothing")}</Text>
+        {warnings}
+      </Stack>
+    );
+  }
+
+  const { refusal } = preview;
+  const isChangedAgain =
+    "revision" in target && (force || refusal?.code === "conflict" || configs.some((config) => config.changed_since));
+  const deleted = addresses.filter(({ isDeleted }) => isDeleted).length;
+  const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
+  const ended = [...new Set(preview.abandons?.map(({ name }) => name))];
+  const isReady = !isFetching && (force || !isChangedAgain) && (mode === "publish" || line.trim() !== "");
+  const handleSubmit = (event: FormEvent) => {
+    event.preventDefault();
+    if (isReady && !mutation.isPending) mutation.mutate(preview);
+  };
+  if (!canPublish && !canEdit) {
+    return (
+      <Stack gap="sm">
+        <RollbackChanges preview={preview} />
+        {warnings}
+        <Alert py="xs">{t("access_denied")}</Alert>
+      </Stack>
+    );
+  }
+  return (
+    <Stack component="form" gap="sm" onSubmit={handleSubmit}>
+      <RollbackChanges preview={preview} />
+      {isChangedAgain && (
+        <Alert color="caution" py="xs">
+          {t("has_later")}
+          <Checkbox mt={6} label={t("force")} checked={force} onChange={() => setForce(!force)} />
+        </Alert>
+      )}
+      {deleted > 0 && (
+        <Alert color="caution" py="xs">
+          {t("deletes", { count: deleted })}
+        </Alert>
+      )}
+      {warnings}
+      {ended.length > 0 && (
+        <Alert color="violet" role="status" py="xs">
+          {t("abandons", { names: ended.join(", "), count: ended.length })}
+        </Alert>
+      )}
+      {grays.length > 0 && (
+        <Alert color="yellow" role="status" py="xs">
+          {t("gray", { names: grays.join(", ") })}
+        </Alert>
+      )}
+      {refusal && !isExplained(refusal) && refusal.code !== "conflict" && (
+        <Alert color="failure" py="xs">
+          {formatError(refusal)}
+        </Alert>
+      )}
+      {notes.length > 0 && (
+        <Alert color={mode === "emergency" ? "caution" : "blue"} py="xs">
+          {notes.map((note, index) => (
+            <div key={index}>{note}</div>
+          ))}
+        </Alert>
+      )}
+      {mutation.error &&
+        (isConflict(mutation.error) ? (
+          <Alert color="yellow" py="xs">
+            {t("outdated")}
+          </Alert>
+        ) : (
+          <ErrorAlert error={mutation.error} />
+        ))}
+      <TextInput
+        label={t(mode)}
+        value={line}
+        onChange={(event) => setInput(event.currentTarget.value)}
+        required={mode !== "publish"}
+        maxLength={mode === "request" ? 200 : 1000}
+      />
+      <Group gap="xs" justify="flex-end">
+        {alternatives.map((item) => (
+          <Anchor key={item.mode} component="button" type="button" size="sm" mr="auto" onClick={() => setMode(item.mode)}>
+            {item.label}
+          </Anchor>
+        ))}
+        <Group gap="xs" justify="flex-end">
+          <Button variant="default" onClick={onClose}>
+            {t("cancel")}
+          </Button>
+          <Button
+            type="submit"
+            color={mode === "emergency" ? "caution" : undefined}
+            loading={mutation.isPending}
+            disabled={!isReady}
+          >
+            {mode === "request" ? t("open_request") : t("act", { count: preview.config_count })}
+          </Button>
+        </Group>
+      </Group>
+    </Stack>
+  );
+}

@@ -1,0 +1,42 @@
+import { Alert, Checkbox, List } from "@mantine/core";
+
+import { formatError } from "../api/errors";
+import type { RollbackPreview } from "../api/rollback";
+import { useMessages } from "../i18n";
+import { messages } from "./messages";
+
+function Messages({ messages = [] }: { messages: RollbackPreview["not_undone"] }) {
+  return (
+    <List size="sm" mah={200} style={{ overflow: "auto", overflowWrap: "anywhere" }} tabIndex={0}>
+      {messages.map((message, index) => (
+        <List.Item key={index}>{formatError(message)}</List.Item>
+      ))}
+    </List>
+  );
+}
+
+interface Props {
+  preview: RollbackPreview | undefined;
+  keepPasswords: boolean;
+  setKeepPasswords: (keepPasswords: boolean) => void;
+}
+
+// The old passwords that a rollback puts back, with the offer to keep the current ones. And what it does not undo.
+export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: Props) {
+  const t = useMessages(messages);
+  return (
+    <>
+      {(keepPasswords || preview?.old_passwords) && (
+        <Alert color="caution" title={t(keepPasswords ? "passwords_stay" : "old_passwords")} py="xs">
+          {preview?.old_passwords && <Messages messages={preview.old_passwords} />}
+          <Checkbox mt={6} label={t("keep_passwords")} checked={keepPasswords} onChange={() => setKeepPasswords(!keepPasswords)} />
+        </Alert>
+      )}
+      {preview?.not_undone && (
+        <Alert color="yellow" title={t("not_undone")} py="xs">
+          <Messages messages={preview.not_undone} />
+        </Alert>
+      )}
+    </>
+  );
+}
