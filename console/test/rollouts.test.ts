@@ -157,7 +157,7 @@ test("a rollout that the leader has paused shows its problem, and offers the thr
   await node.publish(key, "pool: 6\n");
   const page = await console.open("/apps");
   // The leader needs a lost instance for this, which takes many seconds.
-  await page.route(/v1\/gray\?key/, async (route) => {
+  await page.route(/v1\/gray\?address/, async (route) => {
     const { items } = await node.request<{ items: object[] }>("GET", `gray?address=${key}`);
     await route.fulfill({ json: { items: items.map((item) => ({ ...item, held: true, problem: "wiki-1 is lost" })) } });
   });
