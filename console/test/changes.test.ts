@@ -134,7 +134,10 @@ test("a rollback and a deletion of several configs are proposed where changes ne
 
 test("an edit does not replace contents that another user has saved meanwhile, and stays on the page", async () => {
   const contents = (size: number) => ({ configs: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Pool", ...contents(70) });
+  const { number } = await node.request<{ number: number }>("POST", "change-requests", {
+    title: "Pool",
+    ...contents(70),
+  });
   const page = await console.open(`/changes/${number}`, as("anna"));
   await page.getByRole("button", { name: "Edit" }).click();
   await page.locator(".cm-line", { hasText: "wait: 5" }).click();

@@ -136,7 +136,12 @@ test("two people edit at once: what is on different lines is joined, for the sam
 test("another person's draft is looked at before it is replaced", async () => {
   const key = "dev/shop/default/draft.yaml";
   await node.publish(key, yaml);
-  await node.request("PUT", `drafts/${key}`, yaml.replace("8080", "9090"), await node.logIn("anna", "a password of anna"));
+  await node.request(
+    "PUT",
+    `drafts/${key}`,
+    yaml.replace("8080", "9090"),
+    await node.logIn("anna", "a password of anna"),
+  );
   const page = await console.open(pagePath(key));
   await page.getByText("anna has a draft, based on release 1.").waitFor();
   await goToLine(page, "size: 10");

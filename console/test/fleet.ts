@@ -42,7 +42,9 @@ export class Fleet {
   async fetchAndReport(name: string) {
     const config = await this.send(name, `configs/${this.key}`);
     const revision = Number(config.headers.get("X-Config-Revision"));
-    const verdict = (await config.text()).includes("pool: 0") ? { state: "refused", reason: refusalReason } : { state: "applied" };
+    const verdict = (await config.text()).includes("pool: 0")
+      ? { state: "refused", reason: refusalReason }
+      : { state: "applied" };
     await this.send(name, "instances/reports", { ...verdict, configs: [{ address: this.key, revision }] });
     return revision;
   }

@@ -24,7 +24,11 @@ test("the page Instances shows the whole name of a config", async () => {
   await node.read(key);
   for (const width of [1280, 390]) {
     const page = await console.open("/instances", { width });
-    assert.equal(await isTruncated(page.getByRole("link", { name: "application-datasource.yaml" })), false, `${width} px`);
+    assert.equal(
+      await isTruncated(page.getByRole("link", { name: "application-datasource.yaml" })),
+      false,
+      `${width} px`,
+    );
   }
 });
 

@@ -8,7 +8,9 @@ import { startGateway } from "./gateway.ts";
 import { TIMEOUT } from "./node.ts";
 
 delete process.env["CONSOLE"]; // the node makes the links of each page
-const console = setUpConsole({ prepare: (node) => node.publish("dev/shop/default/conf/application.yaml", "pool: 5\n") });
+const console = setUpConsole({
+  prepare: (node) => node.publish("dev/shop/default/conf/application.yaml", "pool: 5\n"),
+});
 
 test("nothing leaves the path, from the login to the logout", async (context) => {
   const gateway = await startGateway(() => console.node.url);

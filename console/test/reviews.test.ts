@@ -19,7 +19,10 @@ const makeAddress = (number: number) => `prod/unit-${String(number).padStart(3, 
 
 async function raised(number: number, timeout = 500) {
   const key = makeAddress(number);
-  return { address: key, content: (await node.request<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
+  return {
+    address: key,
+    content: (await node.request<string>("GET", `configs/${key}`)).replace("200", String(timeout)),
+  };
 }
 
 const open = async (configs: object[]) =>
@@ -73,7 +76,8 @@ test("Approve waits for the difference", async () => {
 test("a thread stands at its line, moves with it, and is outdated when the line changes", async () => {
   const { address, content } = await raised(30);
   const number = await open([{ address, content }]);
-  const correct = (text: string) => node.request("PUT", `change-requests/${number}`, { configs: [{ address, content: text }] });
+  const correct = (text: string) =>
+    node.request("PUT", `change-requests/${number}`, { configs: [{ address, content: text }] });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const line = content.split("\n").findIndex((item) => item.includes("500")) + 1;
   await page.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: String(line) }).click();

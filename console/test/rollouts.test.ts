@@ -192,14 +192,20 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   await page.keyboard.type("wait: 1");
   await form.getByRole("button", { name: "Start a gray release" }).click();
   await page.getByRole("group", { name: "New content" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
-  const { items } = await node.request<{ items: { percent: number; members: string[] }[] }>("GET", `gray?address=${key}`);
+  const { items } = await node.request<{ items: { percent: number; members: string[] }[] }>(
+    "GET",
+    `gray?address=${key}`,
+  );
   assert.deepEqual([items[0]?.percent, items[0]?.members], [0, ["mail-3"]]);
 });
 
 test("the preview names the instances that then get the content, also beside other gray releases", async (t) => {
   const { key, fleet } = await running(t, "dev", "bank", 20, { waits: false });
   await node.request("PUT", `gray/${key}?gray=first`, { content: "pool: 1\n", percent: 30 });
-  await node.request("PUT", `gray/${key}?gray=named`, { content: "pool: 2\n", members: ["bank-1", "bank-2", "bank-3"] });
+  await node.request("PUT", `gray/${key}?gray=named`, {
+    content: "pool: 2\n",
+    members: ["bank-1", "bank-2", "bank-3"],
+  });
   const preview = await node.request<{ items: { name: string; selected: boolean }[] }>("POST", "gray/preview", {
     configs: [key],
     name: "second",
@@ -207,7 +213,10 @@ test("the preview names the instances that then get the content, also beside oth
   });
   await node.request("PUT", `gray/${key}?gray=second`, { content: "pool: 3\n", percent: 70 });
   for (const { name } of preview.items) await fleet.fetchAndReport(name);
-  const { items } = await node.request<{ items: { instance: string; gray: string }[] }>("GET", `instances?address=${key}`);
+  const { items } = await node.request<{ items: { instance: string; gray: string }[] }>(
+    "GET",
+    `instances?address=${key}`,
+  );
   const got = items.filter(({ gray }) => gray === "second").map(({ instance }) => instance);
   assert.ok(got.length >= 10, `${got.length} instances`);
   assert.deepEqual(

@@ -112,7 +112,10 @@ test("rows and counts have nothing that the user may not read", async () => {
   const shared = await setSize([...keys, makeAddress("prod", "unit-102")], 8);
   const hidden = await setSize([makeAddress("prod", "unit-102")], 9, "confidential");
   await node.read(makeAddress("dev", "unit-101"));
-  await node.request("PUT", `gray/${makeAddress("dev", "unit-103")}?gray=confidential`, { content: "a: 1\n", percent: 10 });
+  await node.request("PUT", `gray/${makeAddress("dev", "unit-103")}?gray=confidential`, {
+    content: "a: 1\n",
+    percent: 10,
+  });
   const admins = await console.open("/");
   await rowOf(admins, shared).getByText("4 configs").waitFor();
   await rowOf(admins, shared).getByText("Live on 1 of 1 instance").waitFor();

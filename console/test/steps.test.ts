@@ -20,7 +20,9 @@ const defaultSteps = api.components.schemas.Environment.properties.steps["x-defa
 
 // As the node gets it.
 const sent = (changed: Partial<RuleForm>, of?: GrayRelease) =>
-  JSON.parse(JSON.stringify(toChange({ ...toRuleForm(of, defaultSteps), ...changed }, of))) as ReturnType<typeof toChange>;
+  JSON.parse(JSON.stringify(toChange({ ...toRuleForm(of, defaultSteps), ...changed }, of))) as ReturnType<
+    typeof toChange
+  >;
 
 test("the steps are the passed ones, the present one, and those to come", () => {
   assert.deepEqual(listSteps(gray), [

@@ -40,7 +40,11 @@ class Tab {
   constructor(opened: Omit<InitialBuffer, "autosavedAt" | "autosave" | "merge">) {
     this.editor = opened.text;
     const retained = findAutosave(key) ?? null;
-    this.buffer = createBuffer(key, { ...opened, autosavedAt: null, autosave: retained, merge: mergeKeepingBoth }, (text) => (this.editor = text));
+    this.buffer = createBuffer(
+      key,
+      { ...opened, autosavedAt: null, autosave: retained, merge: mergeKeepingBoth },
+      (text) => (this.editor = text),
+    );
     this.drawn = this.buffer.content.get();
   }
 
@@ -91,7 +95,11 @@ globalThis.localStorage = {
 } as unknown as Storage;
 
 // Opens two tabs and lets everything happen, once in each order.
-function inEachOrder(news: Record<string, News>, begin: () => [Tab, Tab], check: (tab: Tab, padTwoDigits: Tab) => void) {
+function inEachOrder(
+  news: Record<string, News>,
+  begin: () => [Tab, Tab],
+  check: (tab: Tab, padTwoDigits: Tab) => void,
+) {
   for (let choices: number[] = []; ;) {
     stored.clear();
     tabs = [];
@@ -123,7 +131,11 @@ function inEachOrder(news: Record<string, News>, begin: () => [Tab, Tab], check:
 }
 
 function typedInBoth(): [Tab, Tab] {
-  writeAutosave(key, { text: typed, from: { version: first.releaseNumber, revision: first.revision }, draft: null, time: "" }, false);
+  writeAutosave(
+    key,
+    { text: typed, from: { version: first.releaseNumber, revision: first.revision }, draft: null, time: "" },
+    false,
+  );
   const opened = { text: typed, origin: first, draft: null };
   return [new Tab(opened), new Tab(opened)];
 }

@@ -9,7 +9,9 @@ async function change(t: TestContext, seconds: number, respond: () => Response) 
   t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
   t.mock.method(globalThis, "fetch", () => Promise.resolve(respond()));
   const responses: Response[] = [];
-  void fetchWithRetry(new Request("http://node/v1/configs", { method: "POST", body: "{}" })).then((last) => responses.push(last));
+  void fetchWithRetry(new Request("http://node/v1/configs", { method: "POST", body: "{}" })).then((last) =>
+    responses.push(last),
+  );
   for (let second = 0; second <= seconds && responses.length === 0; second++) {
     await new Promise((resolve) => setImmediate(resolve));
     t.mock.timers.tick(1000);

@@ -54,7 +54,10 @@ test("differences, missing keys, drafts and gray releases are marked, and the fi
   await node.publish("dev/shop/default/a.yaml", "port: 80\npool: 5\ndebug: true\n");
   await node.publish("prod/shop/default/a.yaml", "pool: 20 # busy\nport: 80\n");
   await node.request("PUT", "drafts/dev/shop/default/a.yaml", "port: 81\npool: 5\ndebug: true\n");
-  await node.request("PUT", "gray/prod/shop/default/a.yaml?gray=canary", { content: "pool: 30\nport: 80\n", percent: 10 });
+  await node.request("PUT", "gray/prod/shop/default/a.yaml?gray=canary", {
+    content: "pool: 30\nport: 80\n",
+    percent: 10,
+  });
   const page = await console.open("/apps/shop");
   await button(page, "Edit pool in prod: 20 Differs from dev").waitFor();
   await button(page, "Add debug in prod: missing").waitFor();

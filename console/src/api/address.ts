@@ -14,7 +14,11 @@ export function parseAddress(address: string): ConfigAddress {
 export const formatAddress = ({ env, app, cluster, name }: ConfigAddress) => [env, app, cluster, name].join("/");
 
 // For may(): a team can have permissions for a single config.
-export const configScope = ({ env, app, name }: ConfigAddress) => ({ environment: env, application: app, config: name });
+export const configScope = ({ env, app, name }: ConfigAddress) => ({
+  environment: env,
+  application: app,
+  config: name,
+});
 
 // For usePublishRules(): a single config can have the rules of a team.
 export const qualifiedConfigName = ({ app, name }: ConfigAddress) => `${app}/${name}`;

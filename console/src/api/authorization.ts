@@ -29,7 +29,8 @@ export const environmentsQuery = {
 // Made once for all components: a table has some in each row.
 let last: { args: unknown[]; can: PermissionCheck } | undefined;
 function memoizedPermissionCheck(...args: Parameters<typeof createPermissionCheck>): PermissionCheck {
-  if (!last || args.some((item, index) => item !== last?.args[index])) last = { args, can: createPermissionCheck(...args) };
+  if (!last || args.some((item, index) => item !== last?.args[index]))
+    last = { args, can: createPermissionCheck(...args) };
   return last.can;
 }
 

@@ -17,8 +17,11 @@ const getAddresses = ({ configs }: ChangeRequest) => configs.map(({ address }) =
 
 export const openRequestsQuery = {
   queryKey: ["change-requests"],
-  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/change-requests", { params: { query: { limit: 1000, cursor } } })),
-  meta: dependsOnListed<ChangeRequest[]>("change_request", (requests) => requests.filter(({ gray }) => gray).flatMap(getAddresses)),
+  queryFn: () =>
+    fetchAllPages((cursor) => api.GET("/v1/change-requests", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnListed<ChangeRequest[]>("change_request", (requests) =>
+    requests.filter(({ gray }) => gray).flatMap(getAddresses),
+  ),
 };
 
 export const closedRequestsQuery = {
@@ -36,7 +39,9 @@ export function useWaitingRequests(): ChangeRequest[] {
   const { data } = useQuery({
     queryKey: ["change-requests", "waiting"],
     queryFn: () =>
-      fetchAllPages((cursor) => api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } })),
+      fetchAllPages((cursor) =>
+        api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } }),
+      ),
     enabled: can("read_draft"),
     meta: dependsOn(["change_request", "token"]), // each page has this query, so it notices a revoked login
   });
@@ -55,9 +60,12 @@ export const isClosed = ({ status }: ChangeRequest) => status === "published" ||
 export const countApprovals = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
   missing ? needed - missing : approvals.length;
 
-export const getRequestApplications = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ address }) => parseAddress(address).app))];
+export const getRequestApplications = ({ configs }: ChangeRequest) => [
+  ...new Set(configs.map(({ address }) => parseAddress(address).app)),
+];
 
-export const getRequestConfigNames = ({ configs }: ChangeRequest) => configs.map(({ address }) => qualifiedConfigName(parseAddress(address)));
+export const getRequestConfigNames = ({ configs }: ChangeRequest) =>
+  configs.map(({ address }) => qualifiedConfigName(parseAddress(address)));
 
 export const includesConfig = ({ configs }: ChangeRequest, address: ConfigAddress) =>
   configs.some((config) => config.address === formatAddress(address));
@@ -102,7 +110,9 @@ export const unscheduleChangeRequest = ({ number }: ChangeRequest) =>
 // An auditor sees a request, but takes no part in it.
 export function useCanComment(request: ChangeRequest) {
   const can = useCan();
-  return !isClosed(request) && request.configs.some(({ address }) => can("read_draft", configScope(parseAddress(address))));
+  return (
+    !isClosed(request) && request.configs.some(({ address }) => can("read_draft", configScope(parseAddress(address))))
+  );
 }
 
 export type RequestPermissions = ReturnType<ReturnType<typeof useRequestPermissions>>;

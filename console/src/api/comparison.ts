@@ -23,16 +23,25 @@ export const comparisonQuery = (left: string, right: string, includeEnvironmentK
 
 // Of two whole environments. The data has `next` until it is complete.
 export const environmentComparisonQuery = (left: string, right: string, includeEnvironmentKeys: boolean) =>
-  progressiveQuery<Schemas["Comparison"]>(["comparison", left, right, includeEnvironmentKeys], async (signal, onProgress) => {
-    for (let partialResult: Schemas["Comparison"] = { equal: 0, configs: [] }; ; onProgress(partialResult)) {
-      const query = { left, right, ignore_environment_keys: !includeEnvironmentKeys, limit: 1000, cursor: partialResult.next };
-      const page = await unwrap(api.GET("/v1/compare", { params: { query }, signal }));
-      partialResult = {
-        ...page,
-        equal: partialResult.equal + page.equal,
-        configs: [...partialResult.configs, ...page.configs],
-        environment_specific: [...(partialResult.environment_specific ?? []), ...(page.environment_specific ?? [])],
-      };
-      if (!page.next) return partialResult;
-    }
-  });
+  progressiveQuery<Schemas["Comparison"]>(
+    ["comparison", left, right, includeEnvironmentKeys],
+    async (signal, onProgress) => {
+      for (let partialResult: Schemas["Comparison"] = { equal: 0, configs: [] }; ; onProgress(partialResult)) {
+        const query = {
+          left,
+          right,
+          ignore_environment_keys: !includeEnvironmentKeys,
+          limit: 1000,
+          cursor: partialResult.next,
+        };
+        const page = await unwrap(api.GET("/v1/compare", { params: { query }, signal }));
+        partialResult = {
+          ...page,
+          equal: partialResult.equal + page.equal,
+          configs: [...partialResult.configs, ...page.configs],
+          environment_specific: [...(partialResult.environment_specific ?? []), ...(page.environment_specific ?? [])],
+        };
+        if (!page.next) return partialResult;
+      }
+    },
+  );

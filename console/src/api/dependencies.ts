@@ -72,6 +72,7 @@ export const dependsOnListed = <T>(kind: Kind, getAddresses: (data: T) => string
   live: (change, data) =>
     change.kind === kind ||
     change.kind === "change_request" ||
-    (hasKind(configKinds, change) && (!data || getAddresses(data as T).some((address) => isInScope(change, parseAddress(address))))),
+    (hasKind(configKinds, change) &&
+      (!data || getAddresses(data as T).some((address) => isInScope(change, parseAddress(address))))),
   throttleMs: kind === "draft" ? longThrottleMs : 0,
 });

@@ -24,7 +24,8 @@ export class ApiError extends Error {
   }
 }
 
-const proxySizeLimitMessage = "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
+const proxySizeLimitMessage =
+  "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
 
 export async function parseApiError(response: Response): Promise<ApiError> {
   const [text] = await Promise.all([response.text(), loadErrorMessages()]);
@@ -51,9 +52,15 @@ export function formatError(error: unknown): string {
 }
 
 // The same for a problem of a text, without the config's name and the position: these are shown beside it.
-export function formatProblem({ message, reason, localized_message: localizedMessage }: components["schemas"]["Problem"]): string {
+export function formatProblem({
+  message,
+  reason,
+  localized_message: localizedMessage,
+}: components["schemas"]["Problem"]): string {
   const short =
-    localizedMessage && ["syntax_error", "content_refused"].includes(localizedMessage.reason) ? localizedMessage.values["problem"] : localizedMessage;
+    localizedMessage && ["syntax_error", "content_refused"].includes(localizedMessage.reason)
+      ? localizedMessage.values["problem"]
+      : localizedMessage;
   return translateError(short) ?? (reason || message);
 }
 

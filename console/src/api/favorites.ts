@@ -13,5 +13,7 @@ export function useFavorites(): ReadonlySet<string> {
 
 export function toggleFavorite(application: string) {
   const current = favorites.get();
-  favorites.set(current.includes(application) ? current.filter((item) => item !== application) : [...current, application]);
+  favorites.set(
+    current.includes(application) ? current.filter((item) => item !== application) : [...current, application],
+  );
 }

@@ -18,7 +18,8 @@ export const awaitsPromotion = ({ instances, states, problem, steps }: GrayRelea
   instances > 0 && states.refused + states.lost === 0 && !problem && !steps?.then_promote;
 
 // Their instances change without a commit.
-const refetchInterval = ({ state }: { state: { data?: GrayRelease[] | undefined } }) => (state.data?.length ? 5000 : false);
+const refetchInterval = ({ state }: { state: { data?: GrayRelease[] | undefined } }) =>
+  state.data?.length ? 5000 : false;
 
 // Of all configs that the user may read.
 export const allGrayQuery = {
@@ -48,7 +49,8 @@ export function groupGrayReleases(grays: readonly GrayRelease[]): GrayGroup[] {
 // In the order in which their rules are tried.
 export const grayQuery = (address: ConfigAddress) => ({
   queryKey: ["gray", formatAddress(address)],
-  queryFn: async () => (await unwrap(api.GET("/v1/gray", { params: { query: { address: formatAddress(address) } } }))).items,
+  queryFn: async () =>
+    (await unwrap(api.GET("/v1/gray", { params: { query: { address: formatAddress(address) } } }))).items,
   refetchInterval,
   meta: dependsOn(["config"], address),
 });
@@ -59,7 +61,11 @@ export const grayTextQuery = ({ address, name, revision }: Pick<GrayRelease, "ad
   queryFn: () =>
     unwrap(
       api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {
-        params: { path: { ...parseAddress(address) }, query: { gray: name }, header: { "X-Config-Values": "encrypted" } },
+        params: {
+          path: { ...parseAddress(address) },
+          query: { gray: name },
+          header: { "X-Config-Values": "encrypted" },
+        },
         parseAs: "text",
       }),
     ) as Promise<string>,
@@ -93,7 +99,8 @@ const conditionalParams = (gray: GrayRelease) => ({ ...grayParams(gray), header:
 export const promoteGray = (gray: GrayRelease) => unwrap(api.POST(path, { params: conditionalParams(gray) }));
 
 // The leader changes the revision with each step, which must not make a request to stop fail.
-export const pauseGray = (gray: GrayRelease) => unwrap(api.PUT(path, { params: grayParams(gray), body: { held: true } }));
+export const pauseGray = (gray: GrayRelease) =>
+  unwrap(api.PUT(path, { params: grayParams(gray), body: { held: true } }));
 
 // The name of a rollout identifies its change. Any other gray release may have new content that the user has not seen.
 export async function abandonGray(gray: GrayRelease) {

@@ -28,7 +28,8 @@ export interface InstanceList {
   isTruncated: boolean; // there are more than a browser should load
 }
 
-export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) => missingNodes.length === 0 && !isFilling && !isTruncated;
+export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) =>
+  missingNodes.length === 0 && !isFilling && !isTruncated;
 
 // Of one config, of all configs of an application, or of all that the user may read.
 export interface InstanceFilter {
@@ -64,20 +65,26 @@ const mergeLists = (parts: InstanceList[]): InstanceList => ({
   isTruncated: parts.some(({ isTruncated }) => isTruncated),
 });
 
-async function findInstances({ config, application, environment }: InstanceFilter, client: QueryClient): Promise<InstanceList> {
+async function findInstances(
+  { config, application, environment }: InstanceFilter,
+  client: QueryClient,
+): Promise<InstanceList> {
   if (config) return fetchInstances({ address: formatAddress(config) });
   if (!application) return fetchInstances({ prefix: environment ? `${environment}/` : "" });
   const environments = environment
     ? [environment]
     : (await client.ensureQueryData(environmentsQuery)).map(({ name }) => name);
-  return mergeLists(await Promise.all(environments.map((name) => fetchInstances({ prefix: `${name}/${application}/` }))));
+  return mergeLists(
+    await Promise.all(environments.map((name) => fetchInstances({ prefix: `${name}/${application}/` }))),
+  );
 }
 
 export const instanceName = ({ instance, ip }: Instance) => instance || ip;
 export const isUnhealthy = ({ state }: Instance) => state === "refused" || state === "lost";
 
 // The gray release that it has got last, also if it has refused that; "": the published content.
-export const receivedGrayName = ({ state, refusal, gray }: Instance) => (state === "refused" ? (refusal?.gray ?? "") : gray);
+export const receivedGrayName = ({ state, refusal, gray }: Instance) =>
+  state === "refused" ? (refusal?.gray ?? "") : gray;
 
 const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state === "lost" ? 1 : behind ? 2 : 3);
 const collator = new Intl.Collator(undefined, { numeric: true });
@@ -103,7 +110,10 @@ export function useInstances(filter: InstanceFilter, { fastPolling = false } = {
     queryFn: async ({ client }) => {
       const result = await findInstances(filter, client);
       result.items.sort(
-        (a, b) => rank(a) - rank(b) || collator.compare(a.address, b.address) || collator.compare(instanceName(a), instanceName(b)),
+        (a, b) =>
+          rank(a) - rank(b) ||
+          collator.compare(a.address, b.address) ||
+          collator.compare(instanceName(a), instanceName(b)),
       );
       return result;
     },

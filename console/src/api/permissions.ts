@@ -42,7 +42,9 @@ export function createPermissionCheck(
       (!environment || !grant.environment || grant.environment === environment) &&
       (!application || !grant.team || grant.team === teams.get(application) || grant.team === owner);
     const has = (requested: string) =>
-      (application ? [`${requested} ${application}`, `${requested} `] : [requested]).some((key) => grantIndex.get(key)?.some(matchesScope));
+      (application ? [`${requested} ${application}`, `${requested} `] : [requested]).some((key) =>
+        grantIndex.get(key)?.some(matchesScope),
+      );
     return has(permission) && (permission !== "reveal" || has("read"));
   };
 }

@@ -4,10 +4,14 @@ import { queryOptions, type QueryKey } from "@tanstack/react-query";
 
 import { ApiError } from "./errors";
 
-export const progressiveQuery = <T>(queryKey: QueryKey, run: (signal: AbortSignal, onProgress: (partialResult: T) => void) => Promise<T>) =>
+export const progressiveQuery = <T>(
+  queryKey: QueryKey,
+  run: (signal: AbortSignal, onProgress: (partialResult: T) => void) => Promise<T>,
+) =>
   queryOptions({
     queryKey,
-    queryFn: ({ client, signal }) => run(signal, (partialResult) => signal.aborted || client.setQueryData(queryKey, partialResult)),
+    queryFn: ({ client, signal }) =>
+      run(signal, (partialResult) => signal.aborted || client.setQueryData(queryKey, partialResult)),
     gcTime: 0, // a part must not be taken for the whole later
     refetchOnWindowFocus: false,
     retry: (_, error) => !(error instanceof ApiError),

@@ -21,7 +21,10 @@ export function usePublishRules(): (environment: string, ...applications: string
   return (name, ...applications) => {
     const environment = environments.find((environment) => environment.name === name);
     const teams = (environment?.teams ?? []).filter((team) =>
-      applications.some((application) => team.applications.includes(application.split("/")[0] ?? "") || team.configs?.includes(application)),
+      applications.some(
+        (application) =>
+          team.applications.includes(application.split("/")[0] ?? "") || team.configs?.includes(application),
+      ),
     );
     const ruleSets = [...teams, ...(environment ? [environment] : [])];
     const approvals = Math.max(0, ...ruleSets.map((item) => item.approvals ?? 0));

@@ -41,7 +41,11 @@ export async function rollBackUnattended(target: RollbackTarget) {
   return rollBack(target, preview, "");
 }
 
-export const proposeRollback = (target: RollbackTarget, { revision }: Pick<RollbackPreview, "revision">, title: string) =>
+export const proposeRollback = (
+  target: RollbackTarget,
+  { revision }: Pick<RollbackPreview, "revision">,
+  title: string,
+) =>
   unwrap(
     api.POST("/v1/rollback/change-request", { params: { query: { ...target, previewed: revision } }, body: { title } }),
   );

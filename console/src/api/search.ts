@@ -62,8 +62,8 @@ export function parseSearchQuery(
 }
 
 const containsTerm = (hit: SearchHit, word: string) =>
-  [hit.address.env, hit.address.app, hit.address.cluster, hit.address.name, hit.path ?? "", hit.text ?? ""].some((text) =>
-    text.toLowerCase().includes(word),
+  [hit.address.env, hit.address.app, hit.address.cluster, hit.address.name, hit.path ?? "", hit.text ?? ""].some(
+    (text) => text.toLowerCase().includes(word),
   );
 
 // The whole key first, then a part of one, then names, then contents.
@@ -94,7 +94,13 @@ async function searchTerms(
   signal: AbortSignal,
   onProgress: (partialResult: TermResult[]) => void,
 ) {
-  const results = words.map((q): TermResult => ({ q, configs: [], isTruncated: false, remaining: 0, secretsSkipped: false }));
+  const results = words.map((q): TermResult => ({
+    q,
+    configs: [],
+    isTruncated: false,
+    remaining: 0,
+    secretsSkipped: false,
+  }));
   const find = async (result: TermResult) => {
     const query = { ...scope, q: result.q, in: result.q ? ("all" as const) : scope.in, limit: Math.min(limit, 1000) };
     for (let cursor: string | undefined; ;) {
@@ -143,5 +149,8 @@ export async function searchConfigs(
   onProgress?: (partialResult: SearchResult) => void,
 ) {
   const terms = words.length > 0 ? words.slice(0, 3) : [undefined];
-  return mergeResults(await searchTerms(terms, scope, limit, signal, (partialResult) => onProgress?.(mergeResults(partialResult, words))), words);
+  return mergeResults(
+    await searchTerms(terms, scope, limit, signal, (partialResult) => onProgress?.(mergeResults(partialResult, words))),
+    words,
+  );
 }

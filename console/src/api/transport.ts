@@ -54,7 +54,8 @@ export async function fetchWithRetry(request: Request): Promise<Response> {
       if (offlineSince.get() === null) offlineSince.set(new Date());
       if (!isMutation(request)) throw error;
     }
-    rejectedSince = response && isUnavailable(response) && hasReason(response) ? (rejectedSince ?? Date.now()) : undefined;
+    rejectedSince =
+      response && isUnavailable(response) && hasReason(response) ? (rejectedSince ?? Date.now()) : undefined;
     const isRejected = rejectedSince !== undefined && Date.now() - rejectedSince > retryTimeoutMs;
     if (response && (!isUnavailable(response) || isRejected)) offlineSince.set(null);
     if (response?.status === 401 && !request.url.endsWith("/v1/session")) {

@@ -12,7 +12,8 @@ function contrast(item: string, other: string) {
 // The colour itself, or as much darker (lighter) as it takes on all of these backgrounds.
 function ensureContrast(color: string, adjust: typeof darken, ...backgrounds: string[]) {
   let amount = 0;
-  while (amount < 1 && backgrounds.some((background) => contrast(adjust(color, amount), background) < minContrast)) amount += 0.03;
+  while (amount < 1 && backgrounds.some((background) => contrast(adjust(color, amount), background) < minContrast))
+    amount += 0.03;
   return adjust(color, Math.min(amount, 1));
 }
 

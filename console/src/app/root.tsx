@@ -34,4 +34,8 @@ function ErrorFallback({ error }: { error: unknown }) {
   );
 }
 
-export const rootRoute = createRootRoute({ component: Shell, notFoundComponent: NotFound, errorComponent: ErrorFallback });
+export const rootRoute = createRootRoute({
+  component: Shell,
+  notFoundComponent: NotFound,
+  errorComponent: ErrorFallback,
+});

@@ -74,7 +74,13 @@ const changeRoute = createRoute({
 const compareRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/compare",
-  validateSearch: searchSchema({ from: stringParam, to: stringParam, open: stringParam, q: stringParam, all: enumParam("keys") }),
+  validateSearch: searchSchema({
+    from: stringParam,
+    to: stringParam,
+    open: stringParam,
+    q: stringParam,
+    all: enumParam("keys"),
+  }),
   component: lazyRouteComponent(() => import("../pages/compare/Page")),
 });
 
@@ -101,7 +107,12 @@ const grayRoute = createRoute({
 const instancesRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/instances",
-  validateSearch: searchSchema({ environment: stringParam, application: stringParam, config: stringParam, only: enumParam("outdated") }),
+  validateSearch: searchSchema({
+    environment: stringParam,
+    application: stringParam,
+    config: stringParam,
+    only: enumParam("outdated"),
+  }),
   component: lazyRouteComponent(() => import("../pages/instances/Page")),
 });
 
@@ -124,7 +135,12 @@ const auditRoute = createRoute({
 const accessRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/access",
-  validateSearch: searchSchema({ tab: enumParam("users", "teams", "keys"), q: stringParam, team: stringParam, new: enumParam("user") }),
+  validateSearch: searchSchema({
+    tab: enumParam("users", "teams", "keys"),
+    q: stringParam,
+    team: stringParam,
+    new: enumParam("user"),
+  }),
   component: lazyRouteComponent(() => import("../pages/access/Page")),
 });
 

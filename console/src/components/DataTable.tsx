@@ -118,7 +118,9 @@ export function DataTable<T>({
                   <UnstyledButton
                     className={classes.sort}
                     title={typeof column.title === "string" ? t("sort_by", { column: column.title }) : undefined}
-                    onClick={() => setOrder(descending ? undefined : { column: column.id, descending: descending === false })}
+                    onClick={() =>
+                      setOrder(descending ? undefined : { column: column.id, descending: descending === false })
+                    }
                   >
                     {column.title}
                     <Icon size={14} />

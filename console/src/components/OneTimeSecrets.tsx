@@ -28,12 +28,14 @@ interface RouteLocation {
 const getTab = ({ search }: RouteLocation) => (search as { tab?: string }).tab;
 
 // A filter in the address may change meanwhile.
-const leavesPage = (current: RouteLocation, next: RouteLocation) => current.pathname !== next.pathname || getTab(current) !== getTab(next);
+const leavesPage = (current: RouteLocation, next: RouteLocation) =>
+  current.pathname !== next.pathname || getTab(current) !== getTab(next);
 
 // Each is kept until it is done.
 export function useOneTimeSecrets() {
   const [secrets, setSecrets] = useState<OneTimeSecret[]>([]);
-  const show = (secret: OneTimeSecret) => setSecrets((before) => [...before.filter(({ id }) => id !== secret.id), secret]);
+  const show = (secret: OneTimeSecret) =>
+    setSecrets((before) => [...before.filter(({ id }) => id !== secret.id), secret]);
   const dismiss = (secret: OneTimeSecret) => setSecrets((before) => before.filter((candidate) => candidate !== secret));
   return { secrets, show, onDismiss: dismiss };
 }

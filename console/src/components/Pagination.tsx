@@ -11,7 +11,11 @@ interface InfiniteQueryState {
 }
 
 // Loads the next page of useInfiniteQuery().
-export function LoadMoreButton({ query: { hasNextPage, isFetchingNextPage, fetchNextPage } }: { query: InfiniteQueryState }) {
+export function LoadMoreButton({
+  query: { hasNextPage, isFetchingNextPage, fetchNextPage },
+}: {
+  query: InfiniteQueryState;
+}) {
   const t = useMessages(messages);
   if (!hasNextPage) return null;
   return (

@@ -5,7 +5,10 @@ import { IconLock } from "@tabler/icons-react";
 import { encryptedValuePattern } from "../api/encryption";
 import { defineMessages, useMessages } from "../i18n";
 
-export const encryptedMessages = defineMessages("sealed", { en: { encrypted: "encrypted" }, zh: { encrypted: "已加密" } });
+export const encryptedMessages = defineMessages("sealed", {
+  en: { encrypted: "encrypted" },
+  zh: { encrypted: "已加密" },
+});
 
 // A value, with a chip in place of each SEALED(…).
 export function TextWithEncryptedChips({ text }: { text: string }) {

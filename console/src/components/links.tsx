@@ -23,7 +23,13 @@ interface ConfigLinkProps extends Omit<AnchorProps, "size"> {
 
 export function ConfigLink({ to, tab, line, revision, children, ...styleProps }: ConfigLinkProps) {
   return (
-    <AnchorLink to="/apps/$app/$env/$cluster/$" params={configRouteParams(to)} search={{ tab, line, revision }} inherit {...styleProps}>
+    <AnchorLink
+      to="/apps/$app/$env/$cluster/$"
+      params={configRouteParams(to)}
+      search={{ tab, line, revision }}
+      inherit
+      {...styleProps}
+    >
       {children ?? to.name}
     </AnchorLink>
   );

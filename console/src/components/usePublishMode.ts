@@ -39,8 +39,12 @@ export function usePublishMode(addresses: readonly ConfigAddress[], canPublish: 
   const t = useMessages(messages);
   const can = useCan();
   const getRules = usePublishRules();
-  const configNamesInEnvironment = (env: string) => addresses.filter((address) => address.env === env).map(qualifiedConfigName);
-  const rules = [...new Set(addresses.map(({ env }) => env))].map((env) => ({ env, ...getRules(env, ...configNamesInEnvironment(env)) }));
+  const configNamesInEnvironment = (env: string) =>
+    addresses.filter((address) => address.env === env).map(qualifiedConfigName);
+  const rules = [...new Set(addresses.map(({ env }) => env))].map((env) => ({
+    env,
+    ...getRules(env, ...configNamesInEnvironment(env)),
+  }));
   const isBlocked = rules.some((rule) => rule.isBlocked);
   const canPublishEmergency =
     canPublish &&

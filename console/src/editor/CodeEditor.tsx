@@ -185,7 +185,10 @@ export default function CodeEditor({
     () => view?.dispatch({ effects: compartments.readOnly.reconfigure(readOnlyExtension(readOnly)) }),
     [view, compartments, readOnly],
   );
-  useEffect(() => view?.dispatch({ effects: compartments.name.reconfigure(labelExtension(label)) }), [view, compartments, label]);
+  useEffect(
+    () => view?.dispatch({ effects: compartments.name.reconfigure(labelExtension(label)) }),
+    [view, compartments, label],
+  );
   useEffect(
     () => view?.dispatch({ effects: compartments.hint.reconfigure(placeholder ? hint(placeholder) : []) }),
     [view, compartments, placeholder],

@@ -17,7 +17,10 @@ class Chip extends WidgetType {
   }
 }
 
-const matcher = new MatchDecorator({ regexp: encryptedValuePattern(), decoration: Decoration.replace({ widget: new Chip() }) });
+const matcher = new MatchDecorator({
+  regexp: encryptedValuePattern(),
+  decoration: Decoration.replace({ widget: new Chip() }),
+});
 
 const chips = ViewPlugin.define(
   (view) => ({

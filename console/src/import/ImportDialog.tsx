@@ -67,7 +67,8 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
   const run = useMutation({
     mutationFn: (zip: Blob) => send(zip, target, false),
     onSuccess: ({ published, deleted, rollout }) => {
-      if (!rollout) notifySuccess(t("done", { count: published.filter((item) => !item.unchanged).length + deleted.length }));
+      if (!rollout)
+        notifySuccess(t("done", { count: published.filter((item) => !item.unchanged).length + deleted.length }));
       announceRollout({ rollout, published });
       onClose();
     },

@@ -32,7 +32,8 @@ export function filesFromDrop(data: DataTransfer): Promise<SelectedFile[]> {
 
 const stripRootDirectory = (path: string) => path.slice(path.indexOf("/") + 1);
 
-export const isZip = (selected: readonly SelectedFile[]) => selected.length === 1 && /\.zip$/i.test(selected[0]?.path ?? "");
+export const isZip = (selected: readonly SelectedFile[]) =>
+  selected.length === 1 && /\.zip$/i.test(selected[0]?.path ?? "");
 
 const readBytes = async (file: File) => new Uint8Array(await file.arrayBuffer());
 

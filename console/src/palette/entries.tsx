@@ -165,7 +165,8 @@ export function usePaletteEntries(
     run: () => void navigate({ to: "/apps/$app", params: { app: name } }),
   }));
   const isNew = (hit: SearchHit) =>
-    hit.line !== undefined || !recent.slice(0, 3).some((address) => formatAddress(address) === formatAddress(hit.address));
+    hit.line !== undefined ||
+    !recent.slice(0, 3).some((address) => formatAddress(address) === formatAddress(hit.address));
   const hitEntries = hits
     .filter(isNew)
     .slice(0, 30)

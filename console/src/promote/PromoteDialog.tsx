@@ -68,7 +68,10 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
   });
   const all = plan.data?.configs ?? [];
   const changed = all.filter(isChanged);
-  const visible = [...changed, ...all.filter((item) => !isChanged(item) && (item.result === "hidden" || item.kept_values))];
+  const visible = [
+    ...changed,
+    ...all.filter((item) => !isChanged(item) && (item.result === "hidden" || item.kept_values)),
+  ];
   const missing = plan.data?.missing ?? [];
   const hasOthers = changed.some(({ draft }) => draft && draft.author !== user);
   // Only what has been shown is saved.
@@ -173,7 +176,9 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
                 setChoices(applyChoice(choices, qualifyKey(config.address, toKeyPattern(key)), isPromoted))
               }
               onAlwaysKeep={
-                patterns.canChange(parseAddress(config.address).app) ? (key) => alwaysKeep(config.address, key) : undefined
+                patterns.canChange(parseAddress(config.address).app)
+                  ? (key) => alwaysKeep(config.address, key)
+                  : undefined
               }
             />
           ))}

@@ -3,8 +3,7 @@ import { defineMessages } from "../i18n";
 export const messages = defineMessages("promote", {
   en: {
     title: "Promote to another environment",
-    help:
-      "Selected keys take their value from the source. Environment-specific keys start out unselected. Nothing is published yet.",
+    help: "Selected keys take their value from the source. Environment-specific keys start out unselected. Nothing is published yet.",
     value_in: "In {{environment}}",
     kept: "Keeps its value in {{environment}}",
     moved: "Moved",

@@ -63,7 +63,10 @@ export default function PointInTimeRollbackDialog({ onClose, ...first }: Props) 
           <RollbackForm
             key={`${scope} ${to}`}
             target={{ scope, to }}
-            title={t("back_to", { place: scope, to: kind === "time" ? formatDateTime(new Date(to)) : t("revision", { revision }) })}
+            title={t("back_to", {
+              place: scope,
+              to: kind === "time" ? formatDateTime(new Date(to)) : t("revision", { revision }),
+            })}
             onClose={onClose}
           />
         )}

@@ -6,7 +6,13 @@ import { useNavigate } from "@tanstack/react-router";
 import { isConflict, formatError } from "../api/errors";
 import { parseAddress, configScope } from "../api/address";
 import { useCan } from "../api/authorization";
-import { rollbackPreviewQuery, proposeRollback, rollBack, type RollbackPreview, type RollbackTarget } from "../api/rollback";
+import {
+  rollbackPreviewQuery,
+  proposeRollback,
+  rollBack,
+  type RollbackPreview,
+  type RollbackTarget,
+} from "../api/rollback";
 import { ErrorAlert } from "../components/ErrorAlert";
 import { notifySuccess } from "../components/notify";
 import { usePublishMode } from "../components/usePublishMode";
@@ -27,7 +33,10 @@ const isExplained = ({ code, reason }: NonNullable<RollbackPreview["refusal"]>) 
 
 function usePermissions(configs: RollbackPreview["configs"]) {
   const can = useCan();
-  const addresses = configs.map(({ name, difference }) => ({ ...parseAddress(name), isDeleted: difference === "left_only" }));
+  const addresses = configs.map(({ name, difference }) => ({
+    ...parseAddress(name),
+    isDeleted: difference === "left_only",
+  }));
   return {
     addresses,
     canPublish: addresses.every((item) => can(item.isDeleted ? "remove" : "publish", configScope(item))),
@@ -55,7 +64,8 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   const configs = preview?.configs ?? [];
   const { addresses, canPublish, canEdit } = usePermissions(configs);
   // Ending a gray release needs no approval.
-  const released = configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
+  const released =
+    configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
   const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit);
   const [input, setInput] = useState<string>();
   const line = input ?? (mode === "request" ? title : "");
@@ -66,7 +76,9 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
         const { number } = await proposeRollback(target, previewed, line);
         await navigate({ to: "/changes/$number", params: { number: String(number) } });
       } else {
-        const done = await (mode === "emergency" ? rollBack(target, previewed, "", line) : rollBack(target, previewed, line));
+        const done = await (mode === "emergency"
+          ? rollBack(target, previewed, "", line)
+          : rollBack(target, previewed, line));
         notifySuccess(t("done", { count: previewed.config_count, revision: done.revision }));
       }
       void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
@@ -75,7 +87,9 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
     onError: (failure) => isConflict(failure) && refetch(),
   });
 
-  const warnings = <RollbackWarnings preview={preview} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />;
+  const warnings = (
+    <RollbackWarnings preview={preview} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
+  );
   if (error) {
     return (
       <Stack gap="sm">
@@ -168,7 +182,14 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
       />
       <Group gap="xs" justify="flex-end">
         {alternatives.map((item) => (
-          <Anchor key={item.mode} component="button" type="button" size="sm" mr="auto" onClick={() => setMode(item.mode)}>
+          <Anchor
+            key={item.mode}
+            component="button"
+            type="button"
+            size="sm"
+            mr="auto"
+            onClick={() => setMode(item.mode)}
+          >
             {item.label}
           </Anchor>
         ))}

@@ -29,7 +29,12 @@ export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: P
       {(keepPasswords || preview?.old_passwords) && (
         <Alert color="caution" title={t(keepPasswords ? "passwords_stay" : "old_passwords")} py="xs">
           {preview?.old_passwords && <Messages messages={preview.old_passwords} />}
-          <Checkbox mt={6} label={t("keep_passwords")} checked={keepPasswords} onChange={() => setKeepPasswords(!keepPasswords)} />
+          <Checkbox
+            mt={6}
+            label={t("keep_passwords")}
+            checked={keepPasswords}
+            onChange={() => setKeepPasswords(!keepPasswords)}
+          />
         </Alert>
       )}
       {preview?.not_undone && (

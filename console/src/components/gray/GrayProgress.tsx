@@ -52,7 +52,12 @@ function Side({ title, instances, size, isNew }: { title: string; instances: Ins
       </div>
       <div className={classes.marks} data-size={size}>
         {instances.slice(0, maxMarkers).map((instance) => (
-          <Mark key={instanceId(instance)} name={instanceName(instance)} state={instance.state} isNamed={size === "named"} />
+          <Mark
+            key={instanceId(instance)}
+            name={instanceName(instance)}
+            state={instance.state}
+            isNamed={size === "named"}
+          />
         ))}
         {instances.length > maxMarkers && <span>+{instances.length - maxMarkers}</span>}
       </div>
@@ -72,7 +77,8 @@ export function GrayProgress({ gray }: { gray: GrayRelease }) {
   // In a first step of instances the leader chooses them at once.
   const isChoosing = gray.percent === 0 && Boolean(gray.steps?.instances);
   // One that is outdated gets it with its next request.
-  const reachesNone = isListComplete && !isChoosing && grayInstances.length === 0 && !others.some(({ behind }) => behind);
+  const reachesNone =
+    isListComplete && !isChoosing && grayInstances.length === 0 && !others.some(({ behind }) => behind);
   return (
     <Stack gap="sm" mt="md">
       <StepBar gray={gray} />

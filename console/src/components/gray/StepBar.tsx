@@ -32,7 +32,9 @@ export function StepBar({ gray }: { gray: GrayRelease }) {
       <IconPlayerPauseFilled size={12} aria-hidden /> {t("held")}
     </>
   ) : left?.seconds ? (
-    <span title={steps.due && formatDateTime(new Date(steps.due))}>{t("left", { time: formatCountdown(left.seconds) })}</span>
+    <span title={steps.due && formatDateTime(new Date(steps.due))}>
+      {t("left", { time: formatCountdown(left.seconds) })}
+    </span>
   ) : (
     t(isLast ? "last_step" : "waits")
   );

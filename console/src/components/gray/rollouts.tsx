@@ -36,7 +36,9 @@ export function useFormatSkippedRollouts() {
   return (published: readonly PublishResult[]) =>
     (["new", "no_instances", "same_content"] as const)
       .flatMap((reason) => {
-        const names = published.filter(({ rollout_skipped }) => rollout_skipped === reason).map(({ address }) => parseAddress(address).name);
+        const names = published
+          .filter(({ rollout_skipped }) => rollout_skipped === reason)
+          .map(({ address }) => parseAddress(address).name);
         const visible = names.length > 3 ? [...names.slice(0, 3), "…"] : names;
         return names.length > 0 ? [t(`rollout_skipped_${reason}`, { names: visible.join(", ") })] : [];
       })
@@ -50,9 +52,15 @@ export function useAnnounceRollout() {
   const formatSkipped = useFormatSkippedRollouts();
   return ({ rollout, published }: { rollout?: Schemas["RolloutStatus"] | undefined; published: PublishResult[] }) => {
     const first = rollout?.configs[0];
-    const message = [first && t("rolling_out", { count: rollout.configs.length }), formatSkipped(published)].filter(Boolean);
+    const message = [first && t("rolling_out", { count: rollout.configs.length }), formatSkipped(published)].filter(
+      Boolean,
+    );
     if (message.length > 0) notifySuccess(message.join(" "));
     if (!first) return;
-    void navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(parseAddress(first.address)), search: { tab: "gray" } });
+    void navigate({
+      to: "/apps/$app/$env/$cluster/$",
+      params: configRouteParams(parseAddress(first.address)),
+      search: { tab: "gray" },
+    });
   };
 }

@@ -13,11 +13,14 @@ import { getCursorContext, type CursorContext } from "./cursorContext";
 import { getSchemaProperties, getSchemaValues, type SchemaProperty } from "./schema";
 
 // What YAML would read as something else than this text.
-const needsYamlQuotes = (text: string) => text === "" || /^(true|false|null|yes|no|on|off|~|[\d.+-].*)$|[:#]|^\W/i.test(text);
+const needsYamlQuotes = (text: string) =>
+  text === "" || /^(true|false|null|yes|no|on|off|~|[\d.+-].*)$|[:#]|^\W/i.test(text);
 
 function writeValue(value: unknown, format: Format): string {
   if (typeof value !== "string") return String(value);
-  return format === "json" || format === "toml" || (format === "yaml" && needsYamlQuotes(value)) ? JSON.stringify(value) : value;
+  return format === "json" || format === "toml" || (format === "yaml" && needsYamlQuotes(value))
+    ? JSON.stringify(value)
+    : value;
 }
 
 const isParent = ({ type }: SchemaProperty) => type === "object";

@@ -11,8 +11,10 @@ export interface SchemaProperty {
   isRequired: boolean;
 }
 
-const isNode = (value: unknown): value is SchemaNode => typeof value === "object" && value !== null && !Array.isArray(value);
-const nodes = (value: unknown): SchemaNode[] => (Array.isArray(value) ? value.filter(isNode) : isNode(value) ? [value] : []);
+const isNode = (value: unknown): value is SchemaNode =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const nodes = (value: unknown): SchemaNode[] =>
+  Array.isArray(value) ? value.filter(isNode) : isNode(value) ? [value] : [];
 
 // "#/$defs/port": only within the document, as the node reads it.
 function resolve(root: SchemaNode, reference: string): unknown {
@@ -22,7 +24,11 @@ function resolve(root: SchemaNode, reference: string): unknown {
     .split("/")
     .slice(1)
     .map((part) => decodeURIComponent(part).replaceAll("~1", "/").replaceAll("~0", "~"))
-    .reduce<unknown>((schemasAtPath, part) => (isNode(schemasAtPath) || Array.isArray(schemasAtPath) ? (schemasAtPath as SchemaNode)[part] : undefined), root);
+    .reduce<unknown>(
+      (schemasAtPath, part) =>
+        isNode(schemasAtPath) || Array.isArray(schemasAtPath) ? (schemasAtPath as SchemaNode)[part] : undefined,
+      root,
+    );
 }
 
 // The schema itself, and all that it combines. Whether a branch applies is for the node to say.
@@ -57,11 +63,13 @@ function childSchemas(schema: SchemaNode, key: string | null): unknown[] {
 
 const schemasAtPath = (root: SchemaNode, path: Path): SchemaNode[] =>
   path.reduce<SchemaNode[]>(
-    (schemas, key) => schemas.flatMap((schema) => childSchemas(schema, key)).flatMap((schema) => expandSchema(root, schema)),
+    (schemas, key) =>
+      schemas.flatMap((schema) => childSchemas(schema, key)).flatMap((schema) => expandSchema(root, schema)),
     expandSchema(root, root),
   );
 
-const firstKeyword = (schemas: SchemaNode[], name: string) => schemas.map((schema) => schema[name]).find((item) => item !== undefined);
+const firstKeyword = (schemas: SchemaNode[], name: string) =>
+  schemas.map((schema) => schema[name]).find((item) => item !== undefined);
 
 export function getSchemaProperties(root: SchemaNode, path: Path): SchemaProperty[] {
   const schemas = schemasAtPath(root, path);

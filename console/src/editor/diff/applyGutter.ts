@@ -45,7 +45,8 @@ class Arrows extends GutterMarker {
     container.className = "cm-arrows";
     const single = step.line ?? step.block;
     const isGone = single.toA === single.fromA;
-    if (step.line && step.isFirst) container.append(button(paths.all, applyControls.names.block, () => applyControls.applyRange(step.block)));
+    if (step.line && step.isFirst)
+      container.append(button(paths.all, applyControls.names.block, () => applyControls.applyRange(step.block)));
     container.append(
       button(isGone ? paths.remove : paths.one, isGone ? applyControls.names.remove : applyControls.names.line, () =>
         applyControls.applyRange(single),

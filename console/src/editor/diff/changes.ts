@@ -38,7 +38,8 @@ function lineOffsets(lines: readonly string[]) {
 const MAX_WORD_LENGTH = 12;
 const wordBefore = (text: string, at: number) =>
   /[\p{L}\p{N}]*$/u.exec(text.slice(Math.max(at - MAX_WORD_LENGTH, 0), at))?.[0].length ?? 0;
-const wordAfter = (text: string, at: number) => /^[\p{L}\p{N}]*/u.exec(text.slice(at, at + MAX_WORD_LENGTH))?.[0].length ?? 0;
+const wordAfter = (text: string, at: number) =>
+  /^[\p{L}\p{N}]*/u.exec(text.slice(at, at + MAX_WORD_LENGTH))?.[0].length ?? 0;
 
 // "8080" became "9090", not "808" "909". Of long values only the part that differs is marked.
 function expandToWords(change: Change, text: string): Change {
@@ -62,12 +63,12 @@ export function findChanges(a: string, b: string): readonly Change[] {
   const [startsA, startsB] = [lineOffsets(linesA), lineOffsets(linesB)];
   const changes: Change[] = [];
   const add = (range: DiffRange) => {
-    const [fromA, toA, fromB, toB] = [startsA[range.fromA], startsA[range.toA], startsB[range.fromB], startsB[range.toB]] as [
-      number,
-      number,
-      number,
-      number,
-    ];
+    const [fromA, toA, fromB, toB] = [
+      startsA[range.fromA],
+      startsA[range.toA],
+      startsB[range.fromB],
+      startsB[range.toB],
+    ] as [number, number, number, number];
     if (range.toA > range.fromA && range.toB > range.fromB) {
       for (const change of changesWithin(a.slice(fromA, toA - 1), b.slice(fromB, toB - 1)))
         changes.push(new Change(fromA + change.fromA, fromA + change.toA, fromB + change.fromB, fromB + change.toB));

@@ -59,7 +59,9 @@ function diffShort(a: readonly string[], b: readonly string[]) {
       .join("");
   const [item, other] = [encode(a), encode(b)];
   const exceedsAlphabet = characters.size >= 0xd800; // from there on characters are halves of others
-  return exceedsAlphabet ? [{ fromA: 0, toA: a.length, fromB: 0, toB: b.length }] : diff(item, other, { scanLimit: 1000 });
+  return exceedsAlphabet
+    ? [{ fromA: 0, toA: a.length, fromB: 0, toB: b.length }]
+    : diff(item, other, { scanLimit: 1000 });
 }
 
 export function diffItems(a: readonly string[], b: readonly string[]): DiffRange[] {
@@ -78,7 +80,12 @@ export function diffItems(a: readonly string[], b: readonly string[]): DiffRange
   for (const [toA, toB] of [...between, [endA, endB] as const]) {
     if (toA > fromA || toB > fromB) {
       for (const range of diffShort(a.slice(fromA, toA), b.slice(fromB, toB)))
-        ranges.push({ fromA: fromA + range.fromA, toA: fromA + range.toA, fromB: fromB + range.fromB, toB: fromB + range.toB });
+        ranges.push({
+          fromA: fromA + range.fromA,
+          toA: fromA + range.toA,
+          fromB: fromB + range.fromB,
+          toB: fromB + range.toB,
+        });
     }
     [fromA, fromB] = [toA + 1, toB + 1];
   }

@@ -78,10 +78,17 @@ export function createSplitView(parent: HTMLElement, options: DiffViewOptions): 
   const { before, after, beforeName, afterName, applyControls, folded } = options;
   const view = new MergeView({
     parent,
-    a: { doc: before, extensions: [commonExtensions(beforeName, options), applyControls ? applyGutter("left", applyControls) : []] },
+    a: {
+      doc: before,
+      extensions: [commonExtensions(beforeName, options), applyControls ? applyGutter("left", applyControls) : []],
+    },
     b: {
       doc: after,
-      extensions: [applyControls ? applyGutter("right", applyControls) : [], lineClickExtension(options), commonExtensions(afterName, options)],
+      extensions: [
+        applyControls ? applyGutter("right", applyControls) : [],
+        lineClickExtension(options),
+        commonExtensions(afterName, options),
+      ],
     },
     collapseUnchanged: folding(folded),
     diffConfig,
@@ -103,7 +110,9 @@ export function createSplitView(parent: HTMLElement, options: DiffViewOptions): 
 export function createUnifiedView(parent: HTMLElement, options: DiffViewOptions): DiffViewHandle {
   const { before, after, beforeName, afterName, applyControls, folded } = options;
   const blocks = () =>
-    (getChunks(view.state)?.chunks ?? []).map((chunk) => chunkToRange(getOriginalDoc(view.state), view.state.doc, chunk));
+    (getChunks(view.state)?.chunks ?? []).map((chunk) =>
+      chunkToRange(getOriginalDoc(view.state), view.state.doc, chunk),
+    );
   const applyAt = (button: HTMLElement) => {
     const line = view.state.doc.lineAt(view.posAtDOM(button)).number - 1;
     const block = blocks().find(({ fromB, toB }) => fromB === line || (fromB < line && line < toB));

@@ -83,5 +83,6 @@ export function useRoleDescription(): (role: string) => string {
   const t = useMessages(permissionMessages);
   const known = useQuery(rolesQuery).data?.items;
   const list = new Intl.ListFormat(getLanguage(), { type: "conjunction", style: "narrow" });
-  return (role) => list.format((known?.find((item) => item.name === role)?.permissions ?? []).map((permission) => t(permission)));
+  return (role) =>
+    list.format((known?.find((item) => item.name === role)?.permissions ?? []).map((permission) => t(permission)));
 }

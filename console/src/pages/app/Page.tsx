@@ -58,7 +58,9 @@ export default function ApplicationPage() {
     (can("manage_keys", { application: app }) || can("inspect", { application: app })) && "keys",
     canRead && "connect",
   ].filter((item) => item !== false) as (typeof tab)[];
-  const note = [application?.team && t("team", { name: application.team }), application?.description].filter(Boolean).join(" · ");
+  const note = [application?.team && t("team", { name: application.team }), application?.description]
+    .filter(Boolean)
+    .join(" · ");
   return (
     <Page
       key={app}

@@ -65,7 +65,14 @@ function useColumns(rowCount: number, favorites: ReadonlySet<string>): Column<Ap
         </Group>
       ),
     },
-    { id: "team", title: t("team"), width: "10%", hideOnMobile: true, sortValue: (row) => row.team ?? "", cell: (row) => row.team },
+    {
+      id: "team",
+      title: t("team"),
+      width: "10%",
+      hideOnMobile: true,
+      sortValue: (row) => row.team ?? "",
+      cell: (row) => row.team,
+    },
     ...useActivityColumns(rowCount),
     {
       id: "changed",
@@ -84,8 +91,13 @@ function Applications({ applications, text }: { applications: Application[]; tex
   const favorites = useFavorites();
   const hasTeams = applications.some((application) => application.team);
   const rows = useMemo(() => {
-    const result = applications.filter(({ name, team = "" }) => [name, team].some((team) => team.toLowerCase().includes(text)));
-    return [...result.filter((application) => favorites.has(application.name)), ...result.filter((application) => !favorites.has(application.name))];
+    const result = applications.filter(({ name, team = "" }) =>
+      [name, team].some((team) => team.toLowerCase().includes(text)),
+    );
+    return [
+      ...result.filter((application) => favorites.has(application.name)),
+      ...result.filter((application) => !favorites.has(application.name)),
+    ];
   }, [applications, text, favorites]);
   const columns = useColumns(rows.length, favorites).filter(({ id }) => hasTeams || id !== "team");
   if (rows.length === 0) return <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none", { text })} />;
@@ -172,7 +184,9 @@ export default function ApplicationsPage() {
         />
       )}
       <RecentConfigs filter={text} />
-      {applications.error && <ErrorAlert error={applications.error} onRetry={() => void applications.refetch()} mb="md" />}
+      {applications.error && (
+        <ErrorAlert error={applications.error} onRetry={() => void applications.refetch()} mb="md" />
+      )}
       {!all && !applications.error && <Skeleton h={240} />}
       {isEmpty && <Onboarding onOpen={setDialog} />}
       {all && !isEmpty && <Applications applications={all} text={text} />}

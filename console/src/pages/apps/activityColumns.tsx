@@ -77,24 +77,28 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
       sortValue: ({ name }) => listGrays(name)?.length ?? 0,
       cell: ({ name }) => {
         const grays = listGrays(name);
-        return list(grays && groupGrayReleases(grays), ({ address, name, held, percent, members = [], labels, addresses }) => {
-          const isShare = labels.length + addresses.length === 0;
-          const reach = percent === 0 ? t("instance_count", { count: members.length }) : isShare ? `${percent}%` : name;
-          return (
-            <Link
-              key={`${address} ${name}`}
-              to="/apps/$app/$env/$cluster/$"
-              params={configRouteParams(parseAddress(address))}
-              search={{ tab: "gray" }}
-              className={classes.activity}
-              title={name}
-            >
-              <Badge color="violet" leftSection={<IconStairsUp size={12} />}>
-                {parseAddress(address).env} · {held ? t("paused") : reach}
-              </Badge>
-            </Link>
-          );
-        });
+        return list(
+          grays && groupGrayReleases(grays),
+          ({ address, name, held, percent, members = [], labels, addresses }) => {
+            const isShare = labels.length + addresses.length === 0;
+            const reach =
+              percent === 0 ? t("instance_count", { count: members.length }) : isShare ? `${percent}%` : name;
+            return (
+              <Link
+                key={`${address} ${name}`}
+                to="/apps/$app/$env/$cluster/$"
+                params={configRouteParams(parseAddress(address))}
+                search={{ tab: "gray" }}
+                className={classes.activity}
+                title={name}
+              >
+                <Badge color="violet" leftSection={<IconStairsUp size={12} />}>
+                  {parseAddress(address).env} · {held ? t("paused") : reach}
+                </Badge>
+              </Link>
+            );
+          },
+        );
       },
     },
     {

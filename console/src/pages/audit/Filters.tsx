@@ -101,7 +101,11 @@ export function Filters({ values, onChange }: { values: Values; onChange: (chang
           {t("last_hour")}
         </Button>
         {(["config_changes", "emergency"] as const).map((only) => (
-          <Chip key={only} checked={values.only === only} onChange={(isOn) => onChange({ only: isOn ? only : undefined })}>
+          <Chip
+            key={only}
+            checked={values.only === only}
+            onChange={(isOn) => onChange({ only: isOn ? only : undefined })}
+          >
             {t(`only_${only}`)}
           </Chip>
         ))}

@@ -3,7 +3,13 @@ import { Alert, Button, Divider, Grid, Group, Loader, Paper, Stack, Text } from 
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { isClosed, changeRequestQuery, useCanComment, useRequestPermissions, type ChangeRequestDetail } from "../../api/changeRequests";
+import {
+  isClosed,
+  changeRequestQuery,
+  useCanComment,
+  useRequestPermissions,
+  type ChangeRequestDetail,
+} from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../components/ErrorAlert";
@@ -86,7 +92,12 @@ function RequestDetails({ request }: { request: ChangeRequestDetail }) {
           {request.description && <Text style={{ whiteSpace: "pre-wrap" }}>{request.description}</Text>}
           <ChangeSummary request={request} />
           {request.configs.map((config) => (
-            <ConfigChange key={config.address} request={request} config={config} onRendered={() => markRendered(config.address)} />
+            <ConfigChange
+              key={config.address}
+              request={request}
+              config={config}
+              onRendered={() => markRendered(config.address)}
+            />
           ))}
           <RequestGray request={request} />
           {isClosed(request) ? (
@@ -127,7 +138,11 @@ export default function ChangeRequestPage() {
   const { data, error, refetch } = useQuery(changeRequestQuery(Number(number)));
   if (data) return <RequestDetails key={number} request={data} />;
   return (
-    <Frame documentTitle={t("title")} title={`${t("title")} ${number}`} breadcrumbs={[{ label: t("title"), to: "/changes" }]}>
+    <Frame
+      documentTitle={t("title")}
+      title={`${t("title")} ${number}`}
+      breadcrumbs={[{ label: t("title"), to: "/changes" }]}
+    >
       {error ? <ErrorAlert error={error} onRetry={() => void refetch()} /> : <Loader />}
     </Frame>
   );

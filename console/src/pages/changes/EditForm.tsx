@@ -2,7 +2,12 @@ import { useRef, useState } from "react";
 import { Alert, Badge, Box, Button, Group, Loader, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { updateChangeRequest, type ProposedConfigInput, type ChangeRequestDetail, type ProposedConfig } from "../../api/changeRequests";
+import {
+  updateChangeRequest,
+  type ProposedConfigInput,
+  type ChangeRequestDetail,
+  type ProposedConfig,
+} from "../../api/changeRequests";
 import { parseAddress } from "../../api/address";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { Editor } from "../../editor/Editor";

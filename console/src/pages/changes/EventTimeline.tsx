@@ -10,7 +10,8 @@ import { startsThread, CommentText, CommentThread } from "./CommentThread";
 export function EventTimeline({ request }: { request: ChangeRequestDetail }) {
   const t = useMessages(messages);
   const isHere = (event: ReviewEvent) =>
-    event.what !== "comment" || (startsThread(event) && !request.configs.some(({ address }) => address === event.address));
+    event.what !== "comment" ||
+    (startsThread(event) && !request.configs.some(({ address }) => address === event.address));
   return (
     <section>
       <Title order={2} mb="xs">

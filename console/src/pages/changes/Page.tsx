@@ -25,7 +25,8 @@ import { messages } from "./messages";
 
 const route = getRouteApi("/changes");
 
-const requestLink = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params: { number: String(number) } }) as const;
+const requestLink = ({ number }: ChangeRequest) =>
+  ({ to: "/changes/$number", params: { number: String(number) } }) as const;
 
 export default function Page() {
   const t = useMessages(messages);
@@ -43,7 +44,14 @@ export default function Page() {
   const mine = (open.data ?? []).filter((item) => item.author === user);
   const rows = show === "review" ? toReview : show === "mine" ? mine : data;
   const columns: Column<ChangeRequest>[] = [
-    { id: "number", title: t("number"), width: 70, hideOnMobile: true, sortValue: (request) => request.number, cell: (request) => request.number },
+    {
+      id: "number",
+      title: t("number"),
+      width: 70,
+      hideOnMobile: true,
+      sortValue: (request) => request.number,
+      cell: (request) => request.number,
+    },
     {
       id: "title",
       title: t("request"),
@@ -76,12 +84,20 @@ export default function Page() {
       sortValue: (request) => request.environment,
       cell: (request) => <EnvironmentBadge name={request.environment} />,
     },
-    { id: "author", title: t("author"), width: 120, hideOnMobile: true, sortValue: (request) => request.author, cell: (request) => request.author },
+    {
+      id: "author",
+      title: t("author"),
+      width: 120,
+      hideOnMobile: true,
+      sortValue: (request) => request.author,
+      cell: (request) => request.author,
+    },
     {
       id: "state",
       title: t("approvals"),
       width: 150,
-      cell: (request) => (request.status === "open" ? <ApprovalsBadge request={request} /> : <StatusBadge request={request} />),
+      cell: (request) =>
+        request.status === "open" ? <ApprovalsBadge request={request} /> : <StatusBadge request={request} />,
     },
     {
       id: "updated",

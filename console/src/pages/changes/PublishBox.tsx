@@ -57,7 +57,11 @@ export function PublishBox({ request, permissions, next }: Props) {
         </Button>
       )}
       {isPublishing && (
-        <PublishDialog request={request} canPublishEmergency={permissions.canPublishEmergency} onClose={() => setPublishing(false)} />
+        <PublishDialog
+          request={request}
+          canPublishEmergency={permissions.canPublishEmergency}
+          onClose={() => setPublishing(false)}
+        />
       )}
     </Group>
   );

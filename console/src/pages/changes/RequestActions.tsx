@@ -38,7 +38,9 @@ export function RequestActions({ request, permissions, next, onEdit }: Props) {
           {t("edit")}
         </Button>
       )}
-      {request.published_revision && permissions.canRollBack && <RollbackButton revision={request.published_revision} />}
+      {request.published_revision && permissions.canRollBack && (
+        <RollbackButton revision={request.published_revision} />
+      )}
       {permissions.canWithdraw && (
         <ConfirmPopover
           opened={isConfirming}

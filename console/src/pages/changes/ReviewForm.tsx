@@ -3,7 +3,12 @@ import { Alert, Button, Group, Text, Textarea } from "@mantine/core";
 import { getHotkeyHandler } from "@mantine/hooks";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewChangeRequest, updateChangeRequest, type ChangeRequestDetail, type RequestPermissions } from "../../api/changeRequests";
+import {
+  reviewChangeRequest,
+  updateChangeRequest,
+  type ChangeRequestDetail,
+  type RequestPermissions,
+} from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";

@@ -22,7 +22,10 @@ import { useTargetDraft } from "./useTargetDraft";
 type Config = Schemas["Config"];
 
 function useContent(address: ConfigAddress, config: Config | undefined, isEnabled: boolean) {
-  const query = useQuery({ ...releaseQuery(address, config?.release ?? 0), enabled: config !== undefined && isEnabled });
+  const query = useQuery({
+    ...releaseQuery(address, config?.release ?? 0),
+    enabled: config !== undefined && isEnabled,
+  });
   return { ...query, content: config ? query.data?.content : "" };
 }
 
@@ -80,11 +83,15 @@ export function ConfigPairDiff({ fromAddress, toAddress, from, to }: Props) {
   const format = from?.format ?? to?.format ?? "text";
   const wouldLeak = from?.secret === true && to?.secret !== true;
   const canApply = from !== undefined && !wouldLeak && target.canEdit && (!draft || shownDraft !== undefined);
-  const formatRelease = (config: Config | undefined) => (config ? t("version", { version: config.release }) : t("not_present"));
+  const formatRelease = (config: Config | undefined) =>
+    config ? t("version", { version: config.release }) : t("not_present");
   const notes: ReactNode[] = [
     wouldLeak && !isPromotion && target.canEdit && t("secret_help", { env: toAddress.env }),
     draft && !shownDraft && target.canEdit && t("has_draft", { author: draft.author, env: toAddress.env }),
-    shownDraft && to && shownDraft.base_release < to.release && t("outdated", { author: to.author, version: to.release }),
+    shownDraft &&
+      to &&
+      shownDraft.base_release < to.release &&
+      t("outdated", { author: to.author, version: to.release }),
   ].filter(Boolean);
   return (
     <Stack gap="xs">
@@ -154,7 +161,9 @@ export function ConfigPairDiff({ fromAddress, toAddress, from, to }: Props) {
         after={after}
         format={format}
         beforeLabel={side(fromAddress.env, formatRelease(from), from)}
-        afterLabel={shownDraft ? side(toAddress.env, t("draft"), shownDraft) : side(toAddress.env, formatRelease(to), to)}
+        afterLabel={
+          shownDraft ? side(toAddress.env, t("draft"), shownDraft) : side(toAddress.env, formatRelease(to), to)
+        }
         onApply={canApply ? (text) => void target.save(text, to?.format ?? format) : undefined}
       />
       {shownDraft && (

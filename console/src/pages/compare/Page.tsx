@@ -158,7 +158,14 @@ function Comparison({ from, to }: { from: Scope; to: Scope }) {
           description={t("compared", { count: rows.length })}
         />
       )}
-      <ComparisonTable from={from} to={to} rows={result} drafts={drafts} opened={opened} onOpen={(open) => show({ open })} />
+      <ComparisonTable
+        from={from}
+        to={to}
+        rows={result}
+        drafts={drafts}
+        opened={opened}
+        onOpen={(open) => show({ open })}
+      />
       {specific.map((config) => (
         <section key={config.name} aria-label={t("specific", { name: config.name })}>
           <Text size="sm" fw={500} mt="md">

@@ -20,7 +20,15 @@ const clustersQuery = (environment: string, application: string) => ({
   meta: dependsOn(["cluster"]),
 });
 
-function ScopePicker({ name, scope, onChange }: { name: string; scope: Scope | undefined; onChange: (scope: Scope) => void }) {
+function ScopePicker({
+  name,
+  scope,
+  onChange,
+}: {
+  name: string;
+  scope: Scope | undefined;
+  onChange: (scope: Scope) => void;
+}) {
   const t = useMessages(messages);
   const applicationOption = useApplicationOption();
   const environments = useQuery(environmentsQuery).data ?? [];

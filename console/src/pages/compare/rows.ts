@@ -25,7 +25,9 @@ async function listConfigs(scope: Scope, signal: AbortSignal) {
     prefix: scope.name,
     limit: 1000,
   };
-  const configs = await fetchAllPages((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
+  const configs = await fetchAllPages((cursor) =>
+    api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }),
+  );
   return scope.name ? configs.filter((config) => config.name === scope.name) : configs;
 }
 

@@ -9,7 +9,12 @@ import { useUser } from "../../api/session";
 import { discardDraft, saveDraft } from "../config/mutations";
 import { draftQuery, readDraft, type Draft } from "../config/queries";
 
-const textKey = (address: ConfigAddress, revision: number | undefined) => ["config", formatAddress(address), "draft-text", revision];
+const textKey = (address: ConfigAddress, revision: number | undefined) => [
+  "config",
+  formatAddress(address),
+  "draft-text",
+  revision,
+];
 
 // The draft that lines are taken over into. It replaces only the draft that was shown, or none.
 export function useTargetDraft(address: ConfigAddress, live: Schemas["Config"] | undefined) {

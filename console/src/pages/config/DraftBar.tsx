@@ -40,8 +40,11 @@ export function DraftBar({ buffer, saved, format, onFormatChange, onSave, onDisc
           t("not_saved")
         ) : draft && saved ? (
           <>
-            {t(origin.releaseNumber === 0 ? "new_draft_of" : "draft_of", { author: saved.author, version: origin.releaseNumber })} ·{" "}
-            <RelativeTime at={saved.time} />
+            {t(origin.releaseNumber === 0 ? "new_draft_of" : "draft_of", {
+              author: saved.author,
+              version: origin.releaseNumber,
+            })}{" "}
+            · <RelativeTime at={saved.time} />
           </>
         ) : null}
       </Text>

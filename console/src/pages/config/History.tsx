@@ -35,7 +35,8 @@ export function History({ address }: { address: ConfigAddress }) {
   const more = useCallback(() => void fetchNextPage(), [fetchNextPage]);
 
   // Of a shared address; and the one before the last that is loaded.
-  const isLoaded = (requested: number | undefined) => requested === undefined || findReleaseIndex(releases, requested) >= 0;
+  const isLoaded = (requested: number | undefined) =>
+    requested === undefined || findReleaseIndex(releases, requested) >= 0;
   const selected = selectReleases(releases, revision, base);
   const gray = isLoaded(revision)
     ? undefined

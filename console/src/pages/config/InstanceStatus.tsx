@@ -49,10 +49,15 @@ export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddr
   const t = useMessages(messages);
   const { formatName } = useGrayFormatters();
   const grays = useQuery(grayQuery(address)).data ?? [];
-  const { isKnown, incomplete, total, current, older, states, countOnGray } = useInstanceStats(address, releaseNumber, grays.length > 0);
+  const { isKnown, incomplete, total, current, older, states, countOnGray } = useInstanceStats(
+    address,
+    releaseNumber,
+    grays.length > 0,
+  );
   if (!isKnown) return null;
   if (total === 0 && !incomplete) return <span>{t("no_instances")}</span>;
-  const needsAttention = incomplete || (grays.length === 0 ? current < total : older + states.refused + states.lost > 0);
+  const needsAttention =
+    incomplete || (grays.length === 0 ? current < total : older + states.refused + states.lost > 0);
   const parts =
     grays.length === 0
       ? [t("readers", { current, count: total })]

@@ -201,7 +201,9 @@ export function Notices({
   );
   return (
     <>
-      {published && <PublishedNotice address={address} outcome={published} panels={panels} onClose={onDismissPublished} />}
+      {published && (
+        <PublishedNotice address={address} outcome={published} panels={panels} onClose={onDismissPublished} />
+      )}
       {latest && <FailedChangeAlert address={address} />}
       {latest && <GrayNotice address={address} />}
       <RequestNotices requests={requests} />

@@ -32,7 +32,8 @@ function FailureAlert({ onChange, failure }: { onChange: Change; failure: Schema
   const isStopped = onChange.action === "gray.abandon";
   const all = useInstances({ config: parseAddress(failure.address) }).data?.items ?? [];
   // They have the published content again, and can have applied it.
-  const refusing = (instance: Instance): Instance[] => (instance.refusal?.gray === name ? [{ ...instance, state: "refused" }] : []);
+  const refusing = (instance: Instance): Instance[] =>
+    instance.refusal?.gray === name ? [{ ...instance, state: "refused" }] : [];
   return (
     <Alert
       color="failure"

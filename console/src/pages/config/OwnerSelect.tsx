@@ -18,7 +18,9 @@ export function OwnerSelect({ address: { app, name } }: { address: ConfigAddress
   const teams = (useQuery({ ...teamsQuery, enabled: canManage }).data ?? []).map((item) => item.name);
   const setOwner = useMutation({
     mutationFn: (team: string) =>
-      unwrap(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body: { config_teams: { [name]: team } } })),
+      unwrap(
+        api.PUT("/v1/applications/{app}", { params: { path: { app } }, body: { config_teams: { [name]: team } } }),
+      ),
     onSuccess: () => client.invalidateQueries({ queryKey: applicationsQuery.queryKey }),
     onError: notifyError,
   });

@@ -9,7 +9,15 @@ import classes from "./Workspace.module.css";
 export const scrollToPanel = (panel: HTMLElement | null) => void panel?.scrollIntoView({ block: "nearest" });
 
 // Beside the text, which stays in sight and can be changed meanwhile. Escape closes it.
-export function PanelFrame({ title, onClose, children }: { title: ReactNode; onClose: () => void; children: ReactNode }) {
+export function PanelFrame({
+  title,
+  onClose,
+  children,
+}: {
+  title: ReactNode;
+  onClose: () => void;
+  children: ReactNode;
+}) {
   const t = useMessages(messages);
   return (
     <section

@@ -7,7 +7,13 @@ import classes from "./ProblemList.module.css";
 import { messages } from "./messages";
 
 // Each leads to its line.
-export function ProblemList({ problems, onSelect }: { problems: readonly Problem[]; onSelect: (problem: Problem) => void }) {
+export function ProblemList({
+  problems,
+  onSelect,
+}: {
+  problems: readonly Problem[];
+  onSelect: (problem: Problem) => void;
+}) {
   const t = useMessages(messages);
   if (problems.length === 0) return null;
   return (

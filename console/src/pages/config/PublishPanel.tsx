@@ -74,7 +74,11 @@ export function PublishPanel({
   const propose = async (title: string, description: string) => {
     if (!save) return;
     const revision = savedAs(buffer.getText())?.revision ?? (await save());
-    const item = { address: formatAddress(address), draft_revision: revision, if_match: origin.exists ? origin.revision : 0 };
+    const item = {
+      address: formatAddress(address),
+      draft_revision: revision,
+      if_match: origin.exists ? origin.revision : 0,
+    };
     const { number } = await createChangeRequest(title, description, [item]);
     void client.invalidateQueries({ queryKey: ["change-requests"] });
     await navigate({ to: "/changes/$number", params: { number: String(number) } });
@@ -92,7 +96,10 @@ export function PublishPanel({
     // Its text, and more, is live now. One that was saved meanwhile stays.
     if (draft && !saved) await discardDraft(address, draft.revision).catch(() => undefined);
     if (draft) await setCachedDraft(client, address, null);
-    buffer.rebase({ origin: { releaseNumber: done.release, revision: done.revision, exists: true, text }, draft: null });
+    buffer.rebase({
+      origin: { releaseNumber: done.release, revision: done.revision, exists: true, text },
+      draft: null,
+    });
     void client.invalidateQueries({ queryKey: ["config"], predicate: (query) => query.meta?.["live"] !== false });
     onPublished({ releaseNumber: done.release, before: latest && !latest.deleted ? latest.release : 0 });
   };
@@ -136,10 +143,14 @@ export function PublishPanel({
           {t("from_pipeline")}
         </Alert>
       )}
-      {mode !== "emergency" && origin.exists && <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />}
+      {mode !== "emergency" && origin.exists && (
+        <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />
+      )}
       <form
         ref={form}
-        onSubmit={(event) => void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : handleSubmit(event))}
+        onSubmit={(event) =>
+          void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : handleSubmit(event))
+        }
       >
         <Group align="flex-end" gap="xs" wrap="nowrap">
           <TextInput

@@ -26,7 +26,16 @@ interface Props {
 }
 
 // The differences between the text that another user has published or saved, and the text here.
-export function RemoteChangePanel({ address, theirs, latest, buffer, format, onClose, onMerge, onReplaceDraft }: Props) {
+export function RemoteChangePanel({
+  address,
+  theirs,
+  latest,
+  buffer,
+  format,
+  onClose,
+  onMerge,
+  onReplaceDraft,
+}: Props) {
   const t = useMessages(messages);
   const client = useQueryClient();
   const [error, setError] = useState<unknown>();

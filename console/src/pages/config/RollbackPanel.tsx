@@ -62,7 +62,13 @@ export function RollbackPanel({
             ]}
           />
           {target ? (
-            <RollbackConfirmation key={target.release} address={address} live={latest} target={target} onClose={onClose} />
+            <RollbackConfirmation
+              key={target.release}
+              address={address}
+              live={latest}
+              target={target}
+              onClose={onClose}
+            />
           ) : (
             <Button variant="default" ml="auto" onClick={onClose}>
               {t("close")}

@@ -152,12 +152,16 @@ export function Workspace({ address, latest, opened }: Props) {
     void findValueAtCursor(buffer.getText(), format, cursor).then((result) =>
       result ? run(result) : notifyWarning(tValue("choose_value")),
     );
-  const encrypt = (result: ValueTarget) => (result.entry.write ? setEncryptTarget(result) : notifyWarning(tValue("choose_value")));
+  const encrypt = (result: ValueTarget) =>
+    result.entry.write ? setEncryptTarget(result) : notifyWarning(tValue("choose_value"));
   const explain = (key: string) =>
     void navigate({ to: "/apps/$app", params: { app: address.app }, search: explainSearchParams(address, key) });
   const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === address.env)?.production;
   const plainSecrets = isProduction && (
-    <PlaintextSecretsWarning secrets={check.plainSecrets} onEncrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })} />
+    <PlaintextSecretsWarning
+      secrets={check.plainSecrets}
+      onEncrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })}
+    />
   );
 
   const draftBar = (
@@ -234,7 +238,10 @@ export function Workspace({ address, latest, opened }: Props) {
                 autoFocus={!latest}
               />
             </div>
-            <ProblemList problems={check.problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
+            <ProblemList
+              problems={check.problems}
+              onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)}
+            />
             {plainSecrets}
             {!isHidden && (
               <ValueBar
@@ -242,9 +249,13 @@ export function Workspace({ address, latest, opened }: Props) {
                 showBlame={showBlame}
                 onToggleBlame={buffer.origin.exists ? () => setShowBlame(!showBlame) : undefined}
                 onExplain={
-                  buffer.origin.exists && supportsTableView(format) ? () => atCursor(({ entry }) => explain(entry.key)) : undefined
+                  buffer.origin.exists && supportsTableView(format)
+                    ? () => atCursor(({ entry }) => explain(entry.key))
+                    : undefined
                 }
-                onEncrypt={canEdit || (canReveal && buffer.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined}
+                onEncrypt={
+                  canEdit || (canReveal && buffer.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined
+                }
               />
             )}
             {draftBar}
@@ -312,7 +323,12 @@ export function Workspace({ address, latest, opened }: Props) {
       </div>
       <Suspense>
         {encryptTarget && (
-          <EncryptDialog address={address} buffer={buffer} target={encryptTarget} onClose={() => setEncryptTarget(undefined)} />
+          <EncryptDialog
+            address={address}
+            buffer={buffer}
+            target={encryptTarget}
+            onClose={() => setEncryptTarget(undefined)}
+          />
         )}
       </Suspense>
     </ConfigLayout>

@@ -15,7 +15,8 @@ export interface Autosave extends AutosaveBase {
 }
 
 const memory = new Map<string, Autosave[]>();
-export const storageKey = (address: ConfigAddress) => `typed:${session.get()?.user?.name ?? ""}:${formatAddress(address)}`;
+export const storageKey = (address: ConfigAddress) =>
+  `typed:${session.get()?.user?.name ?? ""}:${formatAddress(address)}`;
 
 export const isSameBase = (a: AutosaveBase, b: AutosaveBase) =>
   a.draft === b.draft && (!a.from || !b.from || a.from.revision === b.from.revision);
@@ -49,7 +50,8 @@ const others = (address: ConfigAddress, base: AutosaveBase) => read(address).fil
 export const writeAutosave = (address: ConfigAddress, autosave: Autosave, isSecret: boolean) =>
   write(address, [...others(address, autosave), autosave], isSecret);
 
-export const removeAutosave = (address: ConfigAddress, base: AutosaveBase) => write(address, others(address, base), memory.has(storageKey(address)));
+export const removeAutosave = (address: ConfigAddress, base: AutosaveBase) =>
+  write(address, others(address, base), memory.has(storageKey(address)));
 
 // Without `base` the text that was typed last.
 export const findAutosave = (address: ConfigAddress, base?: AutosaveBase): Autosave | undefined =>

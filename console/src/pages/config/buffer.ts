@@ -91,7 +91,10 @@ export function createBuffer(address: ConfigAddress, opened: InitialBuffer, setE
     syncAutosave(isSecret: boolean) {
       const { origin, draft } = content.get();
       const stored = getSavedText({ origin, draft });
-      const base = { from: { version: origin.releaseNumber, revision: origin.revision }, draft: draft?.revision ?? null };
+      const base = {
+        from: { version: origin.releaseNumber, revision: origin.revision },
+        draft: draft?.revision ?? null,
+      };
       let mine = current();
       if (lastSynced && !isSameBase(lastSynced, base)) {
         const left = findAutosave(address, lastSynced);

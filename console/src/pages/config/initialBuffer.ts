@@ -22,11 +22,20 @@ export interface InitialBuffer {
   merge: (base: string, theirs: string, mine: string) => string;
 }
 
-export async function loadBase(client: QueryClient, address: ConfigAddress, latest: Release | null): Promise<BaseRelease> {
+export async function loadBase(
+  client: QueryClient,
+  address: ConfigAddress,
+  latest: Release | null,
+): Promise<BaseRelease> {
   if (!latest) return { releaseNumber: 0, revision: 0, exists: false, text: "" };
   const { release: releaseNumber, revision, deleted } = latest;
   if (deleted) return { releaseNumber, revision, exists: false, text: "" };
-  return { releaseNumber, revision, exists: true, text: (await client.ensureQueryData(releaseQuery(address, releaseNumber))).content };
+  return {
+    releaseNumber,
+    revision,
+    exists: true,
+    text: (await client.ensureQueryData(releaseQuery(address, releaseNumber))).content,
+  };
 }
 
 export async function loadBaseByNumber(

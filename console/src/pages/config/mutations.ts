@@ -39,7 +39,10 @@ interface PublishOptions {
 }
 
 // Blank text is published as well: the user has seen the difference.
-export const publishText = (address: ConfigAddress, { text, format, comment, secret, expected, emergency, signal }: PublishOptions) =>
+export const publishText = (
+  address: ConfigAddress,
+  { text, format, comment, secret, expected, emergency, signal }: PublishOptions,
+) =>
   unwrapAndRecord(
     api.PUT(path, {
       params: {
@@ -72,11 +75,21 @@ export const publishDraft = (
 export const deleteConfig = (address: ConfigAddress, comment: string, expected: Precondition, emergency?: string) =>
   unwrapAndRecord(
     api.DELETE(path, {
-      params: { path: address, query: { comment }, header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) } },
+      params: {
+        path: address,
+        query: { comment },
+        header: { ...preconditionHeaders(expected), ...emergencyHeader(emergency) },
+      },
     }),
   );
 
-export const rollBack = (address: ConfigAddress, releaseNumber: number, comment: string, expected: Precondition, emergency?: string) =>
+export const rollBack = (
+  address: ConfigAddress,
+  releaseNumber: number,
+  comment: string,
+  expected: Precondition,
+  emergency?: string,
+) =>
   unwrapAndRecord(
     api.POST("/v1/releases/{env}/{app}/{cluster}/{name}", {
       params: {
@@ -108,7 +121,9 @@ export const saveDraft = (address: ConfigAddress, { text, format, releaseNumber,
   );
 
 export const discardDraft = (address: ConfigAddress, revision: number) =>
-  unwrapAndRecord(api.DELETE(drafts, { params: { path: address, header: preconditionHeaders({ revision, exists: true }) } }));
+  unwrapAndRecord(
+    api.DELETE(drafts, { params: { path: address, header: preconditionHeaders({ revision, exists: true }) } }),
+  );
 
 export interface PublishOutcome {
   releaseNumber: number;

@@ -16,7 +16,12 @@ export type PanelState =
   | { name: "merge"; mergeInput: MergeInput; nextPanel: PanelState | null };
 
 // What stands beside the text.
-export function usePanel(address: ConfigAddress, buffer: EditorBuffer, latest: Release | null, release: Release | null) {
+export function usePanel(
+  address: ConfigAddress,
+  buffer: EditorBuffer,
+  latest: Release | null,
+  release: Release | null,
+) {
   const t = useMessages(messages);
   const client = useQueryClient();
   const [panel, setPanel] = useState<PanelState | null>(null);

@@ -21,7 +21,10 @@ export function useValidation(address: ConfigAddress, text: string, format: Form
     const stop = new AbortController();
     const timer = setTimeout(() => {
       void unwrap(
-        api.POST("/v1/check", { body: { address: formatAddress(address), content: text, format }, signal: stop.signal }),
+        api.POST("/v1/check", {
+          body: { address: formatAddress(address), content: text, format },
+          signal: stop.signal,
+        }),
       ).then(
         ({ problems, plain_secrets: plainSecrets }) =>
           setResult({

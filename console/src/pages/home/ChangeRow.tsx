@@ -108,7 +108,8 @@ function QuickRollbackButton({ target, count, onOpen }: { target: RevisionTarget
   const t = useMessages(rollbackMessages);
   const client = useQueryClient();
   const run = useMutation({
-    mutationFn: () => rollBackUnattended(target).then(({ revision }) => notifySuccess(t("done", { count, revision })), onOpen),
+    mutationFn: () =>
+      rollBackUnattended(target).then(({ revision }) => notifySuccess(t("done", { count, revision })), onOpen),
     onSettled: () => client.invalidateQueries({ queryKey: ["recent changes"] }),
   });
   return (
@@ -125,7 +126,13 @@ function QuickRollbackButton({ target, count, onOpen }: { target: RevisionTarget
 }
 
 // One revision, as far as the user may read it.
-export function ChangeRow({ change, onRollBack }: { change: RecentChange; onRollBack: (description: RevisionTarget) => void }) {
+export function ChangeRow({
+  change,
+  onRollBack,
+}: {
+  change: RecentChange;
+  onRollBack: (description: RevisionTarget) => void;
+}) {
   const t = useMessages(messages);
   const can = useCan();
   const { revision, author, action, configs, config_count, scopes, scope_count, instances, failure } = change;

@@ -147,7 +147,11 @@ export default function Page() {
         {dialog === "import" && <ImportDialog onClose={close} />}
         {dialog === "example" && <ExampleDialog action="load" onClose={close} />}
         {dialog === "back" && (
-          <PointInTimeRollbackDialog environment={filters.environment} application={filters.application} onClose={close} />
+          <PointInTimeRollbackDialog
+            environment={filters.environment}
+            application={filters.application}
+            onClose={close}
+          />
         )}
       </Suspense>
     </Frame>

@@ -2,7 +2,14 @@ import { Badge, Button, Checkbox, EmptyState, Group, Loader, Select } from "@man
 import { IconCircleCheck } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { countStates, isComplete, isUnhealthy, uniqueProcesses, useInstances, type Instance } from "../../api/instances";
+import {
+  countStates,
+  isComplete,
+  isUnhealthy,
+  uniqueProcesses,
+  useInstances,
+  type Instance,
+} from "../../api/instances";
 import { parseAddress } from "../../api/address";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { StateSummary } from "../../components/instances/StateSummary";
@@ -34,7 +41,8 @@ export default function InstancesPage() {
   const t = useMessages(messages);
   const { environment, application, config, only } = route.useSearch();
   const navigate = route.useNavigate();
-  const filter = (change: object) => void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
+  const filter = (change: object) =>
+    void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const { data, error, refetch } = useInstances({ environment, application });
 
   const matching = (data?.items ?? []).filter((instance) => !config || configName(instance) === config);

@@ -98,11 +98,18 @@ export function MemberTable({ status }: { status: NodeStatus }) {
   const columns: Column<Member>[] = [
     ...(members.some((member) => member.site) ? [site] : []),
     { id: "name", title: t("name"), cell: (member) => <b>{nodeName(t, member.node)}</b> },
-    { id: "address", title: t("address"), hideOnMobile: true, cell: ({ address }) => <span className="mono">{address}</span> },
+    {
+      id: "address",
+      title: t("address"),
+      hideOnMobile: true,
+      cell: ({ address }) => <span className="mono">{address}</span>,
+    },
     {
       id: "part",
       title: t("part"),
-      cell: ({ is_leader: isLeader, membership }) => <Badge color={isLeader ? "blue" : "gray"}>{t(isLeader ? "leads" : membership)}</Badge>,
+      cell: ({ is_leader: isLeader, membership }) => (
+        <Badge color={isLeader ? "blue" : "gray"}>{t(isLeader ? "leads" : membership)}</Badge>
+      ),
     },
     { id: "state", title: t("state"), cell: (member) => <State member={member} isStale={isStale} /> },
   ];

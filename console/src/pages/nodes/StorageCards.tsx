@@ -79,7 +79,8 @@ function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingl
   // Unlike an object store, a folder can be a different one on each node.
   const isPartial = !isSingleNode && !status.location.includes("://");
   const latest = status.items.find((backup) => backup.time);
-  const hasFailed = status.failures > 0 && status.last_attempt !== undefined && status.last_attempt > (latest?.time ?? "");
+  const hasFailed =
+    status.failures > 0 && status.last_attempt !== undefined && status.last_attempt > (latest?.time ?? "");
   return (
     <>
       {hasFailed && (
@@ -93,7 +94,9 @@ function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingl
           <li key={backup.name} title={backup.error ?? backup.name}>
             <span>{backup.time ? <RelativeTime at={backup.time} /> : backup.name}</span>
             <span>{formatSize(backup.size)}</span>
-            <Badge color={backup.outcome === "verified" ? "teal" : backup.outcome === "unreadable" ? "failure" : "gray"}>
+            <Badge
+              color={backup.outcome === "verified" ? "teal" : backup.outcome === "unreadable" ? "failure" : "gray"}
+            >
               {t(backup.outcome)}
             </Badge>
           </li>
@@ -148,7 +151,10 @@ export function StorageCards({ isSingleNode }: { isSingleNode: boolean }) {
         {edge.data ? (
           <Projection status={edge.data} />
         ) : (
-          <NotConfigured description={t("edge_none")} settings={"cache:\n  host: 10.0.0.8\n  password_file: redis_password"} />
+          <NotConfigured
+            description={t("edge_none")}
+            settings={"cache:\n  host: 10.0.0.8\n  password_file: redis_password"}
+          />
         )}
       </Card>
     </SimpleGrid>

@@ -29,7 +29,8 @@ export const messages = defineMessages("nodes", {
       "Changes still go through as long as a majority of voters is healthy. Check the machine’s disk, load and network.",
     lagging_leader: "Changes are stalled. Check the voters’ disks and the network between them.",
     leaderless: "No leader: changes are not possible",
-    leaderless_explanation: "Configs can still be read. A majority of voters must be running and able to reach each other.",
+    leaderless_explanation:
+      "Configs can still be read. A majority of voters must be running and able to reach each other.",
 
     // its members
     members: "Cluster members",

@@ -9,7 +9,14 @@ import { ApiError } from "../../api/errors";
 import { formatAddress } from "../../api/address";
 import { progressiveQuery } from "../../api/progressiveQuery";
 import { applicationsQuery, environmentsQuery } from "../../api/authorization";
-import { searchConfigs, maxLinesPerConfig, parseSearchQuery, tokenizeQuery, type SearchScope, type SearchResult } from "../../api/search";
+import {
+  searchConfigs,
+  maxLinesPerConfig,
+  parseSearchQuery,
+  tokenizeQuery,
+  type SearchScope,
+  type SearchResult,
+} from "../../api/search";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { AnchorLink } from "../../components/links";
 import { ScanProgress } from "../../components/Pagination";
@@ -43,7 +50,9 @@ function useSearchResults(q: string | undefined, selected: SearchScope) {
   };
   const hasQuery = q !== undefined || selected.application !== undefined;
   const result = useQuery({
-    ...progressiveQuery<SearchResult>(["search", query], (signal, onProgress) => searchConfigs(query, maxConfigs, signal, onProgress)),
+    ...progressiveQuery<SearchResult>(["search", query], (signal, onProgress) =>
+      searchConfigs(query, maxConfigs, signal, onProgress),
+    ),
     enabled: hasQuery && environments !== undefined && applications !== undefined,
     placeholderData: keepPreviousData,
   });
@@ -92,7 +101,8 @@ export default function SearchPage() {
   const t = useMessages(messages);
   const { q, environment, application } = route.useSearch();
   const navigate = route.useNavigate();
-  const filter = (change: object) => void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
+  const filter = (change: object) =>
+    void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const [text, setText] = useSyncedInput(q ?? "", (input) => filter({ q: input || undefined }));
   const { result, hasQuery, parsedQuery } = useSearchResults(q, { environment, application });
   const hits = hasQuery ? (result.data?.hits ?? []) : [];
@@ -129,7 +139,9 @@ export default function SearchPage() {
           {t("no_secrets")}
         </Text>
       )}
-      {result.isFetching && !result.isPlaceholderData && result.data && <ScanProgress remaining={result.data.remaining} />}
+      {result.isFetching && !result.isPlaceholderData && result.data && (
+        <ScanProgress remaining={result.data.remaining} />
+      )}
       {result.error && !isTimeout(result.error) && (
         <ErrorAlert error={result.error} onRetry={() => void result.refetch()} mb="md" />
       )}

@@ -20,7 +20,8 @@ export default function PasswordsPage() {
   const t = useMessages(messages);
   const { environment, application } = route.useSearch();
   const navigate = route.useNavigate();
-  const filter = (change: object) => void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
+  const filter = (change: object) =>
+    void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const { data, error, isFetching, refetch } = useQuery(
     progressiveQuery<SearchResult>(["passwords", environment, application], (signal, onProgress) =>
       searchConfigs({ words: [], environment, application, in: "passwords" }, maxConfigs, signal, onProgress),

@@ -22,7 +22,8 @@ function hitValue({ text = "", path, format }: SearchHit) {
 // A line such as "redis:", which only has other keys below it.
 const isParent = (hit: SearchHit) => hit.path !== undefined && hit.text !== undefined && hitValue(hit) === "";
 
-const configLabel = ({ address }: SearchHit) => (address.cluster === "default" ? address.name : `${address.cluster} / ${address.name}`);
+const configLabel = ({ address }: SearchHit) =>
+  address.cluster === "default" ? address.name : `${address.cluster} / ${address.name}`;
 
 export function exportHits(hits: readonly SearchHit[]) {
   const rows = hits.map((hit) => {
@@ -33,7 +34,15 @@ export function exportHits(hits: readonly SearchHit[]) {
   saveFile("search.csv", "text/csv;charset=utf-8", toCsv([head, ...rows]));
 }
 
-export function SearchResults({ hits, words, noValues }: { hits: readonly SearchHit[]; words: string[]; noValues?: boolean }) {
+export function SearchResults({
+  hits,
+  words,
+  noValues,
+}: {
+  hits: readonly SearchHit[];
+  words: string[];
+  noValues?: boolean;
+}) {
   const t = useMessages(messages);
   const marked = (text: string) => (
     <Highlight span inherit highlight={words.flatMap((word) => word.split("="))} title={text}>

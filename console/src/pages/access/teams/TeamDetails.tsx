@@ -44,7 +44,11 @@ function Rules({ team }: Props) {
     const rules = team.rules.find((rule) => rule.environment === env);
     const target = { ...rules, name: t("team_in", { team: team.name, env }), team: { name: team.name, env } };
     const cells = isTeamAdmin(team.name, env)
-      ? { approvals: <ApprovalsSelect {...target} />, freezes: <FreezeEditor {...target} />, steps: <RequiredSteps {...target} /> }
+      ? {
+          approvals: <ApprovalsSelect {...target} />,
+          freezes: <FreezeEditor {...target} />,
+          steps: <RequiredSteps {...target} />,
+        }
       : { approvals: rules?.approvals, freezes: rules?.freezes?.length, steps: rules?.steps && t("required") };
     return (
       <Table.Tr key={env}>

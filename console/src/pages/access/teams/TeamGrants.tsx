@@ -32,8 +32,12 @@ function AddForm({ team }: { team: string }) {
   const [selectedScope, setSelectedScope] = useState("own"); // or "all", or "a:" and an application
   const add = useMutation({
     mutationFn: async () => {
-      const scope = { team: selectedScope === "own" ? team : "", application: selectedScope.startsWith("a:") ? selectedScope.slice(2) : "" };
-      for (const environment of selected.length > 0 ? selected : [""]) await grant(team, { role, environment, ...scope });
+      const scope = {
+        team: selectedScope === "own" ? team : "",
+        application: selectedScope.startsWith("a:") ? selectedScope.slice(2) : "",
+      };
+      for (const environment of selected.length > 0 ? selected : [""])
+        await grant(team, { role, environment, ...scope });
     },
     onSuccess: () => setSelected([]),
   });
@@ -85,7 +89,9 @@ export function TeamGrants({ team, isTeamAdmin }: { team: Schemas["Team"]; isTea
   const items = team.grants.map((body) => ({
     label: formatGrant(body),
     remove: async () => {
-      const after = await unwrap(api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }));
+      const after = await unwrap(
+        api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }),
+      );
       notifyDependents(formatGrant(body), after?.dependents);
       notifySuccess(t("removed", { name: formatGrant(body) }), {
         label: t("undo"),

@@ -56,7 +56,9 @@ export function GrantForm({ users, usernames, setUsernames }: Props) {
       );
       const missing = usernames.flatMap((name) => {
         const existingGrants = users.find((user) => user.name === name)?.grants ?? [];
-        return grants.filter((grant) => !existingGrants.some((candidate) => isSameGrant(candidate, grant))).map((grant) => ({ name, grant }));
+        return grants
+          .filter((grant) => !existingGrants.some((candidate) => isSameGrant(candidate, grant)))
+          .map((grant) => ({ name, grant }));
       });
       for (const { name, grant } of missing) await addGrant(name, grant);
       return missing;
@@ -77,7 +79,9 @@ export function GrantForm({ users, usernames, setUsernames }: Props) {
     },
   });
 
-  const production = environments.filter((environment) => environment.production && (selected.length === 0 || selected.includes(environment.name)));
+  const production = environments.filter(
+    (environment) => environment.production && (selected.length === 0 || selected.includes(environment.name)),
+  );
   const isPrivileged = role === "publisher" || role === "admin" || role === "secrets";
   const isReady = usernames.length > 0 && (canEverywhere || selected.length > 0 || scopes.length > 0);
   return (

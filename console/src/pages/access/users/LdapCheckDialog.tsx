@@ -47,7 +47,10 @@ export function LdapCheckDialog({ onClose }: { onClose: () => void }) {
   const check = useMutation({
     mutationFn: async () => {
       const query = { name: name.trim() };
-      const [result] = await Promise.all([unwrap(api.GET("/v1/ldap/check", { params: { query } })), loadErrorMessages()]);
+      const [result] = await Promise.all([
+        unwrap(api.GET("/v1/ldap/check", { params: { query } })),
+        loadErrorMessages(),
+      ]);
       return result;
     },
   });

@@ -39,7 +39,8 @@ export function UserMenu({ user, showPassword }: Props) {
     notifyDependents(name, changed?.dependents);
     notifySuccess(t(disabled ? "is_disabled" : "is_enabled", { user: name }), {
       label: t("undo"),
-      onClick: () => void unwrap(api.PUT("/v1/users/{name}", { params, body: { disabled: !disabled } })).catch(notifyError),
+      onClick: () =>
+        void unwrap(api.PUT("/v1/users/{name}", { params, body: { disabled: !disabled } })).catch(notifyError),
     });
   };
   const unlock = async () => {

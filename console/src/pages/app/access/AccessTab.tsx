@@ -90,7 +90,9 @@ export default function AccessTab({ app, isShared }: { app: string; isShared: bo
       entry.name,
       entry.description,
       ...[entry.read, entry.reveal, entry.publish].map((names) => names.join(", ")),
-      entry.kind === "anonymous" ? formatAnonymousReason(entry) : entry.reasons.map((reason) => formatReason(entry, reason)).join("; "),
+      entry.kind === "anonymous"
+        ? formatAnonymousReason(entry)
+        : entry.reasons.map((reason) => formatReason(entry, reason)).join("; "),
     ]);
     saveFile(`access-${app}.csv`, "text/csv;charset=utf-8", toCsv([head, ...rows]));
   };
@@ -138,7 +140,8 @@ export default function AccessTab({ app, isShared }: { app: string; isShared: bo
           ? formatAnonymousReason(entry)
           : entry.reasons.map((reason) => (
               <div key={JSON.stringify(reason)}>
-                {formatReason(entry, reason)} {canRevoke(reason) && <RevokeButton name={entry.name} grant={reason.grant} />}
+                {formatReason(entry, reason)}{" "}
+                {canRevoke(reason) && <RevokeButton name={entry.name} grant={reason.grant} />}
               </div>
             )),
     },

@@ -129,7 +129,12 @@ export function ConfigsTab({ app, matrix }: { app: string; matrix: ConfigMatrix 
       </ActionBar>
       <Suspense fallback={null}>
         {dialog === "promote" && (
-          <PromoteDialog app={app} cluster={cluster} configs={selection.map(({ name }) => name)} onClose={closeDialog} />
+          <PromoteDialog
+            app={app}
+            cluster={cluster}
+            configs={selection.map(({ name }) => name)}
+            onClose={closeDialog}
+          />
         )}
         {dialog === "delete" && (
           <DeleteConfigsDialog

@@ -113,7 +113,9 @@ export default function DeleteConfigsDialog({ app, rows, environments, onClose, 
               loading={remove.isPending}
               disabled={selected.length === 0}
             >
-              {selected.length === 0 ? t("remove") : t("delete", { count: selected.length, environments: from.join(", ") })}
+              {selected.length === 0
+                ? t("remove")
+                : t("delete", { count: selected.length, environments: from.join(", ") })}
             </Button>
           )}
         </Group>

@@ -10,6 +10,7 @@ export const configsQuery = (application: string) => ({
 
 export const draftsQuery = (application: string) => ({
   queryKey: ["drafts", { application }],
-  queryFn: () => fetchAllPages((cursor) => api.GET("/v1/drafts", { params: { query: { application, limit: 1000, cursor } } })),
+  queryFn: () =>
+    fetchAllPages((cursor) => api.GET("/v1/drafts", { params: { query: { application, limit: 1000, cursor } } })),
   meta: dependsOn(["config"], { app: application }),
 });

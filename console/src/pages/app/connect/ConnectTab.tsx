@@ -46,7 +46,10 @@ export default function ConnectTab({ app }: { app: string }) {
   const configs = useQuery(configsQuery(app)).data;
   const [selected, setSelected] = useState<string>();
   const environment =
-    selected ?? environments.find((environment) => configs?.some((config) => config.environment === environment)) ?? environments[0] ?? "";
+    selected ??
+    environments.find((environment) => configs?.some((config) => config.environment === environment)) ??
+    environments[0] ??
+    "";
   const available = (configs ?? []).filter(
     (config) => config.environment === environment && config.cluster === "default" && isShellSafe(config.name),
   );
@@ -154,7 +157,9 @@ export default function ConnectTab({ app }: { app: string }) {
                 )}
                 {blocker !== "no_keys" && (
                   <GuideBlocks
-                    parts={section.parts.map(({ text, code }) => (code ? { code: renderSnippet(code, snippetParams) } : { text }))}
+                    parts={section.parts.map(({ text, code }) =>
+                      code ? { code: renderSnippet(code, snippetParams) } : { text },
+                    )}
                   />
                 )}
               </Tabs.Panel>

@@ -38,7 +38,8 @@ export function DeniedRequests({ app, environment }: { app: string; environment:
     <Alert color="yellow" title={t("refused")} role="note">
       {denied && (
         <Text size="sm">
-          <RelativeTime at={denied.time} /> · {t("denied", { address: denied.address, actor: denied.actor, app, environment })}
+          <RelativeTime at={denied.time} /> ·{" "}
+          {t("denied", { address: denied.address, actor: denied.actor, app, environment })}
         </Text>
       )}
       {unknown && (

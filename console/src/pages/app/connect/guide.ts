@@ -59,7 +59,8 @@ export const isShellSafe = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u
 // The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
 export const fileStem = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
 
-const mentions = ({ parts }: GuideSection, text: string) => parts.some(({ code }) => code?.toLowerCase().includes(text));
+const mentions = ({ parts }: GuideSection, text: string) =>
+  parts.some(({ code }) => code?.toLowerCase().includes(text));
 
 const formatsWithKeys = ["properties", "yaml", "json", "toml", "env"];
 

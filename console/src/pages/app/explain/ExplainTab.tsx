@@ -126,11 +126,7 @@ export default function ExplainTab({ app }: { app: string }) {
     <>
       <Form key={id} params={params} environments={environments.map(({ name }) => name)} />
       {params.key === undefined ? (
-        <EmptyState
-          icon={<IconHelpCircle size={36} stroke={1.5} />}
-          title={t("start")}
-          description={t("start_help")}
-        />
+        <EmptyState icon={<IconHelpCircle size={36} stroke={1.5} />} title={t("start")} description={t("start_help")} />
       ) : (
         <ExplainResult key={`answer ${id}`} app={app} params={params} name={params.key} />
       )}

@@ -102,7 +102,9 @@ export function Explanation({ explanation, onReveal }: { explanation: Schemas["E
           )}
         </Group>
         <dl className={classes.facts}>
-          {!source && explanation.skipped && <DetailItem name={t("skipped")}>{explanation.skipped.join(", ")}</DetailItem>}
+          {!source && explanation.skipped && (
+            <DetailItem name={t("skipped")}>{explanation.skipped.join(", ")}</DetailItem>
+          )}
           {source && (
             <DetailItem name={t("from")}>
               <SourceLink source={source} />

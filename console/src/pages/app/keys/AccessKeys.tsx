@@ -210,7 +210,9 @@ function useColumns(withApplications: boolean): Column<Key>[] {
         key.revoked || isExpired(key) ? (
           <Badge color="gray">{t(key.revoked ? "revoked" : "expired")}</Badge>
         ) : (
-          can("manage_keys", { environment: key.environment, application: key.applications[0] }) && <RevokeButton {...key} />
+          can("manage_keys", { environment: key.environment, application: key.applications[0] }) && (
+            <RevokeButton {...key} />
+          )
         ),
     },
   ];
@@ -273,7 +275,11 @@ export default function AccessKeys({ app }: { app?: string }) {
         />
       )}
       {isNew && (
-        <NewKeyDialog app={app} onClose={() => setNew(false)} onCreated={(id, value) => show({ id, title: t("once"), value })} />
+        <NewKeyDialog
+          app={app}
+          onClose={() => setNew(false)}
+          onCreated={(id, value) => show({ id, title: t("once"), value })}
+        />
       )}
     </>
   );

@@ -32,7 +32,9 @@ export function NewKeyDialog({
   const isForAll = useUser().grants.some(
     ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
   );
-  const allowed = environments.filter((environment) => can("manage_keys", { environment, application: app ?? undefined }));
+  const allowed = environments.filter((environment) =>
+    can("manage_keys", { environment, application: app ?? undefined }),
+  );
   const environment = selected ?? (isForAll ? null : (allowed[0] ?? null));
   const [name, setName] = useState("");
   const [description, setDescription] = useState("");

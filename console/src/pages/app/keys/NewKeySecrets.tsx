@@ -2,7 +2,21 @@ import { OneTimeSecrets, type OneTimeSecret } from "../../../components/OneTimeS
 import { useMessages } from "../../../i18n";
 import { messages } from "./messages";
 
-export function NewKeySecrets({ secrets, onDismiss }: { secrets: OneTimeSecret[]; onDismiss: (secret: OneTimeSecret) => void }) {
+export function NewKeySecrets({
+  secrets,
+  onDismiss,
+}: {
+  secrets: OneTimeSecret[];
+  onDismiss: (secret: OneTimeSecret) => void;
+}) {
   const t = useMessages(messages);
-  return <OneTimeSecrets secrets={secrets} copyLabel={t("copy")} dismissLabel={t("copied")} leavePrompt={t("leave")} onDismiss={onDismiss} />;
+  return (
+    <OneTimeSecrets
+      secrets={secrets}
+      copyLabel={t("copy")}
+      dismissLabel={t("copied")}
+      leavePrompt={t("leave")}
+      onDismiss={onDismiss}
+    />
+  );
 }

@@ -3,8 +3,7 @@ import { defineMessages } from "../../../i18n";
 export const messages = defineMessages("access-keys", {
   en: {
     title: "Access keys",
-    help:
-      "Programs use an access key to read this application's configs. An access key is read-only unless it has a role.",
+    help: "Programs use an access key to read this application's configs. An access key is read-only unless it has a role.",
     help_all:
       "Programs use an access key to read an application's configs. An access key is read-only unless it has a role.",
     application: "Application",

@@ -40,7 +40,20 @@ const keyLimitStep = 200;
 
 // One config: its heading, and a row for each key.
 export function ConfigRows(props: Props) {
-  const { app, cluster, environments, group, loaded, rows, pendingChanges, checkbox, isOpen, onToggle, onRetry, onReview } = props;
+  const {
+    app,
+    cluster,
+    environments,
+    group,
+    loaded,
+    rows,
+    pendingChanges,
+    checkbox,
+    isOpen,
+    onToggle,
+    onRetry,
+    onReview,
+  } = props;
   const t = useMessages(messages);
   const can = useCan();
   const user = useUser().name;
@@ -88,7 +101,13 @@ export function ConfigRows(props: Props) {
           </div>
         </th>
         {columns.map(({ address, slot, canEdit }) => (
-          <ConfigCell key={address.env} address={address} slot={slot} pendingChanges={pendingChanges} canEdit={canEdit} />
+          <ConfigCell
+            key={address.env}
+            address={address}
+            slot={slot}
+            pendingChanges={pendingChanges}
+            canEdit={canEdit}
+          />
         ))}
       </tr>
       {rows.slice(0, limit).map((row) => (

@@ -40,7 +40,9 @@ async function prepare(client: QueryClient, edit: ValueEdit, user: string) {
   const format = opened.draft?.format ?? (latest && !latest.deleted ? latest.format : edit.format);
   // A cluster's config replaces the default one as a whole, so it needs all of its keys.
   const isCopy = fallback && !opened.origin.exists && !opened.draft;
-  const copied = isCopy ? await client.fetchQuery(releaseQuery(parseAddress(fallback.address), fallback.release)) : undefined;
+  const copied = isCopy
+    ? await client.fetchQuery(releaseQuery(parseAddress(fallback.address), fallback.release))
+    : undefined;
   const text = await setValueInText(copied?.content ?? opened.text, format, edit, edit.value, edit.isQuoted);
   return text === undefined ? null : { opened: { ...opened, text }, format, isCopy };
 }
@@ -110,7 +112,9 @@ function Review({ edit, onClose, opened, format, isCopy }: Props & NonNullable<A
           onSubmitted={finish}
         />
       </div>
-      {isProduction && <PlaintextSecretsWarning secrets={check.plainSecrets} onEncrypt={(line) => openEditor({ line })} />}
+      {isProduction && (
+        <PlaintextSecretsWarning secrets={check.plainSecrets} onEncrypt={(line) => openEditor({ line })} />
+      )}
       <Group justify="end" gap="xs" mt="sm">
         <Button variant="subtle" onClick={() => openEditor({})}>
           {t("open_editor")}

@@ -64,7 +64,11 @@ function CurrentValue({ row, cell: { value, state, differsFrom }, environments, 
 // Multi-line and encrypted values are changed in the editor.
 function isEditable({ row, cell: { value, state }, target }: Props) {
   if (!value)
-    return state === "published" && canAddKey(row, target.format) && !row.cells.some((cell) => hasEncryptedValue(cell.value?.value));
+    return (
+      state === "published" &&
+      canAddKey(row, target.format) &&
+      !row.cells.some((cell) => hasEncryptedValue(cell.value?.value))
+    );
   if (!value.write || /[\r\n]/.test(value.value) || hasEncryptedValue(value.value)) return false;
   return value.origin !== "shared" || canAddKey(row, target.format);
 }

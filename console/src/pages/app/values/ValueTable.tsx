@@ -36,7 +36,8 @@ function handleArrowKey(event: KeyboardEvent) {
   const from = event.target as HTMLElement;
   const values = `:is(a, button).${classes.value}`;
   if (!step || event.altKey || event.metaKey || !from.matches(values)) return;
-  const getLine = (element: Element) => (/Up|Down/.test(event.key) ? element.closest("td")?.cellIndex : element.closest("tr"));
+  const getLine = (element: Element) =>
+    /Up|Down/.test(event.key) ? element.closest("td")?.cellIndex : element.closest("tr");
   const line = [...event.currentTarget.querySelectorAll<HTMLElement>(values)].filter(
     (element) => getLine(element) === getLine(from),
   );
@@ -58,7 +59,8 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
     [text, only, groups, pendingChanges],
   );
   const isFiltered = text !== "" || only !== undefined;
-  const isOpen = (group: ConfigGroup) => toggled.get(group.name) ?? (!isLarge(group) && (isFiltered || !isOptional(group)));
+  const isOpen = (group: ConfigGroup) =>
+    toggled.get(group.name) ?? (!isLarge(group) && (isFiltered || !isOptional(group)));
   const page = candidates.slice(0, limit);
   const { data, isFetching, refetch } = useKeyRows(page.filter(isOpen), pendingChanges);
   // A config whose keys are not known stays in the list: it may have matching ones.
@@ -86,7 +88,10 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
       />
     );
   };
-  const result = [...candidates.filter(matches), ...visible.flatMap(({ group, rows }) => (rows.length > 0 ? group : []))];
+  const result = [
+    ...candidates.filter(matches),
+    ...visible.flatMap(({ group, rows }) => (rows.length > 0 ? group : [])),
+  ];
 
   return (
     <>

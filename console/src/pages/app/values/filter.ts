@@ -8,17 +8,23 @@ export interface Filter {
   only: "differences" | "drafts" | "gray" | undefined;
 }
 
-export function createFilter({ text, only }: Filter, groups: readonly ConfigGroup[], pendingChanges: ReadonlyMap<string, PendingChanges>) {
+export function createFilter(
+  { text, only }: Filter,
+  groups: readonly ConfigGroup[],
+  pendingChanges: ReadonlyMap<string, PendingChanges>,
+) {
   const isNamed = ({ name }: ConfigGroup) => name.toLowerCase().includes(text);
   // A config is not missing from an environment that the application does not use.
   const used = groups[0]?.slots.map((_, index) => groups.some(({ slots }) => slots[index]?.config)) ?? [];
-  const isMissing = ({ slots }: ConfigGroup) => slots.some((slot, index) => used[index] && getLayers(slot).length === 0);
+  const isMissing = ({ slots }: ConfigGroup) =>
+    slots.some((slot, index) => used[index] && getLayers(slot).length === 0);
 
   // Known without the content.
   const matchesKind = (group: ConfigGroup) => {
     const { slots } = group;
     if (only === "drafts") return slots.some(({ draft }) => draft);
-    if (only === "gray") return slots.flatMap(getLayers).some(({ address }) => pendingChanges.get(address)?.grays.length);
+    if (only === "gray")
+      return slots.flatMap(getLayers).some(({ address }) => pendingChanges.get(address)?.grays.length);
     return !only || isMissing(group) || slots.some(({ differs }) => differs);
   };
   const rowMatchesKind = ({ differs, cells }: KeyRow) =>

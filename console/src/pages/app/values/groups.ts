@@ -24,7 +24,8 @@ const extensions = [".properties", ".yml", ".yaml"];
 const extensionPriority = (name: string) => [...extensions, ""].findIndex((extension) => name.endsWith(extension));
 
 function buildIndex(all: readonly MatrixRow[], cluster: string) {
-  const rowsIn = (requested: string) => new Map(all.filter((row) => row.cluster === requested).map((row) => [row.name, row]));
+  const rowsIn = (requested: string) =>
+    new Map(all.filter((row) => row.cluster === requested).map((row) => [row.name, row]));
   const [rows, defaults] = [rowsIn(cluster), rowsIn("default")];
   const names = [...new Set([...rows.keys(), ...defaults.keys()])];
   const stems = new Map<string, string[]>();
@@ -42,7 +43,12 @@ export const isOptional = ({ isShared, name }: ConfigGroup) => isShared && fileS
 
 export const isProfileConfig = ({ name }: ConfigGroup) => name.startsWith("application-");
 
-export function buildGroups(rows: readonly MatrixRow[], sharedRows: readonly MatrixRow[], cluster: string, environments: string[]) {
+export function buildGroups(
+  rows: readonly MatrixRow[],
+  sharedRows: readonly MatrixRow[],
+  cluster: string,
+  environments: string[],
+) {
   const [own, shared] = [buildIndex(rows, cluster), buildIndex(sharedRows, cluster)];
   const buildGroup = (name: string, isShared: boolean): ConfigGroup => {
     const row = own.rows.get(name);
@@ -70,7 +76,8 @@ export const getLayers = ({ config, fallback, shared }: ConfigSlot) =>
 
 export const isSecret = ({ slots }: ConfigGroup) => slots.some((slot) => getLayers(slot)[0]?.secret);
 
-export const getContents = ({ slots }: ConfigGroup) => slots.flatMap((slot) => [getLayers(slot), slot.draft ?? []].flat());
+export const getContents = ({ slots }: ConfigGroup) =>
+  slots.flatMap((slot) => [getLayers(slot), slot.draft ?? []].flat());
 
 // Its keys are loaded only on request.
 export const isLarge = (group: ConfigGroup) => getContents(group).some(({ size }) => size > 128 * 1024);

@@ -59,7 +59,12 @@ async function loadNext(client: QueryClient, contents: (Draft | GrayRelease)[]):
   return (await Promise.all(loading)).flat();
 }
 
-async function loadColumn(client: QueryClient, group: ConfigGroup, slot: ConfigSlot, listGrays: GrayLookup): Promise<Column> {
+async function loadColumn(
+  client: QueryClient,
+  group: ConfigGroup,
+  slot: ConfigSlot,
+  listGrays: GrayLookup,
+): Promise<Column> {
   const configs = getLayers(slot);
   const own = slot.config ?? slot.fallback;
   // An unreadable config can override any key of those after it.

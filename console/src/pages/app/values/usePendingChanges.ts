@@ -25,7 +25,8 @@ export function usePendingChanges(app: string, environments: readonly string[]):
       return result;
     };
     for (const gray of grays ?? []) getOrCreate(gray.address).grays.push(gray);
-    for (const { number, configs } of requests ?? []) for (const { address } of configs) getOrCreate(address).requests.push(number);
+    for (const { number, configs } of requests ?? [])
+      for (const { address } of configs) getOrCreate(address).requests.push(number);
     return pendingChanges;
   }, [grays, requests]);
 }

@@ -72,7 +72,9 @@ export async function removeExample() {
     const params = { path: { number } };
     await unwrap(api.POST("/v1/change-requests/{number}/reviews", { params, body: { verdict: "withdraw" } }));
   }
-  for (const { pattern } of await fetchAllPages((cursor) => api.GET("/v1/schemas", { params: { query: { cursor } } }))) {
+  for (const { pattern } of await fetchAllPages((cursor) =>
+    api.GET("/v1/schemas", { params: { query: { cursor } } }),
+  )) {
     if (!isOurs(pattern)) continue;
     await unwrap(api.DELETE("/v1/schemas/{env}/{app}/{cluster}/{name}", { params: { path: parseAddress(pattern) } }));
   }

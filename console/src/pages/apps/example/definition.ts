@@ -29,4 +29,5 @@ export const environments = [
 ];
 
 // The description tells it from an application of the user that has the same name.
-export const isExampleApplication = ({ name, description }: Schemas["Application"]) => applications.get(name) === description;
+export const isExampleApplication = ({ name, description }: Schemas["Application"]) =>
+  applications.get(name) === description;

@@ -2,7 +2,15 @@ import { useState } from "react";
 import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { abandonGray, awaitsPromotion, isRollout, pauseGray, promoteGray, putGray, type GrayRelease } from "../../../api/gray";
+import {
+  abandonGray,
+  awaitsPromotion,
+  isRollout,
+  pauseGray,
+  promoteGray,
+  putGray,
+  type GrayRelease,
+} from "../../../api/gray";
 import { qualifiedConfigName, parseAddress } from "../../../api/address";
 import { usePublishRules } from "../../../api/publishRules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
@@ -62,7 +70,11 @@ export function GrayActions({ gray, withPromote = true }: { gray: GrayRelease; w
           onConfirm={() => promote.mutate()}
           isLoading={promote.isPending}
         >
-          <Button size="xs" variant={awaitsPromotion(gray) ? "filled" : "default"} onClick={() => setConfirming("promote")}>
+          <Button
+            size="xs"
+            variant={awaitsPromotion(gray) ? "filled" : "default"}
+            onClick={() => setConfirming("promote")}
+          >
             {t("promote")}
           </Button>
         </ConfirmPopover>

@@ -81,7 +81,9 @@ export default function GrayForm({ address, gray, text: initialText, format, onC
     mutationFn: () => {
       const content = getText.current();
       const title = comment.trim().slice(0, 200) || t("request_title", { name: address.name });
-      return createChangeRequest(title, "", [{ address: formatAddress(address), content, format, empty: content.trim() === "" }]);
+      return createChangeRequest(title, "", [
+        { address: formatAddress(address), content, format, empty: content.trim() === "" },
+      ]);
     },
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
   });
@@ -105,7 +107,12 @@ export default function GrayForm({ address, gray, text: initialText, format, onC
             </Alert>
           )}
           {canStart && (
-            <RuleFields rule={rule} onChange={setRule} isNamed={gray !== undefined} configs={[formatAddress(address)]} />
+            <RuleFields
+              rule={rule}
+              onChange={setRule}
+              isNamed={gray !== undefined}
+              configs={[formatAddress(address)]}
+            />
           )}
           <TextInput
             label={t("comment")}

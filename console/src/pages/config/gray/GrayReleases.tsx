@@ -47,12 +47,7 @@ export default function GrayReleases(props: Props) {
       {data.length > 0 && <Group>{start}</Group>}
       {data.length === 0 && !isStarting && <PromotedAlert address={address} />}
       {data.length === 0 && !isStarting && (
-        <EmptyState
-          mt="xl"
-          icon={<IconPercentage size={36} stroke={1.5} />}
-          title={t("none")}
-          description={t("help")}
-        >
+        <EmptyState mt="xl" icon={<IconPercentage size={36} stroke={1.5} />} title={t("none")} description={t("help")}>
           {start && <div style={{ marginTop: 16 }}>{start}</div>}
         </EmptyState>
       )}

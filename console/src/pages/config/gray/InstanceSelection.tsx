@@ -33,14 +33,25 @@ function usePreview(body: Schemas["PreviewedRule"]) {
 }
 
 // The instances, and which of them the rule selects, as the node computes it. A tick makes one a member.
-export function InstanceSelection({ rule, onChange, configs, group }: Subject & { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
+export function InstanceSelection({
+  rule,
+  onChange,
+  configs,
+  group,
+}: Subject & { rule: RuleForm; onChange: (rule: RuleForm) => void }) {
   const t = useMessages(messages);
   const [filter, setFilter] = useState("");
   const steps = toSteps(rule);
   const autoSelectedCount = steps?.instances ?? 0;
   const { percent, ...audience } = toRule(rule);
   const first = autoSelectedCount > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
-  const { data, error } = usePreview({ configs, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
+  const { data, error } = usePreview({
+    configs,
+    group,
+    name: rule.name.trim(),
+    percent: percent ?? first,
+    ...audience,
+  });
   const warn = (text: string) => (
     <Alert color="yellow" py="xs" icon={<IconAlertTriangle />} role="status">
       {text}

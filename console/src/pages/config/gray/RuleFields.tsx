@@ -29,8 +29,12 @@ function Applications({ rule, onChange, config }: Pick<Props, "rule" | "onChange
       description={t("applications_help")}
       inputWrapperOrder={fieldOrder}
       data={readers.map(({ application }) => application).filter(Boolean)}
-      value={rule.labels.filter((label) => !others.includes(label)).map((label) => label.slice(applicationLabelPrefix.length))}
-      onChange={(names) => onChange({ ...rule, labels: [...others, ...names.map((name) => applicationLabelPrefix + name)] })}
+      value={rule.labels
+        .filter((label) => !others.includes(label))
+        .map((label) => label.slice(applicationLabelPrefix.length))}
+      onChange={(names) =>
+        onChange({ ...rule, labels: [...others, ...names.map((name) => applicationLabelPrefix + name)] })
+      }
       acceptValueOnBlur
     />
   );

@@ -64,7 +64,8 @@ export const effectivePercent = (rule: RuleForm) =>
   rule.percent ?? (rule.members.length > 0 || hasSteps(rule) ? "" : hasAudience(rule) ? 100 : 10);
 
 // Whether the first step is a number of instances, which the node chooses.
-export const canChooseFirst = (rule: RuleForm) => hasSteps(rule) && effectivePercent(rule) === "" && rule.members.length === 0;
+export const canChooseFirst = (rule: RuleForm) =>
+  hasSteps(rule) && effectivePercent(rule) === "" && rule.members.length === 0;
 
 export const toRule = (rule: RuleForm) => ({
   percent: Number(effectivePercent(rule)) || undefined,

@@ -25,7 +25,9 @@ export interface ReleasePair {
 // Names a release in an address. It is the revision, because a deletion has the version of the release before it. The
 // history that a migration has brought shares one revision, so these releases have their negated version.
 export function releaseId(releases: readonly Release[], release: Release): number {
-  return releases.find((candidate) => candidate.revision === release.revision) === release ? release.revision : -release.release;
+  return releases.find((candidate) => candidate.revision === release.revision) === release
+    ? release.revision
+    : -release.release;
 }
 
 export const findReleaseIndex = (releases: readonly Release[], id: number | undefined) =>

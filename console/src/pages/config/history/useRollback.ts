@@ -32,11 +32,21 @@ export function useRollback(address: ConfigAddress) {
   return {
     refetchAll,
     propose: async (releaseNumber: number, title: string, live: Release, keepPasswords = false) => {
-      const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: keepPasswords || undefined };
+      const target = {
+        scope: formatAddress(address),
+        release: releaseNumber,
+        keep_passwords: keepPasswords || undefined,
+      };
       const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
-    rollBack: async (releaseNumber: number, comment: string, live: Release, emergency?: string, keepPasswords = false) => {
+    rollBack: async (
+      releaseNumber: number,
+      comment: string,
+      live: Release,
+      emergency?: string,
+      keepPasswords = false,
+    ) => {
       if (keepPasswords) {
         const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: true };
         await rollBackTarget(target, live, comment, emergency);

@@ -3,8 +3,7 @@ import { defineMessages } from "../../../i18n";
 export const messages = defineMessages("schema", {
   en: {
     none: "No schema",
-    help:
-      "A JSON Schema defines which keys and values a config can have. Configs that violate it cannot be published.",
+    help: "A JSON Schema defines which keys and values a config can have. Configs that violate it cannot be published.",
     unsupported: "Schemas are available for YAML, JSON, TOML, properties and env.",
     add: "Add a schema",
     propose: "Generate from published configs",

@@ -25,7 +25,9 @@ const escapeNonAscii = (text: string) =>
 
 // A text that has written its characters beyond ASCII as \uXXXX so far goes on doing so.
 const createWriter = (text: string) =>
-  /\\u[0-9a-fA-F]{4}/.test(text) && /^[\x00-\x7f]*$/.test(text) ? (value: string) => escapeNonAscii(escape(value)) : escape;
+  /\\u[0-9a-fA-F]{4}/.test(text) && /^[\x00-\x7f]*$/.test(text)
+    ? (value: string) => escapeNonAscii(escape(value))
+    : escape;
 
 export function readProperties(text: string): Entry[] {
   const entries: Entry[] = [];

@@ -39,7 +39,8 @@ function createWriter(raw: string): Entry["write"] {
   return (value) => (isLiteral(value) ? value : JSON.stringify(value));
 }
 
-const keySegments = (tokens: RegExpExecArray[]) => tokens.flatMap(([raw]) => (/^[.[\]]$/.test(raw) ? [] : unquote(raw)));
+const keySegments = (tokens: RegExpExecArray[]) =>
+  tokens.flatMap(([raw]) => (/^[.[\]]$/.test(raw) ? [] : unquote(raw)));
 
 export function readToml(text: string): Entry[] {
   const entries: Entry[] = [];

@@ -121,7 +121,9 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
     return own.flatMap(({ key, pair, merges }): Member[] => {
       const merged = resolved && merges ? membersOf(pair) : [];
       if (merged.length === 0) return [{ key, pair }];
-      return merged.filter((member) => !taken.has(member.key) && taken.add(member.key)).map((member) => ({ ...member, via: pair }));
+      return merged
+        .filter((member) => !taken.has(member.key) && taken.add(member.key))
+        .map((member) => ({ ...member, via: pair }));
     });
   };
 
@@ -136,7 +138,8 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
     switch (node.name) {
       case "BlockMapping":
       case "FlowMapping":
-        for (const member of membersOf(node)) visit(member.pair, key ? `${key}.${member.key}` : member.key, via ?? member.via);
+        for (const member of membersOf(node))
+          visit(member.pair, key ? `${key}.${member.key}` : member.key, via ?? member.via);
         break;
       case "Pair": {
         const [value] = children(node);

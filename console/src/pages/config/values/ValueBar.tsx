@@ -61,7 +61,13 @@ export function ValueBar({ blame, showBlame, onToggleBlame, onExplain, onEncrypt
 
 type PlainSecret = Schemas["PlainSecret"];
 
-export function PlaintextSecretsWarning({ secrets, onEncrypt }: { secrets: readonly PlainSecret[]; onEncrypt: (line: number) => void }) {
+export function PlaintextSecretsWarning({
+  secrets,
+  onEncrypt,
+}: {
+  secrets: readonly PlainSecret[];
+  onEncrypt: (line: number) => void;
+}) {
   const t = useMessages(messages);
   if (secrets.length === 0) return null;
   return (

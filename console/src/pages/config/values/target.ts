@@ -18,7 +18,11 @@ export function cursorAt(text: string, position: number): Cursor {
 }
 
 // The encrypted value at the cursor; else the value of its line; in formats without a table also the selection.
-export async function findValueAtCursor(text: string, format: Format, cursor: Cursor): Promise<ValueTarget | undefined> {
+export async function findValueAtCursor(
+  text: string,
+  format: Format,
+  cursor: Cursor,
+): Promise<ValueTarget | undefined> {
   const lines = text.split("\n");
   const line = lines[cursor.line - 1] ?? "";
   const start = lines.slice(0, cursor.line - 1).reduce((sum, { length }) => sum + length + 1, 0);

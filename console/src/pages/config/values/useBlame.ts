@@ -15,7 +15,11 @@ function formatLabel(change: LastChangeInfo, isMobile: boolean) {
 }
 
 // Who changed the lines of the release on which the text is based.
-export function useBlame(address: ConfigAddress, { releaseNumber, revision, exists, text }: BaseRelease, isEnabled: boolean) {
+export function useBlame(
+  address: ConfigAddress,
+  { releaseNumber, revision, exists, text }: BaseRelease,
+  isEnabled: boolean,
+) {
   const enabled = isEnabled && exists;
   const params = { path: address, query: { release: releaseNumber, min_revision: revision } };
   const { data, error, isLoading } = useQuery({

@@ -40,7 +40,8 @@ function DescriptionInput({ name, description }: Environment) {
   const t = useMessages(messages);
   const [input, setInput] = useState<string>();
   const save = () => {
-    if (input !== undefined && input !== description) void updateEnvironment(name, { description: input }).catch(notifyError);
+    if (input !== undefined && input !== description)
+      void updateEnvironment(name, { description: input }).catch(notifyError);
     setInput(undefined);
   };
   return (
@@ -218,9 +219,25 @@ export default function Environments() {
       hideOnMobile: true,
       cell: (environment) => <ReorderButtons environments={environments} at={environments.indexOf(environment)} />,
     },
-    { id: "name", title: t("name"), width: "max(110px, 10vw)", cell: (environment) => <EnvironmentBadge name={environment.name} /> },
-    { id: "description", title: t("description"), hideOnMobile: true, cell: (environment) => <DescriptionInput {...environment} /> },
-    { id: "color", title: t("color"), width: 60, hideOnMobile: true, cell: (environment) => <ColorPicker {...environment} /> },
+    {
+      id: "name",
+      title: t("name"),
+      width: "max(110px, 10vw)",
+      cell: (environment) => <EnvironmentBadge name={environment.name} />,
+    },
+    {
+      id: "description",
+      title: t("description"),
+      hideOnMobile: true,
+      cell: (environment) => <DescriptionInput {...environment} />,
+    },
+    {
+      id: "color",
+      title: t("color"),
+      width: 60,
+      hideOnMobile: true,
+      cell: (environment) => <ColorPicker {...environment} />,
+    },
     {
       id: "production",
       title: t("production"),
@@ -230,18 +247,41 @@ export default function Environments() {
         <Switch
           checked={environment.production}
           aria-label={t("production_of", { name: environment.name })}
-          onChange={(event) => void updateEnvironment(environment.name, { production: event.currentTarget.checked }).catch(notifyError)}
+          onChange={(event) =>
+            void updateEnvironment(environment.name, { production: event.currentTarget.checked }).catch(notifyError)
+          }
         />
       ),
     },
-    { id: "strict", title: t("strict"), width: 130, hideOnMobile: true, cell: (environment) => <RefuseWarningsSwitch {...environment} /> },
+    {
+      id: "strict",
+      title: t("strict"),
+      width: 130,
+      hideOnMobile: true,
+      cell: (environment) => <RefuseWarningsSwitch {...environment} />,
+    },
     { id: "approvals", title: t("approvals"), width: 112, cell: (environment) => <ApprovalsSelect {...environment} /> },
-    { id: "steps", title: t("steps"), width: 112, stacked: true, cell: (environment) => <RequiredSteps {...environment} /> },
+    {
+      id: "steps",
+      title: t("steps"),
+      width: 112,
+      stacked: true,
+      cell: (environment) => <RequiredSteps {...environment} />,
+    },
     { id: "freezes", title: t("freezes"), width: 112, cell: (environment) => <FreezeEditor {...environment} /> },
-    { id: "actions", title: t("actions"), width: 76, hideOnMobile: true, align: "right", cell: (environment) => <DeleteButton {...environment} /> },
+    {
+      id: "actions",
+      title: t("actions"),
+      width: 76,
+      hideOnMobile: true,
+      align: "right",
+      cell: (environment) => <DeleteButton {...environment} />,
+    },
   ];
   // Auditors come for the rules.
-  const visible = columns.filter(({ id }) => canManage || ["name", "strict", "approvals", "steps", "freezes"].includes(id));
+  const visible = columns.filter(
+    ({ id }) => canManage || ["name", "strict", "approvals", "steps", "freezes"].includes(id),
+  );
   return (
     <>
       <Text size="sm" c="dimmed" mb="md">

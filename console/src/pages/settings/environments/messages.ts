@@ -3,8 +3,7 @@ import { defineMessages } from "../../../i18n";
 export const messages = defineMessages("settings.environments", {
   en: {
     title: "Environments",
-    help:
-      "Environments appear in this order on every page. Production environments are highlighted, and named on the publish button.",
+    help: "Environments appear in this order on every page. Production environments are highlighted, and named on the publish button.",
     name: "Environment",
     description: "Description",
     description_of: "Description of {{name}}",

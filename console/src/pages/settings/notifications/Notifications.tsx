@@ -167,7 +167,13 @@ export default function Notifications() {
           {t("add")}
         </Button>
       </Group>
-      <OneTimeSecrets secrets={secrets} copyLabel={t("copy")} dismissLabel={t("copied")} leavePrompt={t("leave")} onDismiss={onDismiss} />
+      <OneTimeSecrets
+        secrets={secrets}
+        copyLabel={t("copy")}
+        dismissLabel={t("copied")}
+        leavePrompt={t("leave")}
+        onDismiss={onDismiss}
+      />
       {error && <ErrorAlert error={error} onRetry={() => void refetch()} />}
       {!data && !error && <Skeleton h={160} />}
       {data?.length === 0 && <EmptyState mt="xl" icon={<IconBell size={36} stroke={1.5} />} title={t("none")} />}

@@ -40,7 +40,9 @@ export const defaultEvents = events.slice(0, 7);
 export const subscriptionsQuery = {
   queryKey: ["subscriptions"],
   queryFn: () =>
-    fetchAllPages((cursor) => api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } })),
+    fetchAllPages((cursor) =>
+      api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } }),
+    ),
   meta: dependsOnAnyCommit, // a message about any change can fail
 };
 
