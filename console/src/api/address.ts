@@ -13,15 +13,15 @@ export function parseAddress(address: string): ConfigAddress {
 
 export const formatAddress = ({ env, app, cluster, name }: ConfigAddress) => [env, app, cluster, name].join("/");
 
-// For may(): a team can have permissions for a single config.
+// Returns the scope for a permission check on one config, which can have its own owning team.
 export const configScope = ({ env, app, name }: ConfigAddress) => ({
   environment: env,
   application: app,
   config: name,
 });
 
-// For usePublishRules(): a single config can have the rules of a team.
+// Returns "application/name", the form in which usePublishRules() identifies a config.
 export const qualifiedConfigName = ({ app, name }: ConfigAddress) => `${app}/${name}`;
 
-// What the page of a config is linked by: <Link to="/apps/$app/$env/$cluster/$" params={configRouteParams(key)}>
+// Returns the `params` for a link to the route "/apps/$app/$env/$cluster/$".
 export const configRouteParams = ({ env, app, cluster, name }: ConfigAddress) => ({ env, app, cluster, _splat: name });

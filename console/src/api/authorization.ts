@@ -34,7 +34,7 @@ function memoizedPermissionCheck(...args: Parameters<typeof createPermissionChec
   return last.can;
 }
 
-// can("publish", { environment: "prod", application: "shop" }); without a place: anywhere at all.
+// Returns a permission check: can("publish", { environment: "prod" }). Without a scope, a grant in any scope suffices.
 export function useCan(): PermissionCheck {
   const { grants } = useUser();
   const roles = useQuery(rolesQuery).data?.items;
@@ -43,7 +43,7 @@ export function useCan(): PermissionCheck {
   return memoizedPermissionCheck(grants, roles, applications);
 }
 
-// Before that, useCan() may say no where the answer is yes.
+// Returns whether the data behind useCan() has loaded. Until then, it can deny what is permitted.
 export function usePermissionsLoaded(): boolean {
   const needsTeams = useUser().grants.some((grant) => grant.team !== "");
   const hasRoles = useQuery(rolesQuery).data !== undefined;
@@ -65,7 +65,7 @@ export function useCanEverywhere(): (permission: Schemas["Permission"]) => boole
     );
 }
 
-// Whether the user is an auditor who reads no config, of this application or at all.
+// Returns whether the user can inspect but not read configs, in this application or, without one, anywhere.
 export function useIsAuditOnly(application?: string): boolean {
   const can = useCan();
   const scope = application ? { application } : {};

@@ -56,7 +56,7 @@ export const changeRequestQuery = (number: number) => ({
 
 export const isClosed = ({ status }: ChangeRequest) => status === "published" || status === "withdrawn";
 
-// For "1 of 2 approved": all that are needed only if each config has its approvals.
+// Returns the first number of "1 of 2 approved". It reaches the required number only when every config is approved.
 export const countApprovals = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
   missing ? needed - missing : approvals.length;
 
@@ -70,7 +70,7 @@ export const getRequestConfigNames = ({ configs }: ChangeRequest) =>
 export const includesConfig = ({ configs }: ChangeRequest, address: ConfigAddress) =>
   configs.some((config) => config.address === formatAddress(address));
 
-// Whether this draft is the content of the request: to users, the two are one thing.
+// Returns whether the request proposes exactly this revision of the draft.
 export const hasDraft = ({ configs }: ChangeRequest, draft: Schemas["Draft"]) =>
   configs.some((config) => config.address === draft.address && config.draft_revision === draft.revision);
 
@@ -89,7 +89,7 @@ export const updateChangeRequest = (request: ChangeRequest, body: Schemas["Chang
 export const reviewChangeRequest = (request: ChangeRequest, body: Schemas["Review"]) =>
   unwrap(api.POST("/v1/change-requests/{number}/reviews", { params: conditionalParams(request), body }));
 
-// All of it now; or at a time; or for some instances first.
+// Publishes the request now, at a scheduled time, or as a gray release. `emergency` is the reason for bypassing rules.
 export const publishChangeRequest = (
   request: ChangeRequest,
   options: Schemas["PublishChangeRequest"],
@@ -107,7 +107,7 @@ export const publishChangeRequest = (
 export const unscheduleChangeRequest = ({ number }: ChangeRequest) =>
   unwrap(api.DELETE("/v1/change-requests/{number}/publish", { params: { path: { number } } }));
 
-// An auditor sees a request, but takes no part in it.
+// Returns whether the user can comment on the request. Auditors can only view it.
 export function useCanComment(request: ChangeRequest) {
   const can = useCan();
   return (

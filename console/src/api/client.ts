@@ -11,7 +11,7 @@ import { basePath } from "./basePath";
 
 export type Schemas = components["schemas"];
 
-// Not crypto.randomUUID(): over plain HTTP browsers do not have it.
+// Returns 128 random bits in hex. crypto.randomUUID() is unavailable over plain HTTP.
 export const randomId = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
 
@@ -39,12 +39,12 @@ api.use({
   },
 });
 
-// The body of the response. Throws an ApiError if the node refuses the request.
+// Resolves to the response body, or rejects with an ApiError if the server rejects the request.
 export async function unwrap<T>(response: Promise<{ data?: T }>): Promise<T> {
   return (await response).data as T;
 }
 
-// All items of a list that comes in pages.
+// Follows the cursor of a paginated list and returns all of its items.
 export async function fetchAllPages<T>(
   fetchPage: (cursor?: string) => Promise<{ data?: { items: T[]; next?: string } }>,
 ): Promise<T[]> {

@@ -6,8 +6,8 @@ import { dependsOn } from "./dependencies";
 import { parseAddress } from "./address";
 import { progressiveQuery } from "./progressiveQuery";
 
-// `includeEnvironmentKeys`: the values that a promotion from left to right would keep count as differences, such as addresses and passwords.
-// `skip_secrets`: for a comparison that the user has not asked for. A look at a secret is audited.
+// Compares two scopes key by key. `includeEnvironmentKeys` also reports keys that a promotion would keep, such as hosts
+// and passwords. Set `skip_secrets` for background comparisons, because reading a secret is audited.
 export const comparisonQuery = (left: string, right: string, includeEnvironmentKeys = false, skip_secrets = false) =>
   queryOptions<Schemas["Comparison"]>({
     queryKey: ["comparison", left, right, includeEnvironmentKeys, skip_secrets],
@@ -21,7 +21,7 @@ export const comparisonQuery = (left: string, right: string, includeEnvironmentK
     meta: dependsOn(["config", "environment_keys"], parseAddress(left), parseAddress(right)),
   });
 
-// Of two whole environments. The data has `next` until it is complete.
+// Compares two whole environments page by page. The result is partial as long as it has `next`.
 export const environmentComparisonQuery = (left: string, right: string, includeEnvironmentKeys: boolean) =>
   progressiveQuery<Schemas["Comparison"]>(
     ["comparison", left, right, includeEnvironmentKeys],

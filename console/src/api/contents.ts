@@ -30,7 +30,7 @@ const readContent = async (
   }
 };
 
-// null: there is none.
+// Fetches the published content without decrypting its values. Resolves to null if the config does not exist.
 export const readPublished = (address: ConfigAddress) =>
   readContent(
     api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {

@@ -4,7 +4,8 @@
 //   meta: { live: false }                        never repeated after a commit
 import { parseAddress } from "./address";
 
-// `kind` is the part of an audit action before the dot. Kinds without a place have no environment and application.
+// Describes what a commit changed. `kind` is the audit action up to the dot. Global kinds have no environment or
+// application.
 export interface ChangeEvent {
   kind: string;
   environment?: string;
@@ -51,7 +52,8 @@ const isInScope = ({ environment, application }: ChangeEvent, { env, app }: Scop
 // For data that each publish in a large installation changes.
 const longThrottleMs = 10_000;
 
-// "config" includes drafts, gray releases and change requests. Without places: anywhere.
+// Returns query metadata that refetches after changes of these kinds in any of the scopes, or anywhere if none is
+// given. The kind "config" includes drafts, gray releases and change requests.
 export function dependsOn(kinds: Kind[], ...scopes: Scope[]): Meta {
   const hasConfigs = kinds.includes("config");
   const effectiveKinds = hasConfigs ? [...kinds, ...configKinds] : kinds;

@@ -2,7 +2,7 @@
 import { api, unwrap } from "./client";
 import type { ConfigAddress } from "./address";
 
-// As the node recognises them. A new expression for each use, because it has a position.
+// Matches encrypted values as the server does. It returns a new RegExp each time, because a global one is stateful.
 export const encryptedValuePattern = () => /SEALED\([\w-]{80,}\)/g;
 export const isEncrypted = (value: string) => value.match(encryptedValuePattern())?.[0] === value;
 

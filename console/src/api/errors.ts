@@ -3,7 +3,7 @@ import type { components } from "./schema";
 
 type Body = components["schemas"]["Error"];
 
-// What a node refused. `message` is English; people get formatError().
+// An error response from the server. `message` is always English; use formatError() for display.
 export class ApiError extends Error {
   readonly status: number;
   readonly code: Body["error"]["code"];
@@ -45,13 +45,13 @@ export async function parseApiError(response: Response): Promise<ApiError> {
   });
 }
 
-// What to tell the user, in the current language: of anything thrown, of an error inside a response, or of a problem.
+// Returns a localized message for an exception, an error embedded in a response, or a validation problem.
 export function formatError(error: unknown): string {
   if (typeof error !== "object" || error === null || !("message" in error)) return String(error);
   return translateError("localized_message" in error ? error.localized_message : error) ?? String(error.message);
 }
 
-// The same for a problem of a text, without the config's name and the position: these are shown beside it.
+// Returns the localized message of a validation problem, without the config name and the position.
 export function formatProblem({
   message,
   reason,

@@ -10,10 +10,10 @@ export type GrayChange = Schemas["GrayChange"];
 
 const path = "/v1/gray/{env}/{app}/{cluster}/{name}";
 
-// The rule of its environment has made it of a change. No other gray release can have such a name.
+// Returns whether the gray release was started by an environment's required steps. Such names are reserved.
 export const isRollout = ({ name }: Pick<GrayRelease, "name">) => /^rollout-\d+$/.test(name);
 
-// Instances have it without trouble, and it will not promote itself.
+// Returns whether the gray release runs on healthy instances and must be promoted manually.
 export const awaitsPromotion = ({ instances, states, problem, steps }: GrayRelease) =>
   instances > 0 && states.refused + states.lost === 0 && !problem && !steps?.then_promote;
 
@@ -21,7 +21,7 @@ export const awaitsPromotion = ({ instances, states, problem, steps }: GrayRelea
 const refetchInterval = ({ state }: { state: { data?: GrayRelease[] | undefined } }) =>
   state.data?.length ? 5000 : false;
 
-// Of all configs that the user may read.
+// Lists the running gray releases of all configs that the user can read.
 export const allGrayQuery = {
   queryKey: ["gray"],
   queryFn: async () => (await unwrap(api.GET("/v1/gray"))).items,
@@ -29,12 +29,13 @@ export const allGrayQuery = {
   meta: dependsOnListed<GrayRelease[]>("gray", (all) => all.map(({ address }) => address)),
 };
 
-// Gray releases that change together, as the one with most instances. They select the same instances, which can read several of the configs.
+// Gray releases that advance together, represented by the one with the most instances. Their counts are not added up,
+// because one instance can read several of the configs.
 export interface GrayGroup extends GrayRelease {
   configs: string[];
 }
 
-// The newest first.
+// Groups the gray releases that advance together, most recently started first.
 export function groupGrayReleases(grays: readonly GrayRelease[]): GrayGroup[] {
   const groups = new Map<string, GrayGroup>();
   for (const gray of grays) {
@@ -46,7 +47,7 @@ export function groupGrayReleases(grays: readonly GrayRelease[]): GrayGroup[] {
   return [...groups.values()].sort((a, b) => b.started.localeCompare(a.started));
 }
 
-// In the order in which their rules are tried.
+// Lists the gray releases of a config in the order in which their rules are evaluated.
 export const grayQuery = (address: ConfigAddress) => ({
   queryKey: ["gray", formatAddress(address)],
   queryFn: async () =>
@@ -55,7 +56,7 @@ export const grayQuery = (address: ConfigAddress) => ({
   meta: dependsOn(["config"], address),
 });
 
-// Its text; what is encrypted in it stays so.
+// Fetches the content of a gray release without decrypting its values.
 export const grayTextQuery = ({ address, name, revision }: Pick<GrayRelease, "address" | "name" | "revision">) => ({
   queryKey: ["gray", address, name, revision],
   queryFn: () =>
@@ -76,7 +77,7 @@ export const grayTextQuery = ({ address, name, revision }: Pick<GrayRelease, "ad
 const preconditionHeaders = (gray: GrayRelease | undefined) =>
   gray ? { "If-Match": `"${gray.revision}"` } : { "If-None-Match": "*" as const };
 
-// Without `gray` a new one starts.
+// Updates `gray`, or starts a new gray release if it is undefined. Fails on a concurrent change.
 export const putGray = (
   address: ConfigAddress,
   name: string,
@@ -95,10 +96,10 @@ export const putGray = (
 const grayParams = (gray: GrayRelease) => ({ path: parseAddress(gray.address), query: { gray: gray.name } });
 const conditionalParams = (gray: GrayRelease) => ({ ...grayParams(gray), header: preconditionHeaders(gray) });
 
-// It becomes the next version, for all instances.
+// Publishes the content of the gray release to all instances as the next release.
 export const promoteGray = (gray: GrayRelease) => unwrap(api.POST(path, { params: conditionalParams(gray) }));
 
-// The leader changes the revision with each step, which must not make a request to stop fail.
+// Pauses the automatic steps. It sends no If-Match, because every step changes the revision.
 export const pauseGray = (gray: GrayRelease) =>
   unwrap(api.PUT(path, { params: grayParams(gray), body: { held: true } }));
 

@@ -31,7 +31,7 @@ export interface InstanceList {
 export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) =>
   missingNodes.length === 0 && !isFilling && !isTruncated;
 
-// Of one config, of all configs of an application, or of all that the user may read.
+// Selects instances by config, application or environment. An empty filter selects all that the user can see.
 export interface InstanceFilter {
   config?: ConfigAddress | undefined;
   application?: string | undefined;
@@ -82,7 +82,7 @@ async function findInstances(
 export const instanceName = ({ instance, ip }: Instance) => instance || ip;
 export const isUnhealthy = ({ state }: Instance) => state === "refused" || state === "lost";
 
-// The gray release that it has got last, also if it has refused that; "": the published content.
+// Returns the gray release that the instance last received, even if it refused it, or "" for the published content.
 export const receivedGrayName = ({ state, refusal, gray }: Instance) =>
   state === "refused" ? (refusal?.gray ?? "") : gray;
 
@@ -94,7 +94,7 @@ const processId = ({ ip, protocol, client, instance, application }: Instance) =>
   [ip, protocol, client, instance, application].join("\n");
 export const instanceId = (instance: Instance) => `${instance.address}\n${processId(instance)}`;
 
-// One for each program, with the config that needs attention most. Requires the order of useInstances().
+// Keeps one entry per process: that of its least healthy config. The input must be sorted as by useInstances().
 export const uniqueProcesses = (instances: readonly Instance[]) => [
   ...new Map([...instances].reverse().map((instance) => [processId(instance), instance])).values(),
 ];
@@ -103,7 +103,7 @@ export const uniqueProcesses = (instances: readonly Instance[]) => [
 const pollIntervalMs = (instances: number, fastPolling = false) =>
   fastPolling ? Math.max(1000, 3 * instances) : instances > 2000 ? 60_000 : 5000;
 
-// Refused ones come first, then lost and outdated ones. `fastPolling`: somebody watches them change.
+// Polls the instances: refused first, then lost, then outdated. `fastPolling` is for views that show live progress.
 export function useInstances(filter: InstanceFilter, { fastPolling = false } = {}) {
   return useQuery({
     queryKey: ["instances", filter],

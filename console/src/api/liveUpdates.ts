@@ -39,8 +39,8 @@ function watchRevision(notify: (commits: RevisionUpdate) => void): () => void {
   };
 }
 
-// What a page that has `revision` has missed; undefined: it can be anything. Tabs share the requests of one worker, so
-// the commits can begin later.
+// Returns the changes after `revision`, or undefined if they are unknown. Tabs share one polling worker, so an update
+// can start after the revision that this tab has.
 export const changesSince = (revision: number | undefined, { after, changed }: RevisionUpdate) =>
   revision !== undefined && after !== undefined && after <= revision ? changed : undefined;
 
@@ -53,7 +53,8 @@ function isAffected({ meta, state }: Query, changed: ChangeEvent[] | undefined) 
 
 const minThrottleMs = 250; // ms
 
-// Repeats an outdated query at once, and then pauses it: the longer it took, the longer the pause. A hidden tab waits.
+// Refetches queries that a commit has made stale. Each query is throttled in proportion to how long it takes, and a
+// hidden tab refetches nothing until it becomes visible.
 export function createQueryRefresher(client: QueryClient) {
   const outdated = new Set<Query>();
   let pausedUntil = new WeakMap<Query, number>();

@@ -13,7 +13,8 @@ export type PermissionCheck = (permission: Schemas["Permission"], scope?: Scope)
 
 const ownerPermissions: string[] = ["read_draft", "edit_draft", "publish", "remove"];
 
-// Forms ask about each of 10,000 applications, so an answer looks only at the grants that can be for that application.
+// Builds a permission check from the user's grants. They are indexed by application, because a form can check 10,000
+// applications.
 export function createPermissionCheck(
   grants: Grant[],
   roles: Schemas["Roles"]["items"] = [],

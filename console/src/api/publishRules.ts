@@ -14,8 +14,8 @@ export interface PublishRules {
   steps: RequiredSteps | undefined; // in which each change is rolled out
 }
 
-// For a change of these applications, or of these configs as qualifiedConfigName() names them.
-// The node has added the rules of the environment to those of each team.
+// Returns a function that computes the strictest rules for a change to some applications, or to configs named by
+// qualifiedConfigName(). The server has already merged the environment's rules into those of each team.
 export function usePublishRules(): (environment: string, ...applications: string[]) => PublishRules {
   const environments = useQuery(environmentsQuery).data ?? [];
   return (name, ...applications) => {
@@ -39,6 +39,6 @@ export function usePublishRules(): (environment: string, ...applications: string
   };
 }
 
-// Publishes without approvals and during freeze times. The history shows the reason.
+// Returns the header that bypasses approvals and freezes, or none without a reason. The history records the reason.
 export const emergencyHeader = (reason: string | undefined) =>
   reason === undefined ? {} : { "X-Config-Emergency": encodeURIComponent(reason) };

@@ -5,11 +5,11 @@ import { useStore } from "./store";
 
 const recent = createPersistedList("recent");
 
-// The page of a config calls this when it has shown one.
+// Moves the config to the front of the recently opened ones.
 export function recordVisit(address: ConfigAddress) {
   const visited = formatAddress(address);
   recent.set([visited, ...recent.get().filter((item) => item !== visited)].slice(0, 12));
 }
 
-// The last one first.
+// Returns the recently opened configs, latest first.
 export const useRecentConfigs = (): ConfigAddress[] => useStore(recent).map(parseAddress);

@@ -2,8 +2,8 @@
 import { api, unwrap, type Schemas } from "./client";
 import { emergencyHeader } from "./publishRules";
 
-// What one revision has changed; with `force` also configs that were changed again. Or all of a scope, such as prod/shop,
-// back to a revision or a time. Or one config back to a release.
+// Selects what to roll back: the changes of one revision (with `force`, even configs that changed again), a scope such
+// as prod/shop to a revision or time, or one config to a release.
 export type RollbackTarget = (
   | { revision: number; scope?: string | undefined; force?: boolean }
   | { scope: string; to: string }
@@ -12,7 +12,7 @@ export type RollbackTarget = (
 
 export type RollbackPreview = Schemas["RollbackPreview"];
 
-// It stays as the user has seen it: the node refuses the rollback if it is no longer true.
+// Previews a rollback. It is not refetched automatically; the server rejects a rollback whose preview is stale.
 export const rollbackPreviewQuery = (target: RollbackTarget) => ({
   queryKey: ["rollback", target],
   queryFn: () => unwrap(api.GET("/v1/rollback", { params: { query: target } })),
@@ -50,6 +50,6 @@ export const proposeRollback = (
     api.POST("/v1/rollback/change-request", { params: { query: { ...target, previewed: revision } }, body: { title } }),
   );
 
-// Of the action of a revision or of an audit record. A running gray release is abandoned instead.
+// Returns whether a revision with this audit action can be rolled back. A running gray release is abandoned instead.
 export const isRevertibleAction = (action: string) =>
   ["config.publish", "config.delete", "config.rollback", "config.import", "gray.promote"].includes(action);

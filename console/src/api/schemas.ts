@@ -14,7 +14,7 @@ export const schemasQuery = {
   meta: dependsOn(["schema"]),
 };
 
-// All that hold for a config, as one; {} when there is none.
+// Fetches the combination of all schemas that apply to a config, or {} if none does.
 export const effectiveSchemaQuery = (address: ConfigAddress) => ({
   queryKey: ["schemas", "effective", formatAddress(address)],
   queryFn: async () =>
@@ -55,6 +55,6 @@ export const putSchema = (pattern: string, text: string, replaced: SchemaInfo | 
 export const deleteSchema = ({ pattern, revision }: SchemaInfo) =>
   unwrap(api.DELETE(path, { params: { path: parseAddress(pattern), header: { "If-Match": `"${revision}"` } } }));
 
-// From what is published there.
+// Infers a JSON Schema from the published configs that match the pattern.
 export const inferSchema = async (pattern: string) =>
   `${JSON.stringify(await unwrap(api.POST("/v1/schemas/propose", { body: { configs: [pattern] } })), null, 2)}\n`;

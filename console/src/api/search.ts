@@ -7,7 +7,7 @@ export interface SearchScope {
   application?: string | undefined;
 }
 
-// One place that was found: a line of a config, or the config itself when its name has the text.
+// A matching line of a config, or the config itself if its name matches.
 export interface SearchHit {
   address: ConfigAddress;
   format: Schemas["Format"];
@@ -49,7 +49,7 @@ function extractScopeName(words: string[], names: readonly string[]): string | u
   return undefined;
 }
 
-// What is meant by words: where to look, and what for.
+// Splits a query into the environment and application that it names and the remaining search terms.
 export function parseSearchQuery(
   query: string,
   environments: readonly string[],
@@ -74,7 +74,7 @@ function rank({ address, path, text }: SearchHit, words: readonly string[]) {
   return text ? 3 : 4;
 }
 
-// Of one config, the node names so many lines at most.
+// The maximum number of matching lines that the server returns for one config.
 export const maxLinesPerConfig = 20;
 
 // What the search for one word has found so far.
@@ -140,8 +140,8 @@ function mergeResults(result: TermResult[], words: string[]) {
 
 export type SearchResult = ReturnType<typeof mergeResults>;
 
-// Each word is asked for, because only the node can say where one stands. With `in` and without words: the lines with
-// passwords in clear text, without their texts.
+// Finds hits that match all words, best first, in up to `limit` configs per word. With `in` and no words, it finds
+// lines with plaintext passwords and omits their text.
 export async function searchConfigs(
   { words, ...scope }: ReturnType<typeof parseSearchQuery> & { in?: "passwords" },
   limit: number,

@@ -19,7 +19,8 @@ export interface Session {
 // pages of their own.
 export const session = createStore<Session | null>(null);
 
-// The node refuses a request whose login is another user's. Names may have letters that headers cannot.
+// Returns the header that makes the server reject a request if another user has logged in since. The name is
+// URL-encoded.
 export const userHeader = (): Record<string, string> => {
   const name = session.get()?.user?.name;
   return name === undefined ? {} : { "X-Config-User": encodeURIComponent(name) };
@@ -65,7 +66,7 @@ export async function logIn(username: string, password: string) {
   loginRequiredAt.set(null);
 }
 
-// Extends the login, up to its longest life.
+// Extends the session, up to its maximum lifetime.
 export const renewSession = () => request("PUT", undefined, userHeader());
 
 export async function logOut() {

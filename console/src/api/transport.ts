@@ -1,10 +1,10 @@
 // How a request reaches a node: it outlives an expired login and a node that is away, so that nothing typed is lost.
 import { createStore } from "./store";
 
-// Since when no node has answered; null: it does.
+// The time at which the server became unreachable, or null while it is reachable.
 export const offlineSince = createStore<Date | null>(null);
 
-// When a request was last refused that now waits for the user to log in again. A dialog over the page asks for that.
+// The time of the latest 401 whose request is waiting for a new login, or null. ReloginDialog opens while it is set.
 export const loginRequiredAt = createStore<Date | null>(null);
 
 const sleep = (milliseconds: number, signal: AbortSignal) =>
@@ -40,9 +40,9 @@ const isUnavailable = (response: Response) => [502, 503, 504].includes(response.
 const hasReason = (response: Response) => response.headers.get("Content-Type")?.startsWith("application/json") ?? false;
 const retryTimeoutMs = 30_000; // ms
 
-// As fetch(), but: after 401 it waits for a new login and asks again; a change that got no answer is repeated until
-// there is one, and one that a node cannot make now for half a minute. With its Idempotency-Key, the node makes it only
-// once. Reads fail immediately; their pages retry them.
+// Like fetch(), but retries after a 401 once the user has logged in again. A mutation is retried indefinitely while the
+// server is unreachable, and for 30 seconds while it reports being unavailable; the Idempotency-Key makes that safe.
+// Reads fail immediately, and their queries retry them.
 export async function fetchWithRetry(request: Request): Promise<Response> {
   let rejectedSince: number | undefined;
   for (let attempt = 0; ; attempt++) {

@@ -5,7 +5,7 @@ import { loadSession } from "../api/session";
 import { useMessages } from "../i18n";
 import { messages } from "./messages";
 
-// In place of everything, when not even the first question was answered.
+// Replaces the whole console until the initial session request succeeds.
 export function ServerUnavailable() {
   const t = useMessages(messages);
   useEffect(() => {

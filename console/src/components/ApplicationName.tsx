@@ -12,7 +12,7 @@ export function useApplicationLabel(): (name: string) => string {
   return (name) => (name === shared ? t("shared_name", { name }) : name);
 }
 
-// An item of a Select.
+// Returns a function that converts an application name to a Select option.
 export function useApplicationOption(): (name: string) => { value: string; label: string } {
   const label = useApplicationLabel();
   return (name) => ({ value: name, label: label(name) });

@@ -5,7 +5,7 @@ import { ApiError, formatError } from "../api/errors";
 import { useMessages } from "../i18n";
 import { messages } from "./messages";
 
-// What failed, in the node's words, with the number by which its logs name the request.
+// Shows a localized error, with the request ID under which the server logged it.
 export function ErrorAlert({ error, onRetry, mb }: { error: unknown; onRetry?: () => void; mb?: string }) {
   const t = useMessages(messages);
   return (

@@ -8,8 +8,8 @@ import { useMessages } from "../i18n";
 import { messages } from "./messages";
 import { formatDateTime } from "./RelativeTime";
 
-// Stands beside the name of an environment while it is in a freeze time. `subject`: an application or a config, as for
-// usePublishRules(), because its team can have more freeze times.
+// Shows an icon while the environment is frozen. `subject` is an application or a qualified config name, whose team can
+// have freezes of its own.
 export function FreezeIndicator({ environment, subject }: { environment: string; subject: string }) {
   const t = useMessages(messages);
   // A freeze time begins and ends without a commit.

@@ -255,7 +255,7 @@ export function InstanceRows({
   );
 }
 
-// Says what a list lacks, if anything.
+// Warns if the instance list is truncated or some nodes did not contribute to it.
 export function IncompleteListAlerts({ instances }: { instances: InstanceList }) {
   const t = useMessages(messages);
   return (
@@ -268,7 +268,7 @@ export function IncompleteListAlerts({ instances }: { instances: InstanceList })
   );
 }
 
-// `application`: whose tab "Connect" says how.
+// The empty state of an instance list. It links to the Connect tab of `application`.
 export function NoInstances({ application }: { application: string | undefined }) {
   const t = useMessages(messages);
   return (

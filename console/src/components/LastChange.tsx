@@ -39,7 +39,7 @@ const messages = defineMessages("last_change", {
 
 const reasons = ["history_deleted", "history_unavailable", "history_too_long", "history_secret"] as const;
 
-// Who wrote it, who may be another user than who published it.
+// Returns the author of the content, who can differ from its publisher.
 export const changeAuthor = ({ author, draft_author }: LastChangeInfo) => draft_author ?? author;
 
 // Who changed a value or a line, when and why; or why that is not known.

@@ -16,8 +16,7 @@ const messages = defineMessages("missing-nodes", {
   },
 });
 
-// The sentence for a result that lacks the answers of these nodes, or whose list of instances is filling; empty if it is
-// complete.
+// Returns a warning if nodes did not respond or are still discovering instances, and "" if the result is complete.
 export function useMissingNodesMessage(nodes: readonly NodeId[] = [], isFilling = false): string {
   const t = useMessages(messages);
   if (nodes.length === 0) return isFilling ? t("filling") : "";

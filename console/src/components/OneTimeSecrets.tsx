@@ -31,7 +31,7 @@ const getTab = ({ search }: RouteLocation) => (search as { tab?: string }).tab;
 const leavesPage = (current: RouteLocation, next: RouteLocation) =>
   current.pathname !== next.pathname || getTab(current) !== getTab(next);
 
-// Each is kept until it is done.
+// Holds newly created secrets until the user dismisses them.
 export function useOneTimeSecrets() {
   const [secrets, setSecrets] = useState<OneTimeSecret[]>([]);
   const show = (secret: OneTimeSecret) =>

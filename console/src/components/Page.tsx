@@ -14,7 +14,7 @@ interface Props {
   children: ReactNode;
 }
 
-// Title, what can be done, and the content: the same on every page.
+// The common page layout: breadcrumbs, title, actions and content. It also sets the document title.
 export function Page({ title, documentTitle, breadcrumbs, actions, subtitle, fullHeight, children }: Props) {
   useEffect(() => {
     document.title = `${documentTitle} · config-center`;

@@ -37,7 +37,7 @@ export function OmittedCount({ count }: { count: number }) {
   );
 }
 
-// Of a search or a comparison that is still running. `remaining`: configs; absent or 0 if that is not known.
+// Shows the progress of a search or comparison. `remaining` counts configs, and is 0 or undefined if unknown.
 export function ScanProgress({ remaining }: { remaining: number | undefined }) {
   const t = useMessages(messages);
   return (

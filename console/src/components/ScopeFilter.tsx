@@ -29,7 +29,7 @@ interface Props {
   needsEnvironment?: boolean; // none does not mean all
 }
 
-// Narrows a list to an environment and an application; the page keeps the choice in its address.
+// Selects the environment and application by which a list is filtered.
 export function ScopeFilter({ environment, application, onChange, needsEnvironment }: Props) {
   const t = useMessages(messages);
   const applicationOption = useApplicationOption();

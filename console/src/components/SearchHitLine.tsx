@@ -16,7 +16,7 @@ function expandKeyPath({ text = "", path = "" }: SearchHit) {
   return line.startsWith(path) ? { line } : { path, line };
 }
 
-// The line of a config that was found, with what was looked for marked in it.
+// Shows a matching line with the search terms highlighted.
 export function SearchHitLine({ hit, words }: { hit: SearchHit; words: string[] }) {
   const t = useMessages(messages);
   const { path, line } = expandKeyPath(hit);

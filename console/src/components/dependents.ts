@@ -52,7 +52,7 @@ export function useFormatDependent() {
     `${t(kind)} ${name}${!scope || name.startsWith(`${scope}/`) ? "" : ` (${scope})`}`;
 }
 
-// Shows what has ended with a user or an access key, if that is more than its sessions.
+// Returns a function that reports what depended on a removed user, grant or access key, except for sessions.
 export function useNotifyDependents() {
   const t = useMessages(messages);
   return (owner: string, dependents: Schemas["Dependent"][] = []) => {

@@ -3,7 +3,7 @@ import { notifications } from "@mantine/notifications";
 
 import { formatError } from "../api/errors";
 
-// One line that something is done, with what takes it back.
+// Shows a success toast, optionally with an action such as Undo.
 export function notifySuccess(message: string, undo?: { label: string; onClick: () => void }) {
   const id = notifications.show({
     color: "teal",

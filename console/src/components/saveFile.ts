@@ -16,6 +16,6 @@ function cell(value: unknown): string {
   return /[",\n\r]/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
 
-// The mark at the beginning has spreadsheets read it as UTF-8.
+// Formats rows as CSV, with a byte order mark so that spreadsheets read it as UTF-8.
 export const toCsv = (rows: readonly (readonly unknown[])[]) =>
   `\uFEFF${rows.map((row) => row.map(cell).join(",")).join("\r\n")}\r\n`;

@@ -34,7 +34,8 @@ const messages = defineMessages("ways", {
 
 export type PublishMode = "publish" | "request" | "emergency";
 
-// What the environments of `addresses` ask for decides which way is offered first; the others are one click away.
+// Tracks how a change will be published. The default follows the user's permissions and the rules for `addresses`;
+// `alternatives` lists the other available modes.
 export function usePublishMode(addresses: readonly ConfigAddress[], canPublish: boolean, canEdit: boolean) {
   const t = useMessages(messages);
   const can = useCan();

@@ -10,7 +10,7 @@ export const detectLineSeparator = (text: string) =>
 
 export const splitLines = (text: string) => Text.of(text.split(detectLineSeparator(text)));
 
-// Only what differs, so that the cursor, folded lines and marks elsewhere stay.
+// Replaces only the part of the document that differs, which preserves the cursor, folds and marks.
 export function replaceText(view: EditorView, text: string) {
   const before = view.state.doc.toString();
   const after = splitLines(text).toString();

@@ -8,7 +8,7 @@ export interface Conflict {
   mine: string[];
 }
 
-// Lines as they come out, or lines that both have changed in different ways.
+// Either cleanly merged lines or a conflict.
 export type MergeRegion = string[] | Conflict;
 
 export const isConflict = (part: MergeRegion): part is Conflict => !Array.isArray(part);
@@ -87,6 +87,6 @@ export function merge(base: string, theirs: string, mine: string): MergeRegion[]
 export const resolveConflicts = (parts: MergeRegion[], resolve: (conflict: Conflict) => string[]) =>
   parts.flatMap((part) => (isConflict(part) ? resolve(part) : part)).join("\n");
 
-// Without a choice: where both have changed a line it is there twice.
+// Performs a three-way merge that resolves each conflict by keeping their lines followed by ours.
 export const mergeKeepingBoth = (base: string, theirs: string, mine: string) =>
   resolveConflicts(merge(base, theirs, mine), (conflict) => [...conflict.theirs, ...conflict.mine]);

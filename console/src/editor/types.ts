@@ -64,7 +64,7 @@ export interface DiffProps {
   height?: string; // at most; the text scrolls in it
 }
 
-// What stands above a text: its environment and version.
+// The heading of one side of a diff.
 export interface DiffLabel {
   name: string; // for screen readers
   title?: ReactNode; // the name, unless given

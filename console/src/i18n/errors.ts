@@ -6,7 +6,7 @@ import { renderErrorMessage, type ErrorTemplates } from "./errorMessage";
 let chineseErrors: ErrorTemplates = {};
 let loading: Promise<void> | undefined;
 
-// Resolves when errors can be said in the current language. Their Chinese sentences are many, so they are loaded late.
+// Resolves when errors can be localized. The Chinese catalog is large, so it is loaded on demand.
 export function loadErrorMessages() {
   if (i18next.language !== "zh") return Promise.resolve();
   loading ??= import("virtual:chinese-errors").then(
@@ -19,6 +19,6 @@ export function loadErrorMessages() {
   return loading;
 }
 
-// The sentence of {reason, values} in the current language; undefined: take the node's English message.
+// Localizes an error from its reason and values. Returns undefined if the server's English message should be used.
 export const translateError = (error: unknown) =>
   i18next.language === "zh" ? renderErrorMessage(chineseErrors, error) : undefined;

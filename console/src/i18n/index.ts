@@ -62,16 +62,16 @@ export function defineMessages<const T extends Record<string, string>>(
 
 export type Translate<K> = (key: K, values?: Record<string, string | number>) => string;
 
-// What useMessages(texts) gives: for a component that gets it from the one around it.
+// The type of the function that useMessages() returns for a catalog.
 export type Translator<T> = T extends MessageCatalog<infer K> ? Translate<K> : never;
 
-// Draws the component again when the language changes.
+// Returns the translation function for a catalog, and re-renders when the language changes.
 export function useMessages<K extends string>(messages: MessageCatalog<K>): Translate<K> {
   const { t } = useTranslation(messages.namespace);
   return t as unknown as Translate<K>;
 }
 
-// Outside of components: for what is shown once.
+// Returns a translation function for use outside React. Its results do not follow a language change.
 export const translate =
   <K extends string>(messages: MessageCatalog<K>): Translate<K> =>
   (key, values) =>

@@ -34,7 +34,7 @@ function send(zip: Blob, { env, app, force }: Target, dry_run: boolean) {
     : unwrap(api.POST("/v1/import/{env}/{app}", { params: { path: { env, app }, query }, ...more }));
 }
 
-// Files become configs of an application; what would change is shown before anything does.
+// Imports files as configs, after a preview of the changes.
 export default function ImportDialog({ app: fixedApp, onClose }: { app?: string; onClose: () => void }) {
   const t = useMessages(messages);
   const applicationOption = useApplicationOption();

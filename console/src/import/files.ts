@@ -24,7 +24,7 @@ async function readEntry(entry: FileSystemEntry): Promise<SelectedFile[]> {
   }
 }
 
-// Its entries have to be taken during the event itself.
+// Reads dropped files and directories. Call it synchronously in the drop handler, while the entries are valid.
 export function filesFromDrop(data: DataTransfer): Promise<SelectedFile[]> {
   const entries = [...data.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
   return Promise.all(entries.map(readEntry)).then((result) => result.flat());
@@ -42,8 +42,8 @@ export interface ImportArchive {
   files: Record<string, Uint8Array>; // by path in the zip
 }
 
-// A zip goes as it is, and so does the folder that a zip of ours was unpacked to. Of any other folder the files become
-// configs of the cluster "default", called by their path in it.
+// Builds the zip to upload. A zip or an unpacked export keeps its layout; other files become configs of the cluster
+// "default", named by their relative paths.
 export async function buildArchive(selected: readonly SelectedFile[]): Promise<ImportArchive> {
   const [first] = selected;
   if (first && isZip(selected)) return { zip: first.file, files: unzipSync(await readBytes(first.file)) };

@@ -135,7 +135,7 @@ function ConfigName({ to }: { to: ConfigAddress }) {
   );
 }
 
-// What is known at once; hits of the node come after, so that they move nothing which is chosen already.
+// Returns the grouped palette entries. Search hits come last, so that their arrival does not move the selection.
 export function usePaletteEntries(
   query: string,
   hits: readonly SearchHit[],

@@ -34,7 +34,7 @@ const isChanged = ({ result }: PromotionItem) => result === "new" || result === 
 
 const noChoices: KeyChoices = { take: [], keep: [] };
 
-// Shows what would change, asks for what the target lacks, and makes drafts or a change request of it.
+// Previews a promotion, prompts for values that the target is missing, and creates drafts or a change request.
 export default function PromoteDialog({ app, cluster, configs, from: initialFrom, to: initialTo, onClose }: Props) {
   const t = useMessages(messages);
   const can = useCan();

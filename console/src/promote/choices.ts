@@ -18,7 +18,7 @@ export const toKeyPattern = (key: string) => key.replace(/ \(document \d+\)$/, "
 // No pattern selects a whole document, or a line of a text.
 export const hasPattern = (key: string) => !/^(\(document \d+\)|line \d+)$/.test(key);
 
-// Takes back the opposite choice if there is one.
+// Records whether the keys matching `pattern` are promoted, or cancels an earlier choice to the contrary.
 export function applyChoice({ take, keep }: KeyChoices, pattern: string, isPromoted: boolean): KeyChoices {
   const isOther = (item: string) => !`${item}[`.startsWith(`${pattern}[`) && !pattern.startsWith(`${item}[`);
   if (isPromoted)

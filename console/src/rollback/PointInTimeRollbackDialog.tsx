@@ -15,7 +15,7 @@ interface Props {
   onClose: () => void;
 }
 
-// An environment, or an application in it, goes back to how it was.
+// Rolls an environment, or an application in it, back to a time or a revision.
 export default function PointInTimeRollbackDialog({ onClose, ...first }: Props) {
   const t = useMessages(messages);
   const [{ environment, application }, setScope] = useState(first);

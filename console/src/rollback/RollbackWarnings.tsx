@@ -21,7 +21,7 @@ interface Props {
   setKeepPasswords: (keepPasswords: boolean) => void;
 }
 
-// The old passwords that a rollback puts back, with the offer to keep the current ones. And what it does not undo.
+// Warns about old passwords that a rollback would restore, and about changes that it cannot undo.
 export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: Props) {
   const t = useMessages(messages);
   return (

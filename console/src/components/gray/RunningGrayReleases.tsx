@@ -74,7 +74,7 @@ export function GrayRows({ grays }: { grays: readonly GrayGroup[] }) {
   );
 }
 
-// The newest ones, with a link to all; nothing if there is none.
+// Lists the latest running gray releases with a link to the rest. Renders nothing if there are none.
 export function RunningGrayReleases({ limit = 5 }: { limit?: number }) {
   const t = useMessages(messages);
   const grays = groupGrayReleases(useQuery(allGrayQuery).data ?? []);

@@ -11,7 +11,7 @@ import { notifySuccess } from "../notify";
 import { messages } from "./messages";
 import { useGrayFormatters } from "./formatters";
 
-// Nothing where these applications are published at once.
+// Announces that the change will roll out in steps. Renders nothing for environments that do not require steps.
 export function StepsNotice({ environments, apps }: { environments: readonly string[]; apps: readonly string[] }) {
   const t = useMessages(messages);
   const { formatPlan } = useGrayFormatters();
@@ -45,7 +45,7 @@ export function useFormatSkippedRollouts() {
       .join(" ");
 }
 
-// Says what the rule has made of a change, and opens the picture of its rollout, if it has one.
+// Returns a function that reports whether a publish started a rollout, and if so navigates to its progress.
 export function useAnnounceRollout() {
   const t = useMessages(messages);
   const navigate = useNavigate();

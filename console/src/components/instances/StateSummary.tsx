@@ -61,7 +61,7 @@ const shapes: Record<InstanceState, ReactNode> = {
   unknown: <circle cx="8" cy="8" r="6.7" className={classes.ring} strokeDasharray="2.8 2.46" />,
 };
 
-// Only for the eyes: a text beside it, or a count, says the same. `title` appears on hover.
+// A decorative icon, hidden from screen readers. The caller must also give the state as text.
 export function StateIcon({ state, title }: { state: InstanceState; title?: string }) {
   return (
     <svg viewBox="0 0 16 16" className={classes.mark} data-state={state} aria-hidden>

@@ -12,7 +12,7 @@ export interface ApplyAction {
   isFirst: boolean;
 }
 
-// By the line that has the arrow: on the left, or on the right where the left has none.
+// Maps line numbers to gutter actions. An action is on the right side only if it has no line on the left.
 export interface ApplyActions {
   left: Map<number, ApplyAction>;
   right: Map<number, ApplyAction>;
@@ -66,7 +66,7 @@ export function computeApplyActions(chunks: readonly Chunk[], before: Text, afte
 
 const stripFinalNewline = (text: string) => text.replace(/\r?\n$/, "");
 
-// The right text with the lines of the left one in it. All other bytes stay.
+// Returns `after` with the range replaced by the corresponding lines of `before`. All other bytes are preserved.
 export function applyRange(before: string, after: string, { fromA, toA, fromB, toB }: DiffRange): string {
   const model = after === "" ? before : after;
   const end = detectLineSeparator(model);

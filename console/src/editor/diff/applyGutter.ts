@@ -56,7 +56,7 @@ class Arrows extends GutterMarker {
   }
 }
 
-// In the text itself, where both sides stand below each other.
+// Creates the button that applies a block in the unified view.
 export function blockButton({ names }: ApplyControls, onClick: (button: HTMLElement) => void) {
   const element = button(paths.all, names.block, () => onClick(element));
   element.setAttribute("aria-label", names.block);

@@ -57,7 +57,7 @@ function changesWithin(a: string, b: string): readonly Change[] {
 
 export const MAX_BLOCK_LINES = 2000;
 
-// For the merge view, in place of its own search, which knows no lines.
+// A line-aware replacement for the diff algorithm of CodeMirror's merge view.
 export function findChanges(a: string, b: string): readonly Change[] {
   const [linesA, linesB] = [a.split("\n"), b.split("\n")];
   const [startsA, startsB] = [lineOffsets(linesA), lineOffsets(linesB)];

@@ -17,7 +17,7 @@ export const currentBlock = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-// Lines from 0.
+// Highlights the lines in [from, to), counted from 0.
 export function markBlock(view: EditorView, from: number, to: number, scrollIntoView: boolean) {
   const at = view.state.doc.line(Math.min(from + 1, view.state.doc.lines)).from;
   const show = scrollIntoView ? [EditorView.scrollIntoView(at, { y: "center" })] : [];

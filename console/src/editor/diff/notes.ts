@@ -27,7 +27,7 @@ export const notes = StateField.define<DecorationSet>({
 
 type LineWidgets = readonly (readonly [line: number, element: HTMLElement])[];
 
-// Puts each element below its line, or below the last one. Returns what stops following their heights.
+// Inserts each element below its line, or below the last line. Returns a cleanup function.
 export function showNotes(view: EditorView, elements: LineWidgets, onResize?: () => void) {
   const { doc } = view.state;
   const widgets = elements.map(([line, element]) =>

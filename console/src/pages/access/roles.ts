@@ -65,7 +65,7 @@ const permissionMessages = defineMessages("permissions", {
   },
 });
 
-// From the one that may least.
+// All roles, from the least to the most privileged.
 export const roles = [
   "viewer",
   "developer",

@@ -6,7 +6,7 @@ import { dependsOn } from "../../api/dependencies";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
 
-// The groups, and parts of groups, that mappings lead to the application.
+// Lists the Nacos groups that are mapped to the application.
 export default function NacosNames({ app }: { app: string }) {
   const t = useMessages(messages);
   const { data } = useQuery({

@@ -9,7 +9,7 @@ import { useMessages } from "../../i18n";
 import classes from "./Apps.module.css";
 import { messages } from "./messages";
 
-// One click from the start page to the editor.
+// Links to the configs that the user opened recently.
 export function RecentConfigs({ filter }: { filter: string }) {
   const t = useMessages(messages);
   const recent = useRecentConfigs().filter((address) => formatAddress(address).toLowerCase().includes(filter));

@@ -31,8 +31,8 @@ export function formatReason({ after, comment }: AuditRecord): string {
 const fetchRecords = (query: Filters & { limit: number; cursor?: string }, signal: AbortSignal) =>
   unwrap(api.GET("/v1/audit", { params: { query: toAuditQuery(query) }, signal })) as Promise<Schemas["AuditPage"]>;
 
-// Newest first, a page at a time. What comes in meanwhile is put before the first while `isLive`: a table in whose
-// middle one reads stays as it is.
+// Loads audit records page by page, latest first. New records are polled for only while `isLive`, so that rows do not
+// shift under a user who has scrolled down.
 export function useAuditRecords(filters: Filters, isLive: boolean) {
   const client = useQueryClient();
   const pages = useInfiniteQuery({

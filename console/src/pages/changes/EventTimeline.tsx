@@ -6,7 +6,7 @@ import { useMessages } from "../../i18n";
 import { messages } from "./messages";
 import { startsThread, CommentText, CommentThread } from "./CommentThread";
 
-// All that has happened to a request. Comments on its configs stand at these.
+// Lists the events of a request. Comments on a config appear with that config instead.
 export function EventTimeline({ request }: { request: ChangeRequestDetail }) {
   const t = useMessages(messages);
   const isHere = (event: ReviewEvent) =>

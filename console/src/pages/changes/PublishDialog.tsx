@@ -23,7 +23,7 @@ interface Props {
 
 type When = "now" | "later" | "gray";
 
-// Now, at a time, or for some instances first; or in an emergency: then what is missing is skipped.
+// Publishes a request now, later or as a gray release. An emergency publish bypasses approvals and freezes.
 export function PublishDialog({ request, canPublishEmergency, onClose }: Props) {
   const t = useMessages(messages);
   const tGray = useMessages(grayMessages);

@@ -4,7 +4,7 @@ import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
 
-// Why it cannot be published now; none: it can.
+// Returns localized reasons why the request cannot be published now, or an empty list if it can.
 export function usePublishBlockers(request: ChangeRequestDetail): string[] {
   const t = useMessages(messages);
   const { frozenUntil } = usePublishRules()(request.environment, ...getRequestConfigNames(request));

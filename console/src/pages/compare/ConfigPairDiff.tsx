@@ -53,7 +53,7 @@ interface Props {
   to: Config | undefined;
 }
 
-// The lines of one config on both sides, and what takes them over into the draft of the right one.
+// Shows the diff of two configs, and lets the user apply lines to a draft of the right one.
 export function ConfigPairDiff({ fromAddress, toAddress, from, to }: Props) {
   const t = useMessages(messages);
   const [isFromRevealed, revealFrom] = useRevealed(formatAddress(fromAddress));

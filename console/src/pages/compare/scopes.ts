@@ -18,7 +18,7 @@ export function parseScope(text: string | undefined): Scope | undefined {
 export const formatScope = ({ env, app, cluster, name }: Scope) =>
   [env, app, app && cluster, app && cluster && name].filter(Boolean).join("/");
 
-// Where one side says less than the other, it means the same.
+// Fills in the parts that `scope` omits from `other`.
 export const completeScope = (scope: Scope, other: Scope): Scope => ({
   env: scope.env,
   app: scope.app ?? other.app,
@@ -26,7 +26,7 @@ export const completeScope = (scope: Scope, other: Scope): Scope => ({
   name: scope.name ?? other.name,
 });
 
-// What a config is called within the place: equal names on both sides belong together.
+// Returns the config's path relative to the scope. Configs with equal paths are compared with each other.
 export const relativeName = (scope: Scope, { application, cluster, name }: Schemas["Config"]) =>
   [scope.app ? "" : application, scope.cluster ? "" : cluster, name].filter(Boolean).join("/");
 

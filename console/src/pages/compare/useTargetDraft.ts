@@ -16,7 +16,7 @@ const textKey = (address: ConfigAddress, revision: number | undefined) => [
   revision,
 ];
 
-// The draft that lines are taken over into. It replaces only the draft that was shown, or none.
+// Manages the draft to which a comparison applies lines. It never overwrites a draft that the user has not seen.
 export function useTargetDraft(address: ConfigAddress, live: Schemas["Config"] | undefined) {
   const client = useQueryClient();
   const can = useCan();

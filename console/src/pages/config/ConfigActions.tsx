@@ -36,7 +36,7 @@ interface Props {
   setSecret: (secret: boolean) => Promise<void>;
 }
 
-// In the order of Apollo's portal.
+// The toolbar of a config. Its buttons have the same order as in Apollo's portal.
 export function ConfigActions({ address, latest, buffer, canEdit, canPublish, panels, setSecret }: Props) {
   const t = useMessages(messages);
   const rollout = useRollout(address);

@@ -20,8 +20,8 @@ import { ReleaseList } from "./history/ReleaseList";
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 const height = "max(240px, calc(100vh - 430px))";
 
-// All versions, what each has changed, and the way back. `revision` and `base` in the address are the two compared;
-// without `base` it is the one before.
+// Shows the release history with diffs and rollback. The URL parameters `revision` and `base` select the two releases
+// to compare; `base` defaults to the preceding one.
 export function History({ address }: { address: ConfigAddress }) {
   const t = useMessages(messages);
   const can = useCan();

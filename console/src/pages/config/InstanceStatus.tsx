@@ -82,7 +82,7 @@ export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddr
   );
 }
 
-// Just after a publish it is worth looking more often than every few seconds.
+// Polls every second after a publish, until all instances have the release or 20 seconds have passed.
 export function usePolledInstanceStats(address: ConfigAddress, releaseNumber: number) {
   const client = useQueryClient();
   const readers = useInstanceStats(address, releaseNumber);

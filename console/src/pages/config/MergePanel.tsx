@@ -25,7 +25,7 @@ interface Props {
   onDone: () => void;
 }
 
-// Lines that two people have changed in different ways: as they were, theirs and mine. All others are joined already.
+// Lets the user resolve the conflicts of a three-way merge.
 export default function MergePanel({ mergeInput, buffer, onClose, onDone }: Props) {
   const t = useMessages(messages);
   const parts = useMemo(() => merge(mergeInput.ancestor, mergeInput.text, buffer.text), [mergeInput, buffer.text]);

@@ -63,7 +63,7 @@ export function FailedChangeAlert({ address }: { address: ConfigAddress }) {
   return <FailureAlert onChange={change} failure={change.failure} />;
 }
 
-// The good end of a picture.
+// Confirms a promotion while it is the latest change of the config.
 export function PromotedAlert({ address }: { address: ConfigAddress }) {
   const t = useMessages(messages);
   const change = useLastChange(address);

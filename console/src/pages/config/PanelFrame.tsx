@@ -8,7 +8,7 @@ import classes from "./Workspace.module.css";
 // As the `ref` of a panel. On small screens it opens below the editor, outside of the window.
 export const scrollToPanel = (panel: HTMLElement | null) => void panel?.scrollIntoView({ block: "nearest" });
 
-// Beside the text, which stays in sight and can be changed meanwhile. Escape closes it.
+// A non-modal side panel next to the editor. Escape closes it.
 export function PanelFrame({
   title,
   onClose,

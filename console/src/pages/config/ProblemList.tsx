@@ -6,7 +6,7 @@ import { useMessages } from "../../i18n";
 import classes from "./ProblemList.module.css";
 import { messages } from "./messages";
 
-// Each leads to its line.
+// Lists validation problems, each of which can be clicked to go to its line.
 export function ProblemList({
   problems,
   onSelect,

@@ -3,7 +3,7 @@
 import { formatAddress, type ConfigAddress } from "../../api/address";
 import { session } from "../../api/session";
 
-// What a text was made from. Tabs that have begun from different versions keep a text each.
+// The release and draft on which unsaved text is based. Each base has a separate autosave.
 export interface AutosaveBase {
   from: { version: number; revision: number } | null; // a release; null: the newest
   draft: number | null; // the revision of the draft that it continues
@@ -53,7 +53,7 @@ export const writeAutosave = (address: ConfigAddress, autosave: Autosave, isSecr
 export const removeAutosave = (address: ConfigAddress, base: AutosaveBase) =>
   write(address, others(address, base), memory.has(storageKey(address)));
 
-// Without `base` the text that was typed last.
+// Returns the autosave for `base`, or the latest one if no base is given.
 export const findAutosave = (address: ConfigAddress, base?: AutosaveBase): Autosave | undefined =>
   read(address).findLast((key) => !base || isSameBase(key, base));
 

@@ -12,7 +12,7 @@ export interface BufferState extends Pick<InitialBuffer, "origin" | "draft"> {
   autosavedAt: string | null; // when it was typed, if this page has found it in the browser
 }
 
-// The text as the node has it.
+// Returns the text that is stored on the server: the draft if there is one, otherwise the release.
 export const getSavedText = ({ origin, draft }: Pick<BufferState, "origin" | "draft">) => draft?.text ?? origin.text;
 
 const debounceMs = 250; // ms without a key

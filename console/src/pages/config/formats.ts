@@ -10,7 +10,7 @@ const formatByExtension: Record<string, Format> = {
   xml: "xml",
 };
 
-// As the node takes it from a name.
+// Derives the format from the file extension, as the server does.
 export const detectFormat = (name: string): Format =>
   formatByExtension[name.slice(name.lastIndexOf(".") + 1).toLowerCase()] ?? "text";
 

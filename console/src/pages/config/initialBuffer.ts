@@ -5,7 +5,7 @@ import type { ConfigAddress } from "../../api/address";
 import { draftQuery, latestReleaseQuery, readDraft, releaseQuery, type DraftText, type Release } from "./queries";
 import { findAutosave, type Autosave } from "./autosave";
 
-// A release or a deletion, with its text. Version 0: nothing was ever published.
+// The release or deletion on which an edit is based. Its number is 0 if nothing was ever published.
 export interface BaseRelease {
   releaseNumber: number;
   revision: number;
@@ -50,8 +50,8 @@ export async function loadBaseByNumber(
   return { releaseNumber, revision, exists: true, text: content };
 }
 
-// What was typed here last and is not saved; else the user's own draft; else what is live. Another person's draft is
-// opened only when it is asked for.
+// Loads the editor's initial text: the latest autosave, else the user's own draft, else the published content. It never
+// opens another user's draft.
 export async function loadInitialBuffer(
   client: QueryClient,
   address: ConfigAddress,

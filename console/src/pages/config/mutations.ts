@@ -4,7 +4,7 @@ import type { ConfigAddress } from "../../api/address";
 import { emergencyHeader } from "../../api/publishRules";
 import { recordRevision } from "./queries";
 
-// Of the release, or the deletion, that was shown.
+// The release or deletion that the user saw. A mutation fails if the config has changed since.
 export interface Precondition {
   revision: number;
   exists: boolean;

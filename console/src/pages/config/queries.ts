@@ -66,7 +66,7 @@ export const draftQuery = (address: ConfigAddress) => ({
   meta: dependsOn(["config"], address),
 });
 
-// After the user has saved or removed it: an answer that is still under way would bring the old one back.
+// Updates the cached draft, and cancels requests in flight that would restore the old one.
 export async function setCachedDraft(client: QueryClient, address: ConfigAddress, draft: Draft | null) {
   const { queryKey } = draftQuery(address);
   await client.cancelQueries({ queryKey });

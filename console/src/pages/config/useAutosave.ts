@@ -4,8 +4,7 @@ import type { ConfigAddress } from "../../api/address";
 import { isOnlyInMemory, storageKey } from "./autosave";
 import type { BufferState, createBuffer } from "./buffer";
 
-// Keeps what is typed in the browser until a node has stored it. All tabs with the same config, begun from the same
-// version, have one text: each shows what was typed in the others.
+// Stores unsaved text in the browser, and synchronizes it between tabs that edit the same config from the same base.
 export function useAutosave(
   address: ConfigAddress,
   { syncAutosave }: ReturnType<typeof createBuffer>,

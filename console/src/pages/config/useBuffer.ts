@@ -20,7 +20,7 @@ export function useBuffer(address: ConfigAddress, opened: InitialBuffer, isSecre
   return buffer;
 }
 
-// Its text is neither kept in the browser nor shared with other tabs.
+// Like useBuffer(), but without autosave or synchronization between tabs.
 export function useTemporaryBuffer(address: ConfigAddress, opened: InitialBuffer): EditorBuffer {
   const editor = useRef<EditorHandle>(null);
   const [initialText, setInitialText] = useState(opened.text);

@@ -15,7 +15,7 @@ export type PanelState =
   | { name: "theirs"; theirs: RemoteChange }
   | { name: "merge"; mergeInput: MergeInput; nextPanel: PanelState | null };
 
-// What stands beside the text.
+// Tracks which side panel is open, and merges remote changes before publishing.
 export function usePanel(
   address: ConfigAddress,
   buffer: EditorBuffer,

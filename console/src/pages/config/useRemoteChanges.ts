@@ -7,8 +7,8 @@ import { setCachedDraft, readDraft, type Draft, type Release } from "./queries";
 import { loadBase } from "./initialBuffer";
 import type { EditorBuffer } from "./useBuffer";
 
-// What others did since the text was opened. Where nothing was typed, the editor shows it at once; else it is for the
-// user to decide, and it is returned.
+// Applies newer releases and the user's own newer drafts to an unmodified buffer. Returns the changes that need a
+// decision by the user.
 export function useRemoteChanges(
   address: ConfigAddress,
   buffer: EditorBuffer,

@@ -13,7 +13,7 @@ interface ValidationResult {
 
 const none: Problem[] = [];
 
-// What the node says about the text as it is now, a moment after the last key. An answer to an older text is dropped.
+// Validates the text on the server after a short debounce, and discards responses for older text.
 export function useValidation(address: ConfigAddress, text: string, format: Format, isEnabled: boolean) {
   const [result, setResult] = useState<ValidationResult>({ text: "", problems: none });
   useEffect(() => {

@@ -8,7 +8,7 @@ import { useMessages } from "../../i18n";
 import { LoginForm } from "./LoginForm";
 import { messages } from "./messages";
 
-// Over the page, which stays as it is. Requests wait for it (api/transport.ts), and go on afterwards.
+// Prompts for a new login without unmounting the page. Pending requests resume afterwards (see api/transport.ts).
 export function ReloginDialog() {
   const t = useMessages(messages);
   const requiredAt = useStore(loginRequiredAt);

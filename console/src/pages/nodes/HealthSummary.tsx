@@ -88,7 +88,7 @@ function useHealthMessage(status: NodeStatus) {
   };
 }
 
-// How the group is, in a sentence and with what to do.
+// Summarizes the health of the cluster and recommends an action.
 export function HealthSummary({ status, onAddNode }: { status: NodeStatus; onAddNode: () => void }) {
   const t = useMessages(messages);
   const { color, icon, title, text } = useHealthMessage(status);

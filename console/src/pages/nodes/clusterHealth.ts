@@ -5,7 +5,7 @@ export const majority = (voters: number) => Math.floor(voters / 2) + 1;
 
 export const isVoter = (member: Member) => member.membership === "voter";
 
-// Its work does not end, or takes much longer than that of the others, or it has long been stale.
+// Returns whether the node is stalled, much slower than its peers, or has been stale for a long time.
 export const isLagging = (member: Member) => Boolean(member.stalled || member.slow || member.left_behind);
 
 export interface ClusterHealth {

@@ -41,7 +41,7 @@ export const edgeQuery = {
   meta: { live: false },
 };
 
-// The node looks into the storage for it, so not at every commit.
+// Lists the backups. This reads the backup storage, so it is polled rarely and ignores commits.
 export const backupsQuery = {
   queryKey: ["backups"],
   queryFn: () => nullIfNotFound(unwrap(api.GET("/v1/backups"))),
@@ -49,7 +49,7 @@ export const backupsQuery = {
   meta: { live: false },
 };
 
-// Of one node, or of all.
+// Fetches the recent metrics of one node, or of all nodes if `node` is undefined.
 export const metricsQuery = (node: string | undefined) => ({
   queryKey: ["metrics", node],
   queryFn: () => unwrap(api.GET("/v1/metrics/recent", { params: { query: { node } } })),

@@ -30,7 +30,7 @@ interface Props {
   setUsernames: (names: string[]) => void;
 }
 
-// Several people, environments and applications in one go.
+// Grants one role to several users in several scopes.
 export function GrantForm({ users, usernames, setUsernames }: Props) {
   const t = useMessages(messages);
   const applicationLabel = useApplicationLabel();

@@ -11,7 +11,7 @@ import { messages } from "./messages";
 const roles = ["viewer", "developer", "publisher", "secrets", "keys", "admin"] as const;
 type Role = (typeof roles)[number];
 
-// One role for several people in several environments, with one click.
+// Grants one role to several users in several scopes.
 export function GrantForm({
   app,
   users,

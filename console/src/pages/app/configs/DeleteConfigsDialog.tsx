@@ -23,7 +23,7 @@ interface Props {
   onDeleted: () => void;
 }
 
-// From the environments that are ticked here; none is beforehand. Where changes need approvals, by a change request.
+// Deletes configs from the environments that the user selects, through a change request where one is required.
 export default function DeleteConfigsDialog({ app, rows, environments, onClose, onDeleted }: Props) {
   const t = useMessages(messages);
   const can = useCan();

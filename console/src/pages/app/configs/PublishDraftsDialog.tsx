@@ -46,7 +46,7 @@ function DraftDiff({ draft, config }: DraftItem) {
 // What was looked at: a draft that is saved again meanwhile is not ticked any more.
 const draftId = ({ draft, config }: DraftItem) => `${draft.address}@${draft.revision}@${config?.revision ?? 0}`;
 
-// Several drafts become live together, in one revision, or none does; at once, or when others have approved it.
+// Publishes several drafts atomically, either directly or through a change request.
 export default function PublishDraftsDialog({ items, onClose }: { items: DraftItem[]; onClose: () => void }) {
   const t = useMessages(messages);
   const can = useCan();

@@ -67,7 +67,7 @@ export interface DraftItem {
   config: Config | undefined; // what it would replace
 }
 
-// Environment by environment.
+// Returns the drafts in the matrix, ordered by environment.
 export const listDrafts = (rows: readonly MatrixRow[], environments: readonly string[]): DraftItem[] =>
   environments.flatMap((environment) =>
     rows.flatMap((row) => {
@@ -76,7 +76,7 @@ export const listDrafts = (rows: readonly MatrixRow[], environments: readonly st
     }),
   );
 
-// "default" first.
+// Returns the sorted cluster names, with "default" first.
 export const listClusters = (rows: readonly MatrixRow[]): string[] =>
   [...new Set(["default", ...rows.map((row) => row.cluster)])].sort(
     (a, b) => Number(b === "default") - Number(a === "default") || order.compare(a, b),

@@ -11,6 +11,6 @@ const undoRevision = (revision: number) =>
     notifyError,
   );
 
-// One line that says what a commit has done; it can be taken back whole.
+// Shows a toast for a commit, with an action that undoes the whole revision.
 export const notifyCommitted = (action: "published" | "deleted", revision: number, count: number) =>
   notifySuccess(t(action, { count }), { label: t("undo"), onClick: () => void undoRevision(revision) });

@@ -11,7 +11,7 @@ import { configsQuery, draftsQuery } from "./queries";
 const combineComparisons = (results: UseQueryResult<Schemas["Comparison"]>[]) =>
   results.map(({ data, isError }) => data ?? (isError ? null : undefined));
 
-// All that the Configs tab and its dialogs know of an application.
+// Loads the configs and drafts of an application, with a row per config and a column per environment.
 export function useConfigMatrix(app: string, enabled: boolean) {
   const environments = useQuery(environmentsQuery);
   const configs = useQuery({ ...configsQuery(app), enabled });

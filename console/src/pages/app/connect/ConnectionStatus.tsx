@@ -8,7 +8,7 @@ import { useMissingNodesMessage } from "../../../components/MissingNodesAlert";
 import { useMessages } from "../../../i18n";
 import { messages } from "./messages";
 
-// Whether the lines work is seen here, not in the program's log.
+// Shows whether an instance has connected yet, so that the user can see that the snippet works.
 export function ConnectionStatus({ app, environment }: { app: string; environment: string }) {
   const t = useMessages(messages);
   const { data } = useInstances({ application: app, environment });

@@ -20,7 +20,7 @@ function CodeLines({ code }: { code: string }) {
   );
 }
 
-// Of Markdown there is only `code` in the prose.
+// Renders prose and code snippets. Inline code is the only Markdown supported in prose.
 export function GuideBlocks({ parts }: { parts: GuideBlock[] }) {
   return parts.map(({ text = "", code }, index) =>
     code ? (

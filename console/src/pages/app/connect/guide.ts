@@ -50,10 +50,10 @@ export interface SnippetParams {
   key: string; // in that config
 }
 
-// What the page is written for.
+// The sample names in the guide, which renderSnippet() replaces.
 export const placeholders = { config: "application.properties", key: "greeting" };
 
-// Other names would need quotation marks in each language, and could run commands in a shell.
+// Returns whether the name can be inserted into code and shell commands without quoting.
 export const isShellSafe = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.test(name);
 
 // The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
@@ -64,7 +64,7 @@ const mentions = ({ parts }: GuideSection, text: string) =>
 
 const formatsWithKeys = ["properties", "yaml", "json", "toml", "env"];
 
-// Why the code of a section does not get this config, as the name of a text.
+// Returns the message key that explains why the section's snippet cannot read this config, if it cannot.
 export function findBlocker(section: GuideSection, { name, format }: { name: string; format: string }) {
   // Our libraries name only the application, and get all its configs with keys.
   if (mentions(section, '"prod/shop"')) return formatsWithKeys.includes(format) ? undefined : "no_keys";

@@ -22,7 +22,7 @@ export const hasKeys = (format: Format) => format !== "text" && format !== "xml"
 const literal =
   /^([+-]?(\.?\d[\d_]*(\.[\d_]*)?(e[+-]?\d+)?|0[box][\da-f_]+|\.inf|\.nan)|\d{4}-\d\d-\d\d([t ][\d:.z+-]+)?|true|false|yes|no|on|off|null|~|\[.*\]|\{.*\}|)$/i;
 
-// Such as the string "5".
+// Returns whether the value is a string that would look like another type without quotes, such as "5".
 export const needsQuotes = ({ value, isQuoted }: Entry) => isQuoted === true && literal.test(value);
 
 // "5" differs from 5, but "a" does not differ from a. A format without types is compared by its text.
@@ -64,7 +64,7 @@ export async function parseValues(text: string, format: Format): Promise<Values>
 export const isUnmerged = ({ key, section }: KeyName) =>
   section !== "" || /^spring\.config\.(import|activate)\b/.test(key);
 
-// Not a list item: it would replace the whole inherited list.
+// Returns whether the table can add this key. List items are excluded, because one would replace the inherited list.
 export const canAddKey = ({ key, section }: KeyName, format: Format) =>
   canAddKeys(format) && section === "" && !key.includes("[");
 

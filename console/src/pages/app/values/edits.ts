@@ -31,7 +31,7 @@ export function usePendingValue(target: EditTarget): string | undefined {
   return useSyncExternalStore(edits.subscribe, () => edits.get()[id]);
 }
 
-// Once the cell has switched between its value and its input.
+// Focuses the cell in the next frame, after it has switched between its value and its input.
 export const focusCell = (target: EditTarget) =>
   requestAnimationFrame(() =>
     document.querySelector<HTMLElement>(`[data-cell="${CSS.escape(cellId(target))}"]`)?.focus(),

@@ -38,7 +38,7 @@ function buildIndex(all: readonly MatrixRow[], cluster: string) {
   return { rows, names, stems, find, withStem };
 }
 
-// Clients get any other shared config only if they ask for it.
+// Returns whether this is a shared config that clients receive only if they request it by name.
 export const isOptional = ({ isShared, name }: ConfigGroup) => isShared && fileStem(name) !== "application";
 
 export const isProfileConfig = ({ name }: ConfigGroup) => name.startsWith("application-");
@@ -70,7 +70,7 @@ export function buildGroups(
   return [...groups, ...inherited.filter((group) => !isOptional(group)), ...inherited.filter(isOptional)];
 }
 
-// In order of priority.
+// Returns the configs that contribute values to the slot, highest priority first.
 export const getLayers = ({ config, fallback, shared }: ConfigSlot) =>
   [config ?? fallback, ...shared].filter((config) => config !== undefined);
 
@@ -79,9 +79,9 @@ export const isSecret = ({ slots }: ConfigGroup) => slots.some((slot) => getLaye
 export const getContents = ({ slots }: ConfigGroup) =>
   slots.flatMap((slot) => [getLayers(slot), slot.draft ?? []].flat());
 
-// Its keys are loaded only on request.
+// Returns whether the config is so large that its keys are loaded only on request.
 export const isLarge = (group: ConfigGroup) => getContents(group).some(({ size }) => size > 128 * 1024);
 
-// Known from the checksums alone.
+// Returns whether the checksums are equal in all environments that have the config.
 export const isIdentical = ({ slots }: ConfigGroup) =>
   new Set(slots.map((slot) => String(getLayers(slot).map(({ md5 }) => md5))).filter(Boolean)).size <= 1;

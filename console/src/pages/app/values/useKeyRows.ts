@@ -87,7 +87,7 @@ async function loadColumn(
   };
 }
 
-// By the name of the group. After a change, the previous rows stay until the new ones have loaded.
+// Loads the key rows, indexed by group name. The previous rows remain while new ones load.
 export function useKeyRows(groups: readonly ConfigGroup[], pendingChanges: ReadonlyMap<string, PendingChanges>) {
   const can = useCan();
   const listGrays: GrayLookup = ({ address }) =>

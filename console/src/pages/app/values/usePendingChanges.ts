@@ -11,7 +11,7 @@ export interface PendingChanges {
   requests: number[];
 }
 
-// By the key of the config.
+// Returns the running gray releases and open change requests, indexed by config address.
 export function usePendingChanges(app: string, environments: readonly string[]): ReadonlyMap<string, PendingChanges> {
   const can = useCan();
   const canReadRequests = environments.some((environment) => can("read_draft", { environment, application: app }));

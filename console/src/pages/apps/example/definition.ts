@@ -28,6 +28,6 @@ export const environments = [
   ...new Set(steps.flatMap((step) => bodyFields(step).configs ?? []).map(({ address }) => parseAddress(address).env)),
 ];
 
-// The description tells it from an application of the user that has the same name.
+// Recognizes an example application by name and description, since a user's application can have the same name.
 export const isExampleApplication = ({ name, description }: Schemas["Application"]) =>
   applications.get(name) === description;

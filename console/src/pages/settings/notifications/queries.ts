@@ -69,7 +69,7 @@ export const deleteSubscription = (name: string) =>
 export const testSubscription = (name: string) =>
   unwrap(api.POST("/v1/notifications/subscriptions/{subscription}/test", pathParams(name)));
 
-// Without `deliveries` all that were given up.
+// Retries the given deliveries, or all failed ones if none are given.
 export const retryDeliveries = (name: string, deliveries?: number[]) =>
   unwrap(
     api.POST("/v1/notifications/subscriptions/{subscription}/retry", {
