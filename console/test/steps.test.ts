@@ -39,9 +39,9 @@ test("the steps are the passed ones, the present one, and those to come", () => 
 test("the time left is within the step, also if the browser's clock is wrong", () => {
   const due = "2026-01-02T03:04:05Z";
   const before = (seconds: number) => timeLeft({ due, every: "1m30s" }, Date.parse(due) - 1000 * seconds);
-  assert.deepEqual(before(45), { seconds: 45, part: 0.5 });
-  assert.deepEqual(before(600), { seconds: 90, part: 1 });
-  assert.deepEqual(before(-5), { seconds: 0, part: 0 });
+  assert.deepEqual(before(45), { seconds: 45, fraction: 0.5 });
+  assert.deepEqual(before(600), { seconds: 90, fraction: 1 });
+  assert.deepEqual(before(-5), { seconds: 0, fraction: 0 });
   assert.deepEqual([42, 3900].map(formatCountdown), ["0:42", "1:05:00"]);
 });
 
