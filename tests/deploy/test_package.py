@@ -18,7 +18,7 @@ import pytest
 
 from harness import ROOT, machine
 from harness.node import ADMIN_PASSWORD, BINARY, Node
-from harness.packages import TRUST_REPOSITORY
+from harness.packages import packaging_environment
 
 VERSION = (ROOT / "VERSION").read_text().split()[0]
 AGENT = pathlib.Path(BINARY).with_name("config-center-agent")
@@ -44,7 +44,7 @@ def outputs(package_directory, tmp_path_factory):
     shutil.copyfile(BINARY, program)
     program.chmod(0o700)
     locale = {"TZ": "Asia/Shanghai", "LANG": "zh_CN.UTF-8", "LC_ALL": "C.UTF-8"}
-    environment = os.environ | TRUST_REPOSITORY | locale | {"HOME": home, "TMPDIR": temporary}
+    environment = packaging_environment() | locale | {"HOME": home, "TMPDIR": temporary}
     command = [ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", "out"]
     run(*command, cwd=directory, env=environment)
     assert list(temporary.iterdir()) == [] and not home.exists(), "something is left"
@@ -343,7 +343,7 @@ def test_rejects_invalid_arguments(tmp_path):
             capture_output=True,
             text=True,
             cwd=tmp_path,
-            env={**os.environ, **TRUST_REPOSITORY},
+            env=packaging_environment(),
         )
         assert done.returncode != 0 and said in done.stderr
     assert list(tmp_path.iterdir()) == []

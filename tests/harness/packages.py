@@ -11,6 +11,11 @@ from harness import ROOT
 TRUST_REPOSITORY = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "safe.directory", "GIT_CONFIG_VALUE_0": "*"}
 
 
+def packaging_environment():
+    """The environment for script/package. An inherited SOURCE_DATE_EPOCH would hide whether it uses the commit's time."""
+    return {name: value for name, value in os.environ.items() if name != "SOURCE_DATE_EPOCH"} | TRUST_REPOSITORY
+
+
 def build_packages(program, directory):
     """Returns `directory` with the output of script/package for a program and the config-center-agent beside it.
 
@@ -20,5 +25,5 @@ def build_packages(program, directory):
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (directory / "SHA256SUMS").exists():
             command = [ROOT / "script/package", "--binary", program, "--agent", agent, "--output", directory]
-            subprocess.run(command, env=os.environ | TRUST_REPOSITORY, check=True)
+            subprocess.run(command, env=packaging_environment(), check=True)
     return directory
