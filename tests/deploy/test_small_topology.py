@@ -15,6 +15,7 @@ from harness import TESTS
 from harness.errors import has_reason
 from harness.machine import LOOPBACK_UP
 from harness.node import BINARY, wait_until
+from harness.packages import build_variants
 
 HERE = pathlib.Path(__file__).parent
 TOPOLOGY = """name: small
@@ -111,24 +112,6 @@ class Small:
         connection.request(method, path, body, headers or {})
         answer = connection.getresponse()
         return answer.status, answer.read()
-
-
-def packages_in(folder, good):
-    """Variants of a good package: another good one, and one that does not start."""
-    for name in ("other", "broken"):
-        tree = folder / name
-        subprocess.run(["dpkg-deb", "-R", good, tree], check=True)
-        (tree / "usr/share/doc/config-center" / name).write_text(name)
-        if name == "broken":
-            (tree / "usr/bin/config-center").write_text(
-                '#!/bin/sh\ncase "$*" in --version|"node settings "*) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n'
-            )
-        subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-Znone", "-b", tree, folder / f"{name}.deb"],
-            check=True,
-            capture_output=True,
-        )
-    return folder / "other.deb", folder / "broken.deb"
 
 
 def data_of_another(small, folder, binary):
@@ -256,7 +239,7 @@ def undo_failures(small, broken, first_release, key):
 
 def deploy_and_go_back(folder, good):
     (folder / "packages").mkdir()
-    other, broken = packages_in(folder / "packages", good)
+    other, broken = build_variants(good, folder / "packages")
     small = Small(folder)
     key = "/v1/configs/dev/shop/default/a.yaml"
 

@@ -15,17 +15,11 @@ import yaml
 
 from harness import ROOT
 from harness.hosts.bed import NETWORK
+from harness.packages import build_variants, repack_deb
 from harness.upgrade.next_release import NEXT_RELEASE
 
 BINARY = pathlib.Path(os.environ.get("CONFIG_CENTER_BINARY", ROOT / "build" / "release" / "config-center")).resolve()
 VIRTUAL = f"{NETWORK}.100"
-
-BROKEN = """#!/bin/sh
-# Reports the expected version, but does not run.
-case "$*" in --version) echo "config-center @VERSION@"; exit 0 ;; "node settings "*) exit 0 ;; esac
-echo "this version is broken" >&2; exit 1
-"""
-
 
 # Grafana is in no Debian release. This is the part that a deployment uses: a user, a unit, and a page that requires a password.
 GRAFANA = {
@@ -63,15 +57,7 @@ class Packages:
         self._folder = folder
         [self.good] = package_directory.glob("*.deb")
         [self.archive] = package_directory.glob("*.tar.gz")
-        version = (ROOT / "VERSION").read_text().split()[0]
-        self.other = self._variant(
-            folder, "other", lambda tree: (tree / "usr/share/doc/config-center/other").write_text("other\n")
-        )
-        self.broken = self._variant(
-            folder,
-            "broken",
-            lambda tree: (tree / "usr/bin/config-center").write_text(BROKEN.replace("@VERSION@", version)),
-        )
+        self.other, self.broken = build_variants(self.good, folder)
 
         for name, content in GRAFANA.items():
             file = folder / "grafana" / name
@@ -94,20 +80,11 @@ class Packages:
             program.write_text(f'#!/bin/sh\nexport {NEXT_RELEASE}=1\nexec "$(readlink -f "$0").real" "$@"\n')
             program.chmod(0o755)
 
-        return self._variant(self._folder, "next-release", change)
+        return repack_deb(self.good, self._folder, "next-release", change)
 
     def other_than(self, release):
         """A good package that upgrades an installation with this release."""
         return self.other if release.endswith(hashlib.sha256(self.good.read_bytes()).hexdigest()[:12]) else self.good
-
-    def _variant(self, folder, name, change):
-        tree, package = folder / name, folder / f"{name}.deb"
-        subprocess.run(["dpkg-deb", "-R", self.good, tree], check=True)
-        change(tree)
-        subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-Zzstd", "-z1", "-b", tree, package], check=True, capture_output=True
-        )
-        return package
 
 
 class Installation:
