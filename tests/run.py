@@ -181,7 +181,7 @@ def run_pytest(selection, areas, environment):
     command += [f"--tiers={','.join(selection.tiers)}", f"--journal={selection.journal}"]
     command += [f"--basetemp={tempfile.mkdtemp(dir=environment['TMPDIR'], prefix='')}"]
     command += [f"--timeout={4 * 3600 if 'stress' in selection.tiers else 2400}"]  # it only ends a test that hangs
-    workers = areas[0].workers or min(JOBS, 8)
+    workers = areas[0].dedicated_workers or min(JOBS, 8)
     if workers > 1 and (len(paths) > 1 or os.path.isdir(paths[0])):
         # This caches the rewritten assertions, on which every worker would otherwise spend ten seconds.
         call(*command, "--collect-only", env=environment | {"PYTHONDONTWRITEBYTECODE": ""}, capture_output=True)
@@ -204,8 +204,8 @@ def plan(selection):
     areas = list(selection.areas)
     steps = [
         ("ctest", run_ctest, [area for area in areas if area.runner == "ctest"]),
-        ("pytest", run_pytest, [area for area in areas if area.runner == "pytest" and not area.workers]),
-        *((area.name, run_pytest, [area]) for area in areas if area.workers),
+        ("pytest", run_pytest, [area for area in areas if area.runner == "pytest" and not area.dedicated_workers]),
+        *((area.name, run_pytest, [area]) for area in areas if area.dedicated_workers),
         *((area.name, run_command, [area]) for area in areas if area.command),
     ]
     return [step for step in steps if step[2]]

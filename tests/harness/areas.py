@@ -23,13 +23,18 @@ class Area:
     runner: str = "pytest"  # or "ctest"; empty for a command
     root: bool = False  # none of its tests can run without root
     workers: int = 0  # runs by itself with this many pytest processes, instead of in the common pool
-    wrapper: str = ""  # runs pytest in another environment; it needs `workers`
+    wrapper: str = ""  # runs pytest by itself in another environment, by default with one process
     build: str = ""  # a command that must succeed first; it runs in the background of earlier areas
     command: str = ""  # for bash, with further arguments in "$@"
 
     @property
     def default_tier(self):
         return self.tiers.split()[0]
+
+    @property
+    def dedicated_workers(self):
+        """The number of pytest processes with which the area runs by itself, or 0 if it runs in the common pool."""
+        return self.workers or (1 if self.wrapper else 0)
 
 
 def stress(name, summary, command, root=False):
@@ -67,10 +72,10 @@ AREAS = {area.name: area for area in [
     Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
          PROGRAMS, root=True, workers=3),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
-         workers=1, wrapper="tests/ldap/isolated"),
+         wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
-         root=True, workers=1, wrapper="tests/kubernetes/with_cluster"),
-    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, workers=1, wrapper="tests/arm64/emulated",
+         root=True, wrapper="tests/kubernetes/with_cluster"),
+    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, wrapper="tests/arm64/emulated",
          build="script/package --architecture arm64"),
     stress("asan", "unit and integration tests with ASan and UBSan",
            "script/test --preset asan --short --ci unit integration services", root=True),
