@@ -87,13 +87,13 @@ def find_area(word):
     return area, str(TESTS / path)
 
 
-def parse(words):
+def parse(args):
     parser = argparse.ArgumentParser("script/test", add_help=False, allow_abbrev=False)
     for flag in (*TIERS, "last-failed", "resume"):
         parser.add_argument(f"--{flag}", action="store_true")
     presets = json.loads((TESTS.parent / "CMakePresets.json").read_text())["buildPresets"]
     parser.add_argument("--preset", metavar="NAME", choices=[preset["name"] for preset in presets])
-    options, arguments = parser.parse_known_args(words)
+    options, arguments = parser.parse_known_args(args)
     areas = {}
     while arguments and not arguments[0].startswith("-"):
         area, path = find_area(arguments.pop(0))
@@ -224,7 +224,7 @@ def make_temporary_directory():
 
 
 @contextlib.contextmanager
-def in_background(command):
+def run_in_background(command):
     """Runs a build on idle processors. Yields a function that waits for it, and returns whether it succeeded."""
     with tempfile.TemporaryFile("w+") as log:
         idle = ["chrt", "--idle", "0", *command.split()]
@@ -265,7 +265,7 @@ def run_tests(selection, temporary):
     }
     with contextlib.ExitStack() as stack:
         unbuilt = [area for area in selection.areas if area.build and area.name not in finished]
-        builds = {area.name: stack.enter_context(in_background(area.build)) for area in unbuilt}
+        builds = {area.name: stack.enter_context(run_in_background(area.build)) for area in unbuilt}
         for name, function, areas in plan(selection):
             if name in finished:
                 yield name, "passed earlier", ""
@@ -284,13 +284,13 @@ def table(rows):
     return "\n".join("  " + "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows)
 
 
-def main(words):
-    if {"--help", "-h"} & set(words):
+def main(args):
+    if {"--help", "-h"} & set(args):
         areas = sorted(AREAS.values(), key=lambda area: (TIERS.index(area.default_tier), area.name))
         print(f"{__doc__}\nAreas, and their tiers:\n{table([(area.name, area.tiers, area.summary) for area in areas])}")
         return 0
-    selection = parse(words)
-    if ("--ci" in words or any(area.root for area in selection.areas)) and not is_privileged():
+    selection = parse(args)
+    if ("--ci" in args or any(area.root for area in selection.areas)) and not is_privileged():
         usage_error("these tests mount file systems and create networks: use sudo, or a privileged container")
 
     selection.journal.parent.mkdir(parents=True, exist_ok=True)
@@ -306,7 +306,7 @@ def main(words):
     if not failed:
         selection.journal.unlink()  # a later --resume must not take these results for its own
     rows.append(("total", "FAILED" if failed else "passed", f"{time.monotonic() - start:5.0f} s"))
-    print(f"\n{' '.join(['script/test', *words])}:\n{table(rows)}")
+    print(f"\n{' '.join(['script/test', *args])}:\n{table(rows)}")
     if failed and os.listdir(temporary):
         print(f"\nThe files of the failed tests are in {temporary}: remove them afterwards.")
     else:

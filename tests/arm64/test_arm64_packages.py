@@ -22,34 +22,34 @@ SYSROOT = pathlib.Path("/usr/local/lib/config-center-sysroot-arm64")
 AARCH64 = 183  # e_machine
 
 
-def run(*command, **more):
-    return subprocess.check_output(command, text=True, **more)
+def run(*command, **kwargs):
+    return subprocess.check_output(command, text=True, **kwargs)
 
 
 @pytest.fixture(scope="module")
-def debian(packages):
+def deb_package(packages):
     return packages / f"config-center_{VERSION}_arm64.deb"
 
 
 @pytest.fixture(scope="module")
-def installed(debian, tmp_path_factory):
-    folder = tmp_path_factory.mktemp("installed")
-    run("dpkg-deb", "-x", debian, folder)
-    return folder
+def deb_root(deb_package, tmp_path_factory):
+    directory = tmp_path_factory.mktemp("installed")
+    run("dpkg-deb", "-x", deb_package, directory)
+    return directory
 
 
 @pytest.fixture(scope="module")
 def images(packages, tmp_path_factory):
-    """A folder with server/ and agent/, each with config.json and the files in root/."""
-    folder = tmp_path_factory.mktemp("images")
+    """A directory with server/ and agent/, each with config.json and the files in root/."""
+    directory = tmp_path_factory.mktemp("images")
     for name in ("server", "agent"):
-        with open(folder / f"{name}.tar", "wb") as saved:
+        with open(directory / f"{name}.tar", "wb") as saved:
             subprocess.run([ROOT / "script/image", packages, name, f"{name}:test"], stdout=saved, check=True)
         with tarfile.open(saved.name) as image:
-            image.extractall(folder / name)
-        (folder / name / "root").mkdir()
-        run("tar", "--no-same-owner", "-xf", folder / name / "layer.tar", "-C", folder / name / "root")
-    return folder
+            image.extractall(directory / name)
+        (directory / name / "root").mkdir()
+        run("tar", "--no-same-owner", "-xf", directory / name / "layer.tar", "-C", directory / name / "root")
+    return directory
 
 
 @needs_namespaces
@@ -63,15 +63,15 @@ def test_first_tour(portable, tmp_path):
     assert output.endswith(f"{portable}/bin/config-center\n")
 
 
-def test_each_program_and_library_is_for_arm64_with_pages_of_up_to_64_kib(portable, installed, images):
-    for folder in (portable, installed, images / "server", images / "agent"):
-        files = [file for file in folder.rglob("*") if file.is_file() and file.read_bytes().startswith(b"\x7fELF")]
+def test_each_program_and_library_is_for_arm64_with_pages_of_up_to_64_kib(portable, deb_root, images):
+    for directory in (portable, deb_root, images / "server", images / "agent"):
+        files = [file for file in directory.rglob("*") if file.is_file() and file.read_bytes().startswith(b"\x7fELF")]
         assert files
         for file in files:
             assert struct.unpack_from("<H", file.read_bytes(), 18) == (AARCH64,), file
             segments = re.findall(r"LOAD +(\w+) (\w+) .* (\w+)$", run("readelf", "--wide", "--segments", file), re.M)
             assert segments
-            for offset, address, alignment in ([int(number, 16) for number in each] for each in segments):
+            for offset, address, alignment in ([int(number, 16) for number in segment] for segment in segments):
                 assert alignment >= 65536 and (address - offset) % 65536 == 0, file
 
 
@@ -84,12 +84,12 @@ def test_image_runs_with_its_own_files(images, name):
     assert run("unshare", f"--root={images / name / 'root'}", *program, "--version") == f"config-center {VERSION}\n"
 
 
-def test_debian_package_runs_with_the_libraries_that_it_requires(debian, installed, package_directory):
-    assert run("dpkg-deb", "--field", debian, "Architecture") == "arm64\n"
+def test_debian_package_runs_with_the_libraries_that_it_requires(deb_package, deb_root, package_directory):
+    assert run("dpkg-deb", "--field", deb_package, "Architecture") == "arm64\n"
     [of_amd64] = package_directory.glob("*.deb")
-    assert run("dpkg-deb", "--field", debian, "Depends") == run("dpkg-deb", "--field", of_amd64, "Depends")
-    shown = run("qemu-aarch64-static", "-L", SYSROOT, installed / "usr/bin/config-center", "--version")
-    assert shown == f"config-center {VERSION}\n"
+    assert run("dpkg-deb", "--field", deb_package, "Depends") == run("dpkg-deb", "--field", of_amd64, "Depends")
+    displayed = run("qemu-aarch64-static", "-L", SYSROOT, deb_root / "usr/bin/config-center", "--version")
+    assert displayed == f"config-center {VERSION}\n"
 
 
 def test_components_are_those_of_arm64(packages, portable):
@@ -97,9 +97,9 @@ def test_components_are_those_of_arm64(packages, portable):
     versions = dict(re.findall(r"([^\s:]+)\S*\t(\S+)", run("dpkg-query", f"--root={SYSROOT}", "--show")))
     for program in ("config-center", "config-center-agent"):
         listed = json.loads((packages / f"{program}-{VERSION}-arm64.cdx.json").read_text())["components"]
-        of_debian = [each for each in listed if each.get("purl", "").startswith("pkg:deb/")]
-        assert {re.search(r"arch=(\w+)", each["purl"])[1] for each in of_debian} == {"arm64", "all"}
-        assert {each["name"]: each["version"] for each in of_debian}.items() <= versions.items()
+        debian_components = [item for item in listed if item.get("purl", "").startswith("pkg:deb/")]
+        assert {re.search(r"arch=(\w+)", item["purl"])[1] for item in debian_components} == {"arm64", "all"}
+        assert {item["name"]: item["version"] for item in debian_components}.items() <= versions.items()
     notices = gzip.decompress((portable / "share/doc/config-center/third-party.txt.gz").read_bytes()).decode()
     assert (SYSROOT / "usr/share/doc/libc6/copyright").read_text() in notices
     assert "License: see the package" not in notices
@@ -113,11 +113,11 @@ def test_ninja_finds_the_headers_of_the_sysroot():
 
 
 def test_program_of_another_architecture_is_not_packed(portable, tmp_path):
-    for arguments, said in (
+    for arguments, output in (
         (["--binary", BINARY, "--architecture", "arm64"], "is for amd64, not for arm64"),
         (["--binary", portable / "libexec/config-center"], "is for arm64, not for amd64"),
     ):
-        done = subprocess.run(
+        result = subprocess.run(
             [ROOT / "script/package", *arguments, "--output", tmp_path], capture_output=True, text=True
         )
-        assert done.returncode == 1 and said in done.stderr
+        assert result.returncode == 1 and output in result.stderr

@@ -12,37 +12,40 @@ import time
 import zipfile
 from statistics import mean
 
-from common import CLIENTS, CONFIGS, SIZE, Bar, say
+from common import CLIENTS, CONFIGS, SIZE, Measurement, log_progress
 from harness.client import log_in
 from harness.command import Command
 from harness.node import BINARY, Node, wait_until
 
-EACH = 10_000  # bytes
+CONFIG_BYTES = 10_000  # bytes
 BATCH = 500
 PAIRS = 10  # of a second with a backup and one without, in each round, because the speed varies from second to second
 
 
 def import_large(admin):
-    """CONFIGS of EACH bytes, like settings files with random values, so that they do not compress well."""
-    began, source = time.monotonic(), random.Random(7)
+    """CONFIGS of CONFIG_BYTES bytes, like settings files with random values, so that they do not compress well."""
+    started_at, source = time.monotonic(), random.Random(7)
     for first in range(0, CONFIGS, BATCH):
         out = io.BytesIO()
         with zipfile.ZipFile(out, "w") as archive:
             for number in range(first, first + BATCH):
-                text = base64.b64encode(source.randbytes(EACH)).decode()
+                text = base64.b64encode(source.randbytes(CONFIG_BYTES)).decode()
                 lines = (
-                    f"service.{number}.option.{at // 64}: {text[at : at + 64]}\n" for at in range(0, len(text), 64)
+                    f"service.{number}.option.{offset // 64}: {text[offset : offset + 64]}\n"
+                    for offset in range(0, len(text), 64)
                 )
-                archive.writestr(f"application{number // 1000}/default/{number}.txt", "".join(lines)[: EACH - 1] + "\n")
+                archive.writestr(
+                    f"application{number // 1000}/default/{number}.txt", "".join(lines)[: CONFIG_BYTES - 1] + "\n"
+                )
         admin.post("/v1/import/dev", out.getvalue(), expect=200)
-    say(f"  {CONFIGS:,} configs of {EACH:,} bytes imported in {time.monotonic() - began:.1f} s")
+    log_progress(f"  {CONFIGS:,} configs of {CONFIG_BYTES:,} bytes imported in {time.monotonic() - started_at:.1f} s")
 
 
-class Run:
+class MeasuredCommand:
     """A command in the background. After its end: its duration in seconds, and its maximum resident memory."""
 
     def __init__(self, home, *arguments):
-        self._what, self._began = arguments, time.monotonic()
+        self._arguments, self._started_at = arguments, time.monotonic()
         self._process = subprocess.Popen(
             [BINARY, *map(str, arguments)],
             stdin=subprocess.DEVNULL,
@@ -58,7 +61,7 @@ class Run:
         self._errors = self._process.stderr.read().decode(errors="replace")
         _, status, used = os.wait4(self._process.pid, 0)
         self._process.returncode = os.waitstatus_to_exitcode(status)
-        self.seconds, self.mebibytes = time.monotonic() - self._began, used.ru_maxrss / 1024
+        self.seconds, self.mebibytes = time.monotonic() - self._started_at, used.ru_maxrss / 1024
 
     @property
     def runs(self):
@@ -71,18 +74,18 @@ class Run:
 
     def end(self):
         self._waiting.join()
-        assert self._process.returncode == 0, f"{self._what}: {self._errors}"
+        assert self._process.returncode == 0, f"{self._arguments}: {self._errors}"
         return self
 
 
-def published(node):
+def publish_count(node):
     return sum(value for name, value in node.metrics().items() if name.startswith("config_center_publishes_total"))
 
 
-def rate_within(node, seconds):
-    before, began = published(node), time.monotonic()
+def measure_publish_rate(node, seconds):
+    before, started_at = publish_count(node), time.monotonic()
     time.sleep(seconds)
-    return (published(node) - before) / (time.monotonic() - began)
+    return (publish_count(node) - before) / (time.monotonic() - started_at)
 
 
 class EndlessLoad:
@@ -101,79 +104,90 @@ class EndlessLoad:
         self._process.communicate()
 
 
-def rates_beside(node, home, options):
+def measure_rates_during_backup(node, home, options):
     """Rates of publishes, alternately for a second while a backup runs and for a second while it is stopped."""
-    backup, making = node.folder / "beside.ccbackup", None
+    backup, backup_process = node.directory / "beside.ccbackup", None
     beside, without = [], []
     while len(beside) < options.rounds * PAIRS:
-        if making is None or not making.runs:
-            if making:
-                making.end()
+        if backup_process is None or not backup_process.runs:
+            if backup_process:
+                backup_process.end()
                 backup.unlink()
-            making = Run(home, "backup", "create", backup, "--data-dir", node.data)
+            backup_process = MeasuredCommand(home, "backup", "create", backup, "--data-dir", node.data)
         rates = {}
-        for goes in (
+        for is_running in (
             (True, False) if len(beside) % 2 else (False, True)
         ):  # alternates the order, so that drifts affect both sides
-            making.send(signal.SIGCONT if goes else signal.SIGSTOP)
-            rates[goes] = rate_within(node, 1)
-        if making.runs:  # or it ended within
+            backup_process.send(signal.SIGCONT if is_running else signal.SIGSTOP)
+            rates[is_running] = measure_publish_rate(node, 1)
+        if backup_process.runs:  # or it ended within
             beside.append(rates[True])
             without.append(rates[False])
-    making.send(signal.SIGKILL)
+    backup_process.send(signal.SIGKILL)
     return beside, without
 
 
-def measure_backup(folder, options):
-    node = Node(folder / "source").start()
-    admin = log_in(node, checked=False)
+def measure_backup(directory, options):
+    node = Node(directory / "source").start()
+    admin = log_in(node, validate=False)
     import_large(admin)
     wait_until(lambda: node.metrics()["config_center_configs"] == CONFIGS, "all of them are there", 60)
-    home = Command(folder / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    home = Command(directory / "home", node, CONFIG_CENTER_TOKEN=admin.token)
 
-    backup = folder / "all.ccbackup"
-    created = Run(home, "backup", "create", backup, "--data-dir", node.data).end()
+    backup = directory / "all.ccbackup"
+    created = MeasuredCommand(home, "backup", "create", backup, "--data-dir", node.data).end()
     state, size = (node.data / "state.db").stat().st_size / 1e9, backup.stat().st_size / 1e9
-    say(
+    log_progress(
         f"  made in {created.seconds:.1f} s with {created.mebibytes:.0f} MiB: {state:.2f} GB of state, {size:.2f} GB of backup"
     )
 
     with EndlessLoad(home):
         time.sleep(2)
-        slow = Run(home, "backup", "create", folder / "under_load.ccbackup", "--data-dir", node.data).end()
-        say(f"  made in {slow.seconds:.1f} s while publishes take all that the processors have")
-        beside, without = rates_beside(node, home, options)
-    say(f"  publishes: {mean(beside):,.0f}/s while a backup is made, {mean(without):,.0f}/s without")
+        slow = MeasuredCommand(
+            home, "backup", "create", directory / "under_load.ccbackup", "--data-dir", node.data
+        ).end()
+        log_progress(f"  made in {slow.seconds:.1f} s while publishes take all that the processors have")
+        beside, without = measure_rates_during_backup(node, home, options)
+    log_progress(f"  publishes: {mean(beside):,.0f}/s while a backup is made, {mean(without):,.0f}/s without")
     node.stop()
 
-    other = Node(folder / "restored")
+    other = Node(directory / "restored")
     home.variables["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = (node.data / "secrets/encryption_key").read_text().strip()
-    restored = Run(home, "backup", "restore", backup, "--data-dir", other.data, "--nothing-newer", "--yes").end()
-    say(f"  restored in {restored.seconds:.1f} s with {restored.mebibytes:.0f} MiB")
-    began = time.monotonic()
+    restored = MeasuredCommand(
+        home, "backup", "restore", backup, "--data-dir", other.data, "--nothing-newer", "--yes"
+    ).end()
+    log_progress(f"  restored in {restored.seconds:.1f} s with {restored.mebibytes:.0f} MiB")
+    started_at = time.monotonic()
     other.start()
-    ready = time.monotonic() - began
+    ready = time.monotonic() - started_at
     assert other.metrics()["config_center_configs"] >= CONFIGS
     other.stop()
-    what = f"{CONFIGS:,} configs of {EACH:,} bytes"
+    description = f"{CONFIGS:,} configs of {CONFIG_BYTES:,} bytes"
     return [
-        Bar(
-            f"a backup of {what}, beside the running node",
+        Measurement(
+            f"a backup of {description}, beside the running node",
             f"{state:.2f} GB of state, {size:.2f} GB of backup",
             "",
             created.seconds,
-            most=30,
+            maximum=30,
             unit="s",
         ),
-        Bar("its memory", "", "", created.mebibytes, most=200, unit="MiB"),
-        Bar("a node restored from it", f"ready {ready:.1f} s after its start", "", restored.seconds, most=60, unit="s"),
-        Bar("its memory", "", "", restored.mebibytes, most=200, unit="MiB"),
-        Bar(
+        Measurement("its memory", "", "", created.mebibytes, maximum=200, unit="MiB"),
+        Measurement(
+            "a node restored from it",
+            f"ready {ready:.1f} s after its start",
+            "",
+            restored.seconds,
+            maximum=60,
+            unit="s",
+        ),
+        Measurement("its memory", "", "", restored.mebibytes, maximum=200, unit="MiB"),
+        Measurement(
             f"publish, {CLIENTS} clients, while a backup is made, which takes {slow.seconds:.0f} s then, against without",
             f"{mean(beside):,.0f}/s",
             f"{mean(without):,.0f}/s",
             mean(beside) / mean(without),
-            least=0.9,
+            minimum=0.9,
             unit="×",
         ),
     ]

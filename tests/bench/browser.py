@@ -7,7 +7,7 @@ import select
 import shutil
 import subprocess
 
-from harness.node import DIES_WITH_THE_TEST, wait_until
+from harness.node import KILL_WITH_PARENT, wait_until
 
 FLAGS = [
     "--headless",
@@ -36,13 +36,13 @@ def find_chromium():
 class Browser:
     """Runs until the end of the block."""
 
-    def __init__(self, folder):
-        folder.mkdir(parents=True)
+    def __init__(self, directory):
+        directory.mkdir(parents=True)
         self._numbers, self._received = itertools.count(1), b""
         on_3_and_4 = ["sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh"]  # where Chromium expects the pipes
-        with open(folder / "log", "wb") as log:
+        with open(directory / "log", "wb") as log:
             self._process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *on_3_and_4, find_chromium(), *FLAGS, f"--user-data-dir={folder}"],
+                [*KILL_WITH_PARENT, *on_3_and_4, find_chromium(), *FLAGS, f"--user-data-dir={directory}"],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
@@ -93,5 +93,5 @@ class Browser:
     def evaluate(self, tab, expression):
         return self._call("Runtime.evaluate", tab, expression=expression, returnByValue=True)["result"].get("value")
 
-    def wait_drawn(self, tab):
+    def wait_rendered(self, tab):
         wait_until(lambda: self.evaluate(tab, IS_DRAWN), "a page of the console shows its data", 120)

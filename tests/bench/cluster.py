@@ -5,44 +5,57 @@ import statistics
 import threading
 import time
 
-from common import CLIENTS, CONFIGS, CONTENT, SIZE, Bar, etcd, etcd_load, import_configs, per_second, ratio, say, wrk
-from harness.client import config, log_in
-from harness.cluster.bed import Loopback
-from harness.cluster.group import Group
+from common import (
+    CLIENTS,
+    CONFIGS,
+    CONTENT,
+    SIZE,
+    Measurement,
+    etcd_load,
+    format_rate,
+    import_configs,
+    log_progress,
+    ratio,
+    start_etcd,
+    wrk,
+)
+from harness.client import config_path, log_in
+from harness.cluster.bed import LoopbackNetwork
+from harness.cluster.group import Cluster
 from harness.command import Command
 from harness.node import Node, wait_until
 
-ELECTION = 1.0  # seconds: raft.election_timeout
+ELECTION_SECONDS = 1.0  # seconds: raft.election_timeout
 
 
-def started(folder, **settings):
+def start_cluster(directory, **settings):
     """Three nodes of one cluster, with default timeouts."""
-    return Group(
-        folder,
-        place=Loopback(),
-        raft_election_timeout=f"{ELECTION * 1000:.0f}ms",
+    return Cluster(
+        directory,
+        network=LoopbackNetwork(),
+        raft_election_timeout=f"{ELECTION_SECONDS * 1000:.0f}ms",
         raft_heartbeat_interval="100ms",
         **settings,
     ).start()
 
 
-def others(group, number):
-    return [each for each in group.nodes if each != number]
+def other_nodes(cluster, number):
+    return [node for node in cluster.nodes if node != number]
 
 
-def wait_for_revision(group, number, revision):
+def wait_for_revision(cluster, number, revision):
     wait_until(
-        lambda: (told := group.ask(number)) and told["revision"] >= revision,
+        lambda: (status := cluster.fetch_status(number)) and status["revision"] >= revision,
         f"node {number} has revision {revision}",
         120,
     )
 
 
-def publish_through_all(group, seconds, clients=CLIENTS):
+def publish_through_all(cluster, seconds, clients=CLIENTS):
     """Publishes per second with this number of clients, a third of them on each node."""
-    shares = [clients // 3 + (1 if number <= clients % 3 else 0) for number in group.nodes]
+    shares = [clients // 3 + (1 if number <= clients % 3 else 0) for number in cluster.nodes]
     loads = [
-        Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=group.token).http_load.start(
+        Command(node.directory / "home", node, CONFIG_CENTER_TOKEN=cluster.token).http_load.start(
             "publish",
             "--connections",
             clients,
@@ -53,7 +66,7 @@ def publish_through_all(group, seconds, clients=CLIENTS):
             "-o",
             "json",
         )
-        for node, clients in zip(group, shares)
+        for node, clients in zip(cluster, shares)
     ]
     total = 0
     for load in loads:
@@ -63,126 +76,127 @@ def publish_through_all(group, seconds, clients=CLIENTS):
     return total
 
 
-def measure_publishes(folder, options):
-    group = started(folder / "publishes")
+def measure_publishes(directory, options):
+    cluster = start_cluster(directory / "publishes")
     ours, theirs = [], []
-    with etcd(folder / "etcd-publishes", 3) as other:
+    with start_etcd(directory / "etcd-publishes", 3) as other:
         sides = [
-            (ours, lambda: publish_through_all(group, options.seconds)),
+            (ours, lambda: publish_through_all(cluster, options.seconds)),
             (theirs, lambda: etcd_load(other.target, "put", options.seconds)["per_second"]),
         ]
         for _ in range(options.rounds):
             for rates, load in sides:
                 rates.append(load())
             sides.reverse()  # alternates the order, because pending disk writes slow down the next side
-            say(f"  publishes: {ours[-1]:,.0f}/s, etcd {theirs[-1]:,.0f}/s")
-    group.stop()
+            log_progress(f"  publishes: {ours[-1]:,.0f}/s, etcd {theirs[-1]:,.0f}/s")
+    cluster.stop()
     return [
-        Bar(
+        Measurement(
             "three nodes: publish, 256 bytes, 64 clients over all of them, fsync, against three of etcd's Put",
-            per_second(ours),
-            per_second(theirs),
+            format_rate(ours),
+            format_rate(theirs),
             ratio(ours, theirs),
-            least=1.4,
+            minimum=1.4,
             unit="×",
         )
     ]
 
 
-def measure_reads(folder, options):
+def measure_reads(directory, options):
     """Compares a single node with the slowest of three nodes."""
-    group, single = started(folder / "reads"), Node(folder / "single").start()
-    key = "dev/bench/default/read.txt"
-    alone = log_in(single, checked=False)
-    alone.publish(key, CONTENT)
-    revision = group.client(1).publish(key, CONTENT)["revision"]
-    wrk(single.url + config(key), 1, alone.token)
+    cluster, single = start_cluster(directory / "reads"), Node(directory / "single").start()
+    address = "dev/bench/default/read.txt"
+    alone = log_in(single, validate=False)
+    alone.publish(address, CONTENT)
+    revision = cluster.client(1).publish(address, CONTENT)["revision"]
+    wrk(single.url + config_path(address), 1, alone.token)
     found = []
-    for node in group:
-        wait_for_revision(group, node.number, revision)
-        wrk(node.url + config(key), 1, group.token)
+    for node in cluster:
+        wait_for_revision(cluster, node.number, revision)
+        wrk(node.url + config_path(address), 1, cluster.token)
         ours, theirs = [], []
-        sides = [(ours, node, group.token), (theirs, single, alone.token)]
+        sides = [(ours, node, cluster.token), (theirs, single, alone.token)]
         for _ in range(options.rounds):
-            for rates, one, token in sides:
-                rates.append(wrk(one.url + config(key), options.seconds, token))
+            for rates, side, token in sides:
+                rates.append(wrk(side.url + config_path(address), options.seconds, token))
             sides.reverse()
-        found.append((ratio(ours, theirs), per_second(ours), per_second(theirs)))
-        say(f"  reads: {found[-1][1]} through node {node.number}, {found[-1][2]} alone")
+        found.append((ratio(ours, theirs), format_rate(ours), format_rate(theirs)))
+        log_progress(f"  reads: {found[-1][1]} through node {node.number}, {found[-1][2]} alone")
     single.stop()
-    group.stop()
-    figure, here, there = min(found)
+    cluster.stop()
+    figure, local, existing = min(found)
     return [
-        Bar(
+        Measurement(
             "three nodes: read through the slowest of them, against a node alone",
-            here,
-            there,
+            local,
+            existing,
             figure,
-            least=0.9,
+            minimum=0.9,
             unit="×",
         )
     ]
 
 
-class Failovers:
+class FailoverBenchmark:
     """Kills the leader of a cluster repeatedly. Measures from kill -9 until another node acknowledges a write that was
     sent afterwards, and the third node notifies its watchers."""
 
     KEY = "dev/bench/default/failover.txt"
 
-    def __init__(self, folder):
-        self.group, self.took = started(folder), []
-        self._revision = self.group.client(1).publish(self.KEY, CONTENT)["revision"]
+    def __init__(self, directory):
+        self.cluster, self.durations = start_cluster(directory), []
+        self._revision = self.cluster.client(1).publish(self.KEY, CONTENT)["revision"]
 
     def kill(self):
-        group, revision = self.group, self._revision
-        for each in group.nodes:
-            wait_for_revision(group, each, revision)
-        leader = group.wait_leader()
-        writer, watcher = others(group, leader)
-        told = []
+        cluster, revision = self.cluster, self._revision
+        for node in cluster.nodes:
+            wait_for_revision(cluster, node, revision)
+        leader = cluster.wait_leader()
+        writer, watcher = other_nodes(cluster, leader)
+        reported = []
         waiting = threading.Thread(
-            target=lambda: told.append(
-                group.client(watcher).get(config(self.KEY), query={"after": revision, "wait": "60s"}, expect=200)
+            target=lambda: reported.append(
+                cluster.client(watcher).get(config_path(self.KEY), query={"after": revision, "wait": "60s"}, expect=200)
             )
         )
         waiting.start()
-        client = group.client(writer)
+        client = cluster.client(writer)
         client.get("/readyz", expect=200)  # its connection is open
-        before = group[leader]
-        content = b"%06d " % len(self.took) + CONTENT[7:]
-        began = time.monotonic()
+        before = cluster[leader]
+        content = b"%06d " % len(self.durations) + CONTENT[7:]
+        started_at = time.monotonic()
         before.process.kill()
         self._revision = wait_until(
             lambda: (
-                (answer := client.put(config(self.KEY), content)).status in (200, 201) and answer.json()["revision"]
+                (response := client.put(config_path(self.KEY), content)).status in (200, 201)
+                and response.json()["revision"]
             ),
             "a write is acknowledged",
             60,
         )
-        self.took.append(time.monotonic() - began)
+        self.durations.append(time.monotonic() - started_at)
         waiting.join(60)
-        assert told and told[0].revision == self._revision, "a watcher of another node missed the change"
-        before.wait_end()
+        assert reported and reported[0].revision == self._revision, "a watcher of another node missed the change"
+        before.wait_for_exit()
         before.start()
 
     def range(self):
-        return f"{min(self.took):.2f} to {max(self.took):.2f} s"
+        return f"{min(self.durations):.2f} to {max(self.durations):.2f} s"
 
 
-def measure_failover(folder, options):
-    failovers = Failovers(folder / "failover")
+def measure_failover(directory, options):
+    failovers = FailoverBenchmark(directory / "failover")
     for _ in range(options.kills):
         failovers.kill()
-    say(f"  failover: {failovers.range()}")
-    failovers.group.stop()
+    log_progress(f"  failover: {failovers.range()}")
+    failovers.cluster.stop()
     return [
-        Bar(
+        Measurement(
             f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
             failovers.range(),
             "",
-            statistics.median(failovers.took),
-            most=0.35 * ELECTION,
+            statistics.median(failovers.durations),
+            maximum=0.35 * ELECTION_SECONDS,
             unit="s",
         )
     ]
@@ -193,7 +207,7 @@ class Writer(threading.Thread):
 
     def __init__(self, client, name):
         super().__init__()
-        self._client, self._place, self._stopping = client, f"dev/bench/{name}", threading.Event()
+        self._client, self._scope, self._stopping = client, f"dev/bench/{name}", threading.Event()
         self.revisions, self.failure = [], None
         self.start()
 
@@ -202,7 +216,7 @@ class Writer(threading.Thread):
             while not self._stopping.is_set():
                 count = len(self.revisions)
                 self.revisions.append(
-                    self._client.publish(f"{self._place}/{count % 100}.txt", b"%06d " % count + CONTENT[7:])["revision"]
+                    self._client.publish(f"{self._scope}/{count % 100}.txt", b"%06d " % count + CONTENT[7:])["revision"]
                 )
         except Exception as failure:
             self.failure = failure
@@ -214,35 +228,35 @@ class Writer(threading.Thread):
         return len(self.revisions)
 
 
-def measure_wiped(folder, options):
-    group = started(folder / "wiped")
-    import_configs(group.client(1))
-    leader = group.wait_leader()
-    wiped, survivor = others(group, leader)
-    node = group[wiped]
+def measure_wiped(directory, options):
+    cluster = start_cluster(directory / "wiped")
+    import_configs(cluster.client(1))
+    leader = cluster.wait_leader()
+    wiped, survivor = other_nodes(cluster, leader)
+    node = cluster[wiped]
     node.kill()
     node.wipe()
-    writers = [Writer(group.client(number), f"writer{number}") for number in (leader, survivor)]
-    wait_until(lambda: all(each.revisions for each in writers), "the others take writes")
-    before = [len(each.revisions) for each in writers]
-    began = time.monotonic()
+    writers = [Writer(cluster.client(number), f"writer{number}") for number in (leader, survivor)]
+    wait_until(lambda: all(writer.revisions for writer in writers), "the others take writes")
+    before = [len(writer.revisions) for writer in writers]
+    started_at = time.monotonic()
     node.start()
-    wait_for_revision(group, wiped, max(each.revisions[-1] for each in writers))
-    took = time.monotonic() - began
-    during = [len(each.revisions) - count for each, count in zip(writers, before)]
-    for each in writers:
-        each.stop()
+    wait_for_revision(cluster, wiped, max(writer.revisions[-1] for writer in writers))
+    elapsed = time.monotonic() - started_at
+    during = [len(item.revisions) - count for item, count in zip(writers, before)]
+    for writer in writers:
+        writer.stop()
     assert min(during) > 0, "the others took no writes meanwhile"
-    group.wait_one()  # the same checksum everywhere
-    say(f"  wiped: back after {took:.2f} s, {sum(during):,} writes meanwhile")
-    group.stop()
+    cluster.wait_converged()  # the same checksum everywhere
+    log_progress(f"  wiped: back after {elapsed:.2f} s, {sum(during):,} writes meanwhile")
+    cluster.stop()
     return [
-        Bar(
+        Measurement(
             f"three nodes: one is wiped, and back with {CONFIGS:,} configs, identical, while the others take writes",
             f"{sum(during):,} writes meanwhile",
             "",
-            took,
-            most=10,
+            elapsed,
+            maximum=10,
             unit="s",
         )
     ]

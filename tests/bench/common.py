@@ -20,7 +20,7 @@ from harness import node as nodes
 from harness.command import Command
 from harness.node import free_port, wait_until
 
-nodes.Node.usual["server_max_wait"] = "5m"  # watchers wait until all others have connected
+nodes.Node.default_settings["server_max_wait"] = "5m"  # watchers wait until all others have connected
 
 BUILD = pathlib.Path(nodes.BINARY).parent
 CLIENTS = 64
@@ -29,17 +29,19 @@ CONFIGS = 100_000
 CONTENT = b"x" * (SIZE - 1) + b"\n"
 
 
-class Bar:
+class Measurement:
     """One line of the table: the results of both servers (or only of ours), and the bar, if there is one."""
 
-    def __init__(self, what, ours, theirs, figure, least=None, most=None, unit=""):
-        self.what, self.ours, self.theirs, self.figure = what, ours, theirs, figure
-        self.least, self.most, self.unit = least, most, unit
+    def __init__(self, description, ours, theirs, figure, minimum=None, maximum=None, unit=""):
+        self.description, self.ours, self.theirs, self.figure = description, ours, theirs, figure
+        self.minimum, self.maximum, self.unit = minimum, maximum, unit
         self.before = None  # the same figure of another build
 
     @property
-    def met(self):
-        return (self.least is None or self.figure >= self.least) and (self.most is None or self.figure <= self.most)
+    def is_met(self):
+        return (self.minimum is None or self.figure >= self.minimum) and (
+            self.maximum is None or self.figure <= self.maximum
+        )
 
     def _with_unit(self, figure):
         text = (
@@ -49,24 +51,24 @@ class Bar:
 
     def cells(self):
         """{title: text}"""
-        limits = (("≥", self.least), ("≤", self.most))
-        bar = ", ".join(f"{sign} {limit:g} {self.unit}".strip() for sign, limit in limits if limit is not None)
+        limits = (("≥", self.minimum), ("≤", self.maximum))
+        measurement = ", ".join(f"{sign} {limit:g} {self.unit}".strip() for sign, limit in limits if limit is not None)
         return {
-            "what": self.what,
+            "what": self.description,
             "here": self.ours,
             "there": self.theirs,
             "before": "" if self.before is None else self._with_unit(self.before),
             "figure": self._with_unit(self.figure),
-            "bar": bar,
-            "": bar and ("met" if self.met else "MISSED"),
+            "bar": measurement,
+            "": measurement and ("met" if self.is_met else "MISSED"),
         }
 
 
-def say(text):
+def log_progress(text):
     print(text, file=sys.stderr, flush=True)
 
 
-def per_second(rates):
+def format_rate(rates):
     return f"{statistics.median(rates):,.0f}/s"
 
 
@@ -75,7 +77,7 @@ def ratio(ours, theirs):
     return statistics.median(a / b for a, b in zip(ours, theirs))
 
 
-def processor_seconds(*pids):
+def cpu_seconds(*pids):
     """The CPU time of these processes so far, also of threads that have ended. Other load hardly changes it."""
     total = 0
     for pid in pids:
@@ -96,23 +98,23 @@ def thread_seconds(pid, name):
 
 
 @contextlib.contextmanager
-def program(path):
+def use_binary(path):
     """Nodes run this program until the end of the block."""
-    with unittest.mock.patch.object(nodes, "BINARY", str(path)), unittest.mock.patch.dict(nodes.Node.usual):
-        nodes.Node.usual.pop("server_max_wait", None)  # an older program would refuse it
+    with unittest.mock.patch.object(nodes, "BINARY", str(path)), unittest.mock.patch.dict(nodes.Node.default_settings):
+        nodes.Node.default_settings.pop("server_max_wait", None)  # an older program would refuse it
         yield
 
 
-def also_for_other_build(measure):
+def with_baseline(measure):
     """A measurement that also fills the column "before", if there is a build to compare with."""
 
-    def both(folder, options):
-        bars = measure(folder, options)
+    def both(directory, options):
+        measurements = measure(directory, options)
         if options.against:
-            with program(options.against):
-                for bar, before in zip(bars, measure(folder / "before", options), strict=True):
-                    bar.before = before.figure
-        return bars
+            with use_binary(options.against):
+                for measurement, before in zip(measurements, measure(directory / "before", options), strict=True):
+                    measurement.before = before.figure
+        return measurements
 
     return both
 
@@ -123,17 +125,17 @@ NGINX = shutil.which("nginx") or "/usr/sbin/nginx"
 
 
 class Process:
-    def __init__(self, arguments, folder, url):
-        folder.mkdir(parents=True, exist_ok=True)
-        self.folder, self.url = folder, url
-        with open(folder / "log", "ab") as log:
-            self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=folder)
+    def __init__(self, arguments, directory, url):
+        directory.mkdir(parents=True, exist_ok=True)
+        self.directory, self.url = directory, url
+        with open(directory / "log", "ab") as log:
+            self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory)
 
     def wait_ready(self):
-        wait_until(self._answers, f"{self.process.args[0]} serves (see {self.folder}/log)")
+        wait_until(self._is_ready, f"{self.process.args[0]} serves (see {self.directory}/log)")
         return self
 
-    def _answers(self):
+    def _is_ready(self):
         assert self.process.poll() is None, f"{self.process.args[0]} has ended with status {self.process.returncode}"
         try:
             return urllib.request.urlopen(self.url, timeout=5).status == 200
@@ -145,7 +147,7 @@ class Process:
         self.process.wait(30)
 
 
-class Processes:
+class ProcessGroup:
     """Run until the end of the block."""
 
     def __init__(self, processes):
@@ -155,12 +157,12 @@ class Processes:
         return self
 
     def __exit__(self, *_):
-        for each in self.processes:
-            each.stop()
+        for process in self.processes:
+            process.stop()
 
 
-def nginx(folder, workers, certificate=None):
-    """Answers CONTENT at `url`, and the folder `files` at `url`/files/. With a (certificate, key) also by TLS 1.3, at
+def start_nginx(directory, workers, certificate=None):
+    """Answers CONTENT at `url`, and the directory `files` at `url`/files/. With a (certificate, key) also by TLS 1.3, at
     `tls`. `workers()` has the process ids of its workers."""
     port, tls_port = free_port(), free_port()
     tls = ""
@@ -168,62 +170,62 @@ def nginx(folder, workers, certificate=None):
         tls = "listen 127.0.0.1:{} ssl reuseport; ssl_protocols TLSv1.3; ssl_certificate {}; ssl_certificate_key {};".format(
             tls_port, *certificate
         )
-    (folder / "files").mkdir(parents=True)
-    (folder / "nginx.conf").write_text(f"""
+    (directory / "files").mkdir(parents=True)
+    (directory / "nginx.conf").write_text(f"""
 {"user root;" if os.geteuid() == 0 else ""}
 worker_processes {workers};
 daemon off;
-pid {folder}/pid;
-error_log {folder}/log warn;
+pid {directory}/pid;
+error_log {directory}/log warn;
 worker_rlimit_nofile 20000;
 events {{ worker_connections 4096; }}
 http {{
   access_log off;
   keepalive_requests 1000000000;
-  client_body_temp_path {folder}/body; proxy_temp_path {folder}/proxy; fastcgi_temp_path {folder}/fastcgi;
-  uwsgi_temp_path {folder}/uwsgi; scgi_temp_path {folder}/scgi;
+  client_body_temp_path {directory}/body; proxy_temp_path {directory}/proxy; fastcgi_temp_path {directory}/fastcgi;
+  uwsgi_temp_path {directory}/uwsgi; scgi_temp_path {directory}/scgi;
   server {{
     listen 127.0.0.1:{port} reuseport;
     {tls}
-    location /files/ {{ root {folder}; open_file_cache max=100; }}
+    location /files/ {{ root {directory}; open_file_cache max=100; }}
     location / {{ default_type text/plain; return 200 "{CONTENT.decode().rstrip()}\\n"; }}
   }}
 }}
 """)
     url = f"http://127.0.0.1:{port}/"
-    processes = Processes(
-        [Process([NGINX, "-p", str(folder), "-c", str(folder / "nginx.conf")], folder, url).wait_ready()]
+    processes = ProcessGroup(
+        [Process([NGINX, "-p", str(directory), "-c", str(directory / "nginx.conf")], directory, url).wait_ready()]
     )
     processes.url, processes.tls = url, f"https://127.0.0.1:{tls_port}/"
     pid = processes.processes[0].process.pid
-    processes.files = folder / "files"
+    processes.files = directory / "files"
     processes.workers = lambda: pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
     return processes
 
 
-def etcd(folder, members=1):
+def start_etcd(directory, members=1):
     """An etcd cluster with this number of members on this machine. `target`: all their addresses, for etcd_load."""
     ports = [(free_port(), free_port()) for _ in range(members)]
     cluster = ",".join(f"m{number}=http://127.0.0.1:{peer}" for number, (_, peer) in enumerate(ports))
     starting = [
-        subprocess_of_etcd(folder / f"m{number}", f"m{number}", port, peer, cluster)
+        start_etcd_member(directory / f"m{number}", f"m{number}", port, peer, cluster)
         for number, (port, peer) in enumerate(ports)
     ]
-    for each in starting:
-        each.wait_ready()
-    processes = Processes(starting)
+    for process in starting:
+        process.wait_ready()
+    processes = ProcessGroup(starting)
     processes.target = ",".join(f"127.0.0.1:{port}" for port, _ in ports)
     return processes
 
 
-def subprocess_of_etcd(folder, name, port, peer, cluster):
+def start_etcd_member(directory, name, port, peer, cluster):
     return Process(
         [
             "etcd",
             "--name",
             name,
             "--data-dir",
-            str(folder / "data"),
+            str(directory / "data"),
             "--log-level",
             "warn",
             "--listen-client-urls",
@@ -237,7 +239,7 @@ def subprocess_of_etcd(folder, name, port, peer, cluster):
             "--initial-cluster",
             cluster,
         ],
-        folder,
+        directory,
         f"http://127.0.0.1:{port}/health",
     )
 
@@ -245,10 +247,12 @@ def subprocess_of_etcd(folder, name, port, peer, cluster):
 # --- loads ---
 
 
-def build_go(name, folder):
-    """Builds the program in tests/bench/`name` into this folder, and returns its path."""
-    subprocess.run(["go", "build", "-buildvcs=false", "-o", folder / name], cwd=ROOT / "tests/bench" / name, check=True)
-    return folder / name
+def build_go(name, directory):
+    """Builds the program in tests/bench/`name` into this directory, and returns its path."""
+    subprocess.run(
+        ["go", "build", "-buildvcs=false", "-o", directory / name], cwd=ROOT / "tests/bench" / name, check=True
+    )
+    return directory / name
 
 
 def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):
@@ -292,29 +296,29 @@ def etcd_load(target, operation, seconds):
     return json.loads(text)
 
 
-def own_load(node, token, what, *arguments):
-    command = Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=token)
-    return command.http_load.json(what, *arguments, timeout=300)
+def run_http_load(node, token, description, *arguments):
+    command = Command(node.directory / "home", node, CONFIG_CENTER_TOKEN=token)
+    return command.http_load.json(description, *arguments, timeout=300)
 
 
 def seconds_to_ready(node):
     """Starts a node that has run before, on the same port."""
     node.settings["server_port"] = node.port
-    began = time.monotonic()
+    started_at = time.monotonic()
     node.start(wait=False)
     while node.probe("/readyz") != 200:
         assert node.process.poll() is None, node.log()[-2000:]
         time.sleep(0.002)
-    return time.monotonic() - began
+    return time.monotonic() - started_at
 
 
 def import_configs(admin, count=CONFIGS):
     """Publishes this number of configs with SIZE bytes each."""
-    began, batch = time.monotonic(), 5000
+    started_at, batch = time.monotonic(), 5000
     for first in range(0, count, batch):
         out = io.BytesIO()
         with zipfile.ZipFile(out, "w") as archive:
             for number in range(first, first + batch):
                 archive.writestr(f"application{number // 1000}/default/{number}.txt", b"%06d " % number + CONTENT[7:])
         admin.post("/v1/import/dev", out.getvalue(), expect=200)
-    say(f"  {count:,} configs imported in {time.monotonic() - began:.1f} s")
+    log_progress(f"  {count:,} configs imported in {time.monotonic() - started_at:.1f} s")

@@ -11,8 +11,8 @@ import re
 import time
 import typing
 
-from common import say
-from harness.client import config, draft, log_in
+from common import log_progress
+from harness.client import config_path, draft_path, log_in
 from harness.node import ADMIN_PASSWORD
 
 ENVIRONMENTS = ("dev", "test", "staging", "prod")
@@ -33,12 +33,12 @@ CONNECTIONS = 24
 SCHEMA = {"type": "object", "required": ["service"], "properties": {"tuning0": {"type": "integer", "minimum": 0}}}
 
 
-def time_text(seconds):
+def format_time(seconds):
     moment = datetime.datetime.fromtimestamp(seconds, datetime.UTC)
     return moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def key_of(environment, application, name):
+def config_address(environment, application, name):
     return f"{environment}/{application}/default/{name}"
 
 
@@ -78,14 +78,14 @@ class Company:
         """Most configs are small."""
         chance = self.rng.random()
         if chance < 0.6 or name in (FLAGS, SECRET):
-            least, most = 1, 10
+            minimum, maximum = 1, 10
         elif chance < 0.94:
-            least, most = 10, 60
+            minimum, maximum = 10, 60
         elif chance < 0.997:
-            least, most = 60, 300
+            minimum, maximum = 60, 300
         else:
-            least, most = 300, 2000
-        count = int(least * (most / least) ** self.rng.random())
+            minimum, maximum = 300, 2000
+        count = int(minimum * (maximum / minimum) ** self.rng.random())
         first = self.rng.randrange(SECTIONS - count)
         return range(first, first + count)
 
@@ -94,7 +94,7 @@ class Company:
 
     def next_content(self, environment, application, name):
         """One line differs from the previous content of this config."""
-        key = key_of(environment, application, name)
+        key = config_address(environment, application, name)
         version = self._versions[key] = self._versions.get(key, 0) + 1
         own = {"service": application, "endpoint": f"http://{application}.{environment}.internal"}
         own |= {f"tuning{number}": 100 + max(0, version - (version - number) % 4) for number in range(4)}
@@ -109,8 +109,11 @@ class Company:
     def next_configs(self, environments, application, names):
         """The next contents, as the field `configs` of a request has them."""
         return [
-            {"address": key_of(each, application, name), "content": self.next_content(each, application, name)}
-            for each in environments
+            {
+                "address": config_address(environment, application, name),
+                "content": self.next_content(environment, application, name),
+            }
+            for environment in environments
             for name in names
         ]
 
@@ -149,7 +152,7 @@ async def exchange(reader, writer, request):
     return int(head[9:12]), await reader.readexactly(int(length[1]) if length else 0)
 
 
-def send_all(client, requests, may_fail=False):
+def send_all(client, requests, allow_failures=False):
     """Returns the bodies of the successful responses, in order. Uses many connections, so that changes share their
     syncs, and does not parse headers as Client does, which would take a large part of the time."""
     numbered, bodies = enumerate(requests), {}
@@ -159,10 +162,10 @@ def send_all(client, requests, may_fail=False):
         for number, request in numbered:
             for _ in range(300):
                 status, body = await exchange(reader, writer, request.encoded(client.token))
-                if status != 429 or may_fail:
+                if status != 429 or allow_failures:
                     break
                 await asyncio.sleep(0.2)
-            assert status < 300 or may_fail, f"{request.method} {request.path}: {status} {body[:300]}"
+            assert status < 300 or allow_failures, f"{request.method} {request.path}: {status} {body[:300]}"
             if status < 300:
                 bodies[number] = body
         writer.close()
@@ -183,7 +186,7 @@ class Builder:
         self.facts = {}
 
     def build(self):
-        began = time.monotonic()
+        started_at = time.monotonic()
         for step in (
             self.add_applications,
             self.add_users,
@@ -195,14 +198,14 @@ class Builder:
             self.add_keys_and_subscriptions,
         ):
             step()
-            say(f"  {time.monotonic() - began:4.0f} s: {step.__name__.replace('_', ' ')}")
+            log_progress(f"  {time.monotonic() - started_at:4.0f} s: {step.__name__.replace('_', ' ')}")
         return self.facts
 
-    def send(self, requests, **more):
-        return send_all(self.admin, requests, **more)
+    def send(self, requests, **kwargs):
+        return send_all(self.admin, requests, **kwargs)
 
     def add_applications(self):
-        self.send(Request("PUT", f"/v1/environments/{each}", {}) for each in ENVIRONMENTS)
+        self.send(Request("PUT", f"/v1/environments/{environment}", {}) for environment in ENVIRONMENTS)
         has_teams = self.admin.get("/v1/teams").status == 200  # builds before 1.0.0 have departments and owners
         if has_teams:
             self.send(Request("PUT", f"/v1/teams/team{number}", {}) for number in range(TEAMS))
@@ -225,16 +228,18 @@ class Builder:
             user = others[number // 3 % len(others)]
             grants += [(user, {"role": role, "application": application}) for role in ("publisher", "secrets")]
         self.send(Request("POST", f"/v1/users/{user}/grants", grant) for user, grant in grants)
-        self.tokens = [log_in(self.admin.node, user, checked=False).token for user in company.publishers]
+        self.tokens = [log_in(self.admin.node, user, validate=False).token for user in company.publishers]
 
     def add_schemas(self):
         schemas = [
             Request("PUT", f"/v1/schemas/*/{app}/*/{MAIN}", json.dumps(SCHEMA)) for app in self.applications[::2]
         ]
-        self.facts["refused_schemas"] = len(schemas) - len(self.send(schemas, may_fail=True))
+        self.facts["refused_schemas"] = len(schemas) - len(self.send(schemas, allow_failures=True))
 
     def publish(self, environment, application, name, token=None):
-        path = f"{config(key_of(environment, application, name))}?comment=ticket+{self.rng.randrange(99999)}"
+        path = (
+            f"{config_path(config_address(environment, application, name))}?comment=ticket+{self.rng.randrange(99999)}"
+        )
         if name == SECRET:
             path += "&secret=true"
         return Request("PUT", path, self.company.next_content(environment, application, name), token)
@@ -245,8 +250,8 @@ class Builder:
         return Request("POST", "/v1/configs?comment=deployment", {"configs": configs}, self.rng.choice(self.tokens))
 
     def add_configs(self):
-        self.send(self.publish(each, SHARED, MAIN) for each in ENVIRONMENTS)
-        self.send(self.publish(each, app, SECRET) for app in self.applications for each in ENVIRONMENTS)
+        self.send(self.publish(environment, SHARED, MAIN) for environment in ENVIRONMENTS)
+        self.send(self.publish(environment, app, SECRET) for app in self.applications for environment in ENVIRONMENTS)
         self.send(self.deploy(app, PLAIN) for app in self.applications)
 
     def later_releases(self, count):
@@ -261,9 +266,13 @@ class Builder:
         measured = self.company.measured
         for part in range(10):
             if part == 5:
-                self.facts["halfway"] = time_text(time.time())
+                self.facts["halfway"] = format_time(time.time())
             if part < 6:
-                self.send(self.publish(each, measured, name, self.tokens[0]) for each in ENVIRONMENTS for name in NAMES)
+                self.send(
+                    self.publish(environment, measured, name, self.tokens[0])
+                    for environment in ENVIRONMENTS
+                    for name in NAMES
+                )
             self.send(self.later_releases(len(self.applications) * 8))
 
     def open_change_requests(self, environment, applications):
@@ -288,11 +297,13 @@ class Builder:
     def add_drafts_and_gray_releases(self):
         def save_draft(application):
             content = self.company.next_content("dev", application, FLAGS)
-            return Request("PUT", draft(key_of("dev", application, FLAGS)), content, self.rng.choice(self.tokens))
+            return Request(
+                "PUT", draft_path(config_address("dev", application, FLAGS)), content, self.rng.choice(self.tokens)
+            )
 
         def begin_gray(application):
             body = {"content": self.company.next_content("prod", application, FLAGS), "percent": 10}
-            return Request("PUT", f"/v1/gray/{key_of('prod', application, FLAGS)}?gray=canary", body)
+            return Request("PUT", f"/v1/gray/{config_address('prod', application, FLAGS)}?gray=canary", body)
 
         self.send(map(save_draft, self.applications[1::3]))
         self.send(map(begin_gray, self.applications[::15]))
@@ -301,8 +312,8 @@ class Builder:
         def key(environment, application):
             return Request("POST", "/v1/keys", {"environment": environment, "application": application})
 
-        made = self.send(key("prod", app) for app in self.applications)
-        self.facts["keys"] = [json.loads(body)["key"] for body in made]
+        created = self.send(key("prod", app) for app in self.applications)
+        self.facts["keys"] = [json.loads(body)["key"] for body in created]
         two_thirds = self.applications[: len(self.applications) * 2 // 3]
         self.send(key(self.rng.choice(ENVIRONMENTS[:3]), app) for app in two_thirds)
         # No measurement changes prod, so the address gets no request.

@@ -8,7 +8,7 @@ import subprocess
 
 from common import build_go
 from harness.cluster.bed import run
-from harness.cluster.group import Group
+from harness.cluster.group import Cluster
 from harness.node import wait_until
 
 DELAY = 0.1  # seconds in each direction
@@ -22,31 +22,31 @@ def revision(node):
     return node.metrics()["config_center_revision"]
 
 
-class Addresses:
-    """The addresses of a Bed from `first` on, so that it can hold several clusters."""
+class AddressRange:
+    """The addresses of a NamespaceNetwork from `first` on, so that it can hold several clusters."""
 
-    def __init__(self, bed, first):
-        self._bed, self._offset, self.port = bed, first - 1, bed.port
+    def __init__(self, testbed, first):
+        self._testbed, self._offset, self.port = testbed, first - 1, testbed.port
 
     def host(self, node):
-        return self._bed.host(node + self._offset)
+        return self._testbed.host(node + self._offset)
 
-    def inside(self, node):
-        return self._bed.inside(node + self._offset)
+    def exec_prefix(self, node):
+        return self._testbed.exec_prefix(node + self._offset)
 
 
-class Cluster(Group):
+class MultiSiteCluster(Cluster):
     """Three voters, to which sites are added. They run until the end of the `with` block."""
 
-    def __init__(self, folder, bed, delay=DELAY, first=1, **settings):
-        super().__init__(folder, place=Addresses(bed, first), **SETTINGS, **NACOS, **settings)
+    def __init__(self, directory, testbed, delay=DELAY, first=1, **settings):
+        super().__init__(directory, network=AddressRange(testbed, first), **SETTINGS, **NACOS, **settings)
         self.voters, self.sites = list(self), []
-        self._router, self._delay, self._line = bed.host_outside, delay, 100 + first
+        self._router, self._delay, self._line = testbed.gateway_ip, delay, 100 + first
 
     def __enter__(self):
         with contextlib.ExitStack() as stack:
             device = f"line{self._line}"
-            command = [build_go("delay_line", self.folder.parent), device, f"{self._delay}s"]
+            command = [build_go("delay_line", self.directory.parent), device, f"{self._delay}s"]
             self.delay_line = stack.enter_context(
                 subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
             )
@@ -75,7 +75,7 @@ class Cluster(Group):
 
     def _via_router(self, node, targets):
         routes = "".join(f"route add {target.host} via {self._router}\n" for target in targets)
-        run(*self.place.inside(node.number), "ip", "-batch", "-", input=routes)
+        run(*self.network.exec_prefix(node.number), "ip", "-batch", "-", input=routes)
 
     def add_sites(self, *sizes):
         """Adds a site with each of these numbers of observers, and waits until they serve."""
@@ -97,15 +97,15 @@ class Cluster(Group):
             node.wait_ready()
         self.wait_caught_up()
 
-    # Those of Group ask each node for its status, for which a distant node asks the leader.
+    # Those of MultiSiteCluster ask each node for its status, for which a distant node asks the leader.
 
     def leader(self):
-        return next((node.number for node in self.voters if self.ask(node.number)["role"] == "leader"), None)
+        return next((node.number for node in self.voters if self.fetch_status(node.number)["role"] == "leader"), None)
 
     def wait_caught_up(self):
-        newest = max(map(revision, self.voters))
+        latest = max(map(revision, self.voters))
         for node in self:
-            wait_until(lambda: revision(node) >= newest, f"node {node.number} has caught up", 120)
+            wait_until(lambda: revision(node) >= latest, f"node {node.number} has caught up", 120)
 
     @property
     def observers(self):

@@ -7,10 +7,10 @@ import socket
 import statistics
 import time
 
-from common import CONTENT, Bar, per_second, ratio, say, wrk
-from harness.client import Client, config, log_in
+from common import CONTENT, Measurement, format_rate, log_progress, ratio, wrk
+from harness.client import Client, config_path, log_in
 from harness.node import Node, wait_until
-from scraping import processor_time
+from scraping import cpu_time
 
 WAITING = 10_000
 RELEASES = 10
@@ -20,67 +20,69 @@ def start(admin, key, name, percent, content):
     admin.put("/v1/gray/" + key, {"content": content, "percent": percent}, query={"gray": name}, expect=(200, 201))
 
 
-def measure_reads(folder, options):
-    node = Node(folder / "gray-reads").start()
-    admin = log_in(node, checked=False)
-    with_them, without = "dev/bench/default/gray.txt", "dev/bench/default/plain.txt"
-    for key in (with_them, without):
-        admin.publish(key, CONTENT)
+def measure_reads(directory, options):
+    node = Node(directory / "gray-reads").start()
+    admin = log_in(node, validate=False)
+    with_gray, without = "dev/bench/default/gray.txt", "dev/bench/default/plain.txt"
+    for address in (with_gray, without):
+        admin.publish(address, CONTENT)
     for number in range(RELEASES):
-        start(admin, with_them, f"gray-{number}", 9, CONTENT.decode()[:-1] + str(number))
+        start(admin, with_gray, f"gray-{number}", 9, CONTENT.decode()[:-1] + str(number))
     access_key = admin.post("/v1/keys", {"application": "bench"}, expect=201).json()["key"]
-    assert Client(node, access_key, checked=False).read(with_them).headers["ETag"]
+    assert Client(node, access_key, validate=False).read(with_gray).headers["ETag"]
     rates, costs = (
-        {with_them: [], without: []},
-        {with_them: [], without: []},
+        {with_gray: [], without: []},
+        {with_gray: [], without: []},
     )  # in a second; microseconds of processor for each
     for _ in range(2 * options.rounds):
-        for key in rates:
-            before = processor_time(node)
-            rates[key].append(wrk(node.url + config(key), options.seconds, access_key))
-            costs[key].append((processor_time(node) - before) * 1e6 / (rates[key][-1] * options.seconds))
-        say("  reads: " + ", ".join(f"{key} {rates[key][-1]:,.0f}/s, {costs[key][-1]:.1f} µs" for key in rates))
+        for address in rates:
+            before = cpu_time(node)
+            rates[address].append(wrk(node.url + config_path(address), options.seconds, access_key))
+            costs[address].append((cpu_time(node) - before) * 1e6 / (rates[address][-1] * options.seconds))
+        log_progress(
+            "  reads: " + ", ".join(f"{key} {rates[key][-1]:,.0f}/s, {costs[key][-1]:.1f} µs" for key in rates)
+        )
     node.stop()
     return [
-        Bar(
+        Measurement(
             f"read of a config with {RELEASES} gray releases, against one without",
-            per_second(rates[with_them]),
-            per_second(rates[without]),
-            ratio(rates[with_them], rates[without]),
-            least=0.9,
+            format_rate(rates[with_gray]),
+            format_rate(rates[without]),
+            ratio(rates[with_gray], rates[without]),
+            minimum=0.9,
             unit="×",
         ),
-        Bar(
+        Measurement(
             "… processor time of the node for each",
-            f"{statistics.median(costs[with_them]):.1f} µs",
+            f"{statistics.median(costs[with_gray]):.1f} µs",
             f"{statistics.median(costs[without]):.1f} µs",
-            ratio(costs[with_them], costs[without]),
-            most=1.1,
+            ratio(costs[with_gray], costs[without]),
+            maximum=1.1,
             unit="×",
         ),
     ]
 
 
-def measure_wakes(folder, options):
+def measure_wakes(directory, options):
     """Long polls of 10,000 instances; content that is published for a tenth of them wakes only these."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    node = Node(folder / "gray-wakes").start()
-    admin = log_in(node, checked=False)
-    key = "dev/bench/default/watched.txt"
-    published = admin.publish(key, CONTENT)["revision"]
+    node = Node(directory / "gray-wakes").start()
+    admin = log_in(node, validate=False)
+    address = "dev/bench/default/watched.txt"
+    published = admin.publish(address, CONTENT)["revision"]
     access_key = admin.post("/v1/keys", {"application": "bench"}, expect=201).json()["key"]
     with contextlib.ExitStack() as closing:
         selector = closing.enter_context(selectors.EpollSelector())
         for number in range(WAITING):
             connection = closing.enter_context(socket.create_connection(("127.0.0.1", node.port)))
             connection.sendall(
-                f"GET {config(key)}?after={published}&wait=5m HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {access_key}\r\n"
+                f"GET {config_path(address)}?after={published}&wait=5m HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {access_key}\r\n"
                 f"X-Config-Instance: shop-{number}\r\n\r\n".encode()
             )
             selector.register(connection, selectors.EVENT_READ)
         wait_until(lambda: node.metrics().get("config_center_watchers", 0) == WAITING, "all of them wait", 60)
-        began = time.monotonic()
-        start(admin, key, "canary", 10, CONTENT.decode()[:-1] + "!")
+        started_at = time.monotonic()
+        start(admin, address, "canary", 10, CONTENT.decode()[:-1] + "!")
         woken = set()
         while found := selector.select(timeout=1):
             for ready, _ in found:
@@ -88,19 +90,21 @@ def measure_wakes(folder, options):
                 woken.add(ready.fd)
                 last = time.monotonic()
         left = node.metrics()["config_center_watchers"]
-        say(f"  {len(woken):,} of {WAITING:,} were woken within {(last - began) * 1000:.0f} ms; {left:,.0f} wait on")
+        log_progress(
+            f"  {len(woken):,} of {WAITING:,} were woken within {(last - started_at) * 1000:.0f} ms; {left:,.0f} wait on"
+        )
         assert left == WAITING - len(woken)
     node.stop()
     return [
-        Bar(
+        Measurement(
             f"a gray release for 10 % of {WAITING:,} waiting instances: woken",
             f"{len(woken):,}",
             "",
             100 * len(woken) / WAITING,
-            most=11,
+            maximum=11,
             unit="%",
         ),
-        Bar("… all of them answered", "", "", last - began, most=0.5, unit="s"),
+        Measurement("… all of them answered", "", "", last - started_at, maximum=0.5, unit="s"),
     ]
 
 

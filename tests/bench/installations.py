@@ -1,11 +1,11 @@
-"""Data folders that take minutes to fill. Each program has its own, and --keep keeps them for the next run."""
+"""Data directories that take minutes to fill. Each program has its own, and --keep keeps them for the next run."""
 
 import json
 import os
 import shutil
 import time
 
-from common import BUILD, processor_seconds, program, say
+from common import BUILD, cpu_seconds, log_progress, use_binary
 from harness.client import log_in
 from harness.node import Node, wait_until
 
@@ -22,50 +22,50 @@ def wait_idle(node):
     # Builds before 1.1.0 have no index.
     wait_until(lambda: node.metrics().get("config_center_index_lag", 0) == 0, "the search index is complete", 720)
     for _ in range(40):
-        before = processor_seconds(node.process.pid)
+        before = cpu_seconds(node.process.pid)
         time.sleep(0.5)
-        share = (processor_seconds(node.process.pid) - before) / 0.5
+        share = (cpu_seconds(node.process.pid) - before) / 0.5
         if share < 0.05:
             return
-    say(f"  the node still uses {share:.0%} of a core without requests")
+    log_progress(f"  the node still uses {share:.0%} of a core without requests")
 
 
 class Installation:
     """One node of `binary`. If it does not exist yet, `fill(admin)` fills it, and returns its `facts`."""
 
-    def __init__(self, folder, options, binary, name, fill):
+    def __init__(self, directory, options, binary, name, fill):
         # Named by the path of the program, not by its content: a new build in the same place uses the same data.
-        place = os.path.abspath(binary.parent).strip("/").replace("/", "-")
-        self.binary, self.folder = binary, (options.keep or folder) / f"{place}-{name}"
-        facts = self.folder / "facts.json"
+        location = os.path.abspath(binary.parent).strip("/").replace("/", "-")
+        self.binary, self.directory = binary, (options.keep or directory) / f"{location}-{name}"
+        facts = self.directory / "facts.json"
         is_complete = facts.exists()
         if not is_complete:
-            shutil.rmtree(self.folder, ignore_errors=True)
-        self.node = Node(self.folder, **SETTINGS)
+            shutil.rmtree(self.directory, ignore_errors=True)
+        self.node = Node(self.directory, **SETTINGS)
         if not is_complete:
             facts.write_text(json.dumps(self._build(fill)))
         self.facts = json.loads(facts.read_text())
 
     def _build(self, fill):
-        say(f"  building {self.folder}")
+        log_progress(f"  building {self.directory}")
         admin = self.start()
         facts = fill(admin)
         wait_idle(self.node)
         counts = admin.get("/v1/cluster", expect=200).json()["counts"]
-        say(f"  built with {processor_seconds(self.node.process.pid):.0f} s of the node's processor time: {counts}")
+        log_progress(f"  built with {cpu_seconds(self.node.process.pid):.0f} s of the node's processor time: {counts}")
         self.node.stop()
         return facts
 
     def start(self):
         """Returns a client of the administrator, when the node is idle."""
-        with program(self.binary):
+        with use_binary(self.binary):
             self.node.start()
         admin = self.log_in("admin")
         wait_idle(self.node)
         return admin
 
     def log_in(self, user):
-        client = log_in(self.node, user, checked=False)
+        client = log_in(self.node, user, validate=False)
         client.close()  # the next connection has the longer timeout
         client.timeout = 600
         return client

@@ -8,15 +8,15 @@ import socket
 import ssl
 import urllib.parse
 
-from harness.client import config
+from harness.client import config_path
 from harness.nacos_grpc import NacosGrpc
-from harness.raw import Raw, request
+from harness.raw import RawConnection, request
 
-KEY = "dev/shop/default/application.properties"
+ADDRESS = "dev/shop/default/application.properties"
 NACOS_NAME = {"tenant": "dev", "group": "shop", "dataId": "application.properties"}
 
 
-class Refused(Exception):
+class RequestError(Exception):
     pass
 
 
@@ -25,11 +25,11 @@ def content(number):
     return f"n=v{number:08}\npadding={'x' * 235}\n"
 
 
-def number_in(text):
+def parse_number(text):
     return int(re.search(r'\bn(?:=|":")v(\d+)', text)[1])
 
 
-def tls_for(node, protocol):
+def node_tls_context(node, protocol):
     return tls_context(protocol) if node.settings.get("server_tls_certificate_file") else None
 
 
@@ -43,35 +43,39 @@ def tls_context(protocol):
 
 
 class Http:
-    """read() returns the number. watch() asks to be told of a newer one, and returns at once. told() waits for that
+    """read() returns the number. watch() asks to be told of a newer one, and returns at once. wait_for_change() waits for that
     response, which makes `socket` readable, and returns False if the long poll has timed out instead."""
 
     def __init__(self, node, key, name):
-        self.key, self.name, self._connection = key, name, Raw(node, tls_for(node, "http/1.1"), timeout=90)
+        self.access_key, self.name, self._connection = (
+            key,
+            name,
+            RawConnection(node, node_tls_context(node, "http/1.1"), timeout=90),
+        )
         self.socket, self.close = self._connection.socket, self._connection.close
         self.body = None
 
     def _send(self, path, method="GET", body=None, **headers):
-        self._connection.send(request(method, path, self.key, body, X_Config_Instance=self.name, **headers))
+        self._connection.send(request(method, path, self.access_key, body, X_Config_Instance=self.name, **headers))
 
     def _receive(self, expected):
-        status, headers, body = self._connection.answer()
+        status, headers, body = self._connection.read_response()
         if status not in expected:
-            raise Refused(f"{status} {body[:200]}")
+            raise RequestError(f"{status} {body[:200]}")
         return headers, body
 
     def read(self):
         self._send(self.path)
         self.headers, self.body = self._receive([200])
-        return number_in(self.body.decode())
+        return parse_number(self.body.decode())
 
-    def told(self):
-        self._news = self._receive([200, 304])[1]
-        return self._news not in (b"", self.body)
+    def wait_for_change(self):
+        self._update = self._receive([200, 304])[1]
+        return self._update not in (b"", self.body)
 
 
 class Native(Http):
-    path = config(KEY)
+    path = config_path(ADDRESS)
 
     def watch(self):
         self._send(f"{self.path}?after={self.headers['x-config-revision']}&wait=60s")
@@ -87,15 +91,15 @@ class Apollo(Http):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.watch()
-        self.told()
+        self.wait_for_change()
 
     def watch(self):
         followed = json.dumps([{"namespaceName": "application", "notificationId": self._notification}])
         self._send("/apollo/dev/notifications/v2?appId=shop&notifications=" + urllib.parse.quote(followed))
 
-    def told(self):
-        if changed := super().told():
-            self._notification = json.loads(self._news)[0]["notificationId"]
+    def wait_for_change(self):
+        if changed := super().wait_for_change():
+            self._notification = json.loads(self._update)[0]["notificationId"]
         return changed
 
 
@@ -107,7 +111,7 @@ class NacosHttp(Http):
     def watch(self):
         listened = f"application.properties\2shop\2{hashlib.md5(self.body).hexdigest()}\2dev\1"
         self._send(
-            f"/nacos/v1/cs/configs/listener?accessToken={self.key}",
+            f"/nacos/v1/cs/configs/listener?accessToken={self.access_key}",
             "POST",
             urllib.parse.urlencode({"Listening-Configs": listened}).encode(),
             Content_Type="application/x-www-form-urlencoded",
@@ -116,37 +120,37 @@ class NacosHttp(Http):
 
 
 class Consul(Http):
-    path = f"/v1/kv/{KEY}?raw"
+    path = f"/v1/kv/{ADDRESS}?raw"
 
     def watch(self):
         self._send(f"{self.path}&index={self.headers['x-consul-index']}&wait=60s")
 
 
 class Grpc:
-    """Like Http. told() waits for a push, without a time limit."""
+    """Like Http. wait_for_change() waits for a push, without a time limit."""
 
     def __init__(self, node, key, name):
         self.socket = socket.create_connection((node.host, node.settings["protocols_nacos_grpc_port"]))
-        if tls := tls_for(node, "h2"):
+        if tls := node_tls_context(node, "h2"):
             self.socket = tls.wrap_socket(self.socket)
         self._client = NacosGrpc(None, None, key, self.socket, {"labels": {"AppName": name}})
         self.close = self._client.close
 
     def _request(self, kind, body):
-        answer = self._client.request(kind, body)
-        if answer["resultCode"] != 200:
-            raise Refused(answer)
-        return answer
+        response = self._client.request(kind, body)
+        if response["resultCode"] != 200:
+            raise RequestError(response)
+        return response
 
     def read(self):
-        answer = self._request("ConfigQueryRequest", NACOS_NAME)
-        self._md5 = answer["md5"]
-        return number_in(answer["content"])
+        response = self._request("ConfigQueryRequest", NACOS_NAME)
+        self._md5 = response["md5"]
+        return parse_number(response["content"])
 
     def watch(self):
         self._request("ConfigBatchListenRequest", {"configListenContexts": [NACOS_NAME | {"md5": self._md5}]})
 
-    def told(self):
+    def wait_for_change(self):
         return bool(self._client.push())
 
 

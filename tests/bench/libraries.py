@@ -15,17 +15,17 @@ import subprocess
 import threading
 import time
 
-from cluster import started
-from common import Bar, say
+from cluster import start_cluster
+from common import Measurement, log_progress
 from harness import ROOT
 from harness.accounts import make_key
-from harness.conformance.front import Front, error
-from harness.node import DIES_WITH_THE_TEST, environment
+from harness.conformance.front import StubProxy, error
+from harness.node import KILL_WITH_PARENT, environment
 from harness.public_clients import python, run
 
 SOURCE = ROOT / "tests/bench/library_clients"
 CONFIG = "prod/shop/default/application.properties"
-RIVALS = {"Go": "agollo", "Python": "apollo-client-python"}
+BASELINES = {"Go": "agollo", "Python": "apollo-client-python"}
 # Seconds. They also fall evenly on the 2 s for which apollo-client-python pauses.
 OUTAGES = [40 + 4.25 * (3.5 - number) for number in range(8)]
 
@@ -36,7 +36,7 @@ class Instance:
         self._lines, self._log = queue.SimpleQueue(), home / "log"
         with open(self._log, "w") as log:
             self._process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *command, url, key],
+                [*KILL_WITH_PARENT, *command, url, key],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
@@ -51,7 +51,7 @@ class Instance:
             self._lines.put(line.split())
         self._lines.put(None)
 
-    def number_after(self, word):
+    def wait_for_number(self, word):
         """Waits for a line that begins with this word."""
         while line := self._lines.get(timeout=120):
             if line[0] == word:
@@ -60,102 +60,113 @@ class Instance:
 
     def seconds_to_read(self):
         print(file=self._process.stdin, flush=True)
-        return self.number_after("read")
+        return self.wait_for_number("read")
 
     def close(self):
         self._process.kill()
         self._process.wait()
 
 
-def build(folder):
+def build(directory):
     """{library: its command}"""
-    run("go", "build", "-buildvcs=false", "-o", f"{folder}/", "./ours", "./agollo", cwd=SOURCE)
-    client = [python(folder, "apollo-client-python==0.2.5", ROOT / "clients/python"), SOURCE / "client.py"]
+    run("go", "build", "-buildvcs=false", "-o", f"{directory}/", "./ours", "./agollo", cwd=SOURCE)
+    client = [python(directory, "apollo-client-python==0.2.5", ROOT / "clients/python"), SOURCE / "client.py"]
     return {
-        "Go": [folder / "ours"],
-        "agollo": [folder / "agollo"],
+        "Go": [directory / "ours"],
+        "agollo": [directory / "agollo"],
         "Python": [*client, "ours"],
         "apollo-client-python": [*client, "apollo"],
     }
 
 
-def bars(what, seconds, most, unit="ms"):
+def compare_medians(description, seconds, maximum, unit="ms"):
     """Compares the medians of {library: seconds}."""
 
-    def shown(library):
-        figures = [each * {"ms": 1e3, "ns": 1e9}[unit] for each in seconds[library]]
+    def format_times(library):
+        figures = [duration * {"ms": 1e3, "ns": 1e9}[unit] for duration in seconds[library]]
         return f"{statistics.median(figures):,.1f} {unit} ({min(figures):,.1f} to {max(figures):,.1f})"
 
-    for ours, theirs in RIVALS.items():
+    for ours, theirs in BASELINES.items():
         figure = statistics.median(seconds[ours]) / statistics.median(seconds[theirs])
-        yield Bar(f"{what}: {ours}, against {theirs}", shown(ours), shown(theirs), figure, most=most, unit="×")
+        yield Measurement(
+            f"{description}: {ours}, against {theirs}",
+            format_times(ours),
+            format_times(theirs),
+            figure,
+            maximum=maximum,
+            unit="×",
+        )
 
 
-def measure_libraries(folder, options):
+def measure_libraries(directory, options):
     def start(urls, greeting):
         """{library: an instance for each of urls()}"""
         fleet = {}
         for library, command in commands.items():
             fleet[library] = []
             for url in urls():
-                home = folder / f"{library}-{greeting}-{len(fleet[library])}"
+                home = directory / f"{library}-{greeting}-{len(fleet[library])}"
                 fleet[library].append(instances.enter_context(contextlib.closing(Instance(command, home, url, key))))
-                fleet[library][-1].number_after(greeting)
+                fleet[library][-1].wait_for_number(greeting)
         return fleet
 
     def delays(fleet, greeting, since):
-        return {library: [each.number_after(greeting) - since for each in fleet[library]] for library in fleet}
+        return {
+            library: [instance.wait_for_number(greeting) - since for instance in fleet[library]] for library in fleet
+        }
 
     def publish(greeting):
-        began = time.time()
+        started_at = time.time()
         admin.publish(CONFIG, f"greeting={greeting}\n")
-        return began
+        return started_at
 
-    def joined(rounds):
-        return {library: [each for one in rounds for each in one[library]] for library in commands}
+    def merge_rounds(rounds):
+        return {library: [entry for item in rounds for entry in item[library]] for library in commands}
 
-    def new_fronts():
-        fronts.append([servers.enter_context(contextlib.closing(Front(group[n % 3 + 1]))) for n in range(len(OUTAGES))])
-        return [front.url for front in fronts[-1]]
+    def start_proxies():
+        stub_proxies.append(
+            [servers.enter_context(contextlib.closing(StubProxy(cluster[n % 3 + 1]))) for n in range(len(OUTAGES))]
+        )
+        return [stub_proxy.url for stub_proxy in stub_proxies[-1]]
 
-    folder.mkdir(parents=True)
-    commands, fronts = build(folder), []
+    directory.mkdir(parents=True)
+    commands, stub_proxies = build(directory), []
     with contextlib.ExitStack() as servers:
-        group = servers.enter_context(contextlib.closing(started(folder / "nodes")))
-        admin = group.client(group.wait_leader())
+        cluster = servers.enter_context(contextlib.closing(start_cluster(directory / "nodes")))
+        admin = cluster.client(cluster.wait_leader())
         key = make_key(admin, "shop", environment="prod")["key"]
 
         publish("first")
         with contextlib.ExitStack() as instances:
-            fleet, quiet, soon = start(lambda: [node.url for node in group], "first"), [], []
+            fleet, quiet, soon = start(lambda: [node.url for node in cluster], "first"), [], []
             for number in range(3 * options.rounds):
                 time.sleep(5)
-                began = publish(f"quiet-{number}")
-                quiet.append(delays(fleet, f"quiet-{number}", began))
-                time.sleep(max(0, began + 1 - time.time()))
+                started_at = publish(f"quiet-{number}")
+                quiet.append(delays(fleet, f"quiet-{number}", started_at))
+                time.sleep(max(0, started_at + 1 - time.time()))
                 soon.append(delays(fleet, f"soon-{number}", publish(f"soon-{number}")))
-            reads = {library: [each.seconds_to_read() for each in fleet[library]] for library in fleet}
+            reads = {library: [instance.seconds_to_read() for instance in fleet[library]] for library in fleet}
 
         publish("before")
         with contextlib.ExitStack() as instances:
-            fleet = start(new_fronts, "before")
-            say(f"  errors for {OUTAGES[0]:.0f} s")
+            fleet = start(start_proxies, "before")
+            log_progress(f"  errors for {OUTAGES[0]:.0f} s")
             end = time.time() + 5 + OUTAGES[0]
-            for seconds, *together in zip(OUTAGES, *fronts):
+            for seconds, *together in zip(OUTAGES, *stub_proxies):
                 time.sleep(max(0, end - seconds - time.time()))
-                for front in together:
-                    front.answer(error(503))
+                for stub_proxy in together:
+                    stub_proxy.respond_with(error(503))
             publish("after")
             time.sleep(max(0, end - time.time()))
-            for front in (front for each in fronts for front in each):
-                front.forward()
+            for stub_proxy in (stub_proxy for proxies in stub_proxies for stub_proxy in proxies):
+                stub_proxy.forward()
             recovered = delays(fleet, "after", end)
 
     return [
-        *bars("from a publish to the program, after a quiet time", joined(quiet), most=0.1),
-        *bars("from a publish to the program, 1 s after another", joined(soon), most=0.1),
-        *bars("from the end of 40 s of errors to the program", recovered, most=0.1),
-        *bars("reading a value", reads, most=1, unit="ns"),
+        *compare_medians("from a publish to the program, after a quiet time", merge_rounds(quiet), maximum=0.1),
+        *compare_medians("from a publish to the program, 1 s after another", merge_rounds(soon), maximum=0.1),
+        *compare_medians("from the end of 40 s of errors to the program", recovered, maximum=0.1),
+        *compare_medians("reading a value", reads, maximum=1, unit="ns"),
     ]
 
 

@@ -7,49 +7,57 @@ import shutil
 import statistics
 import subprocess
 
-from common import BUILD, Bar, Process, Processes, per_second, ratio, say
+from common import BUILD, Measurement, Process, ProcessGroup, format_rate, log_progress, ratio
 from harness import ROOT
 from harness.client import log_in
 from harness.node import Node, free_port
 
 VERSION = "0.8.8"
 LISTENERS, MANY = 1_500, 10_000
-OTHER = pathlib.Path(
+RNACOS_BINARY = pathlib.Path(
     os.environ.get("CONFIG_CENTER_RNACOS") or shutil.which("rnacos") or ROOT / f"build/rnacos-{VERSION}/bin/rnacos"
 )
 
 
-def rnacos(folder):
+def rnacos(directory):
     """Runs r-nacos on one node, without login. Compiles it the first time, which takes long."""
-    if not OTHER.exists():
-        say(f"  compiling r-nacos {VERSION}")
+    if not RNACOS_BINARY.exists():
+        log_progress(f"  compiling r-nacos {VERSION}")
         subprocess.run(
-            ["cargo", "install", "--quiet", "--locked", f"rnacos@{VERSION}", "--root", str(OTHER.parent.parent)],
+            [
+                "cargo",
+                "install",
+                "--quiet",
+                "--locked",
+                f"rnacos@{VERSION}",
+                "--root",
+                str(RNACOS_BINARY.parent.parent),
+            ],
             check=True,
             env={**os.environ, "CARGO_PROFILE_RELEASE_LTO": "off", "CARGO_PROFILE_RELEASE_OPT_LEVEL": "2"},
         )
     port, grpc, console = free_port(), free_port(), free_port()
-    folder.mkdir(parents=True)
-    (folder / "settings").write_text(
+    directory.mkdir(parents=True)
+    (directory / "settings").write_text(
         f"RNACOS_HTTP_PORT={port}\nRNACOS_GRPC_PORT={grpc}\nRNACOS_HTTP_CONSOLE_PORT={console}\n"
-        f"RNACOS_DATA_DIR={folder}/data\nRNACOS_ENABLE_OPEN_API_AUTH=false\nRUST_LOG=warn\n"
+        f"RNACOS_DATA_DIR={directory}/data\nRNACOS_ENABLE_OPEN_API_AUTH=false\nRUST_LOG=warn\n"
     )
     server = Process(
-        [str(OTHER), "-e", str(folder / "settings")], folder, f"http://127.0.0.1:{port}/health"
+        [str(RNACOS_BINARY), "-e", str(directory / "settings")], directory, f"http://127.0.0.1:{port}/health"
     ).wait_ready()
-    processes = Processes([server])
+    processes = ProcessGroup([server])
     processes.target, processes.pid = f"127.0.0.1:{grpc}", server.process.pid
     return processes
 
 
-class Ours:
+class NacosNode:
     """A node with the gRPC of Nacos' clients, and a login for them."""
 
-    def __init__(self, folder):
+    def __init__(self, directory):
         port = free_port()
-        self.node = Node(folder, protocols_nacos="true", protocols_nacos_grpc_port=port).start()
+        self.node = Node(directory, protocols_nacos="true", protocols_nacos_grpc_port=port).start()
         self.target, self.pid = f"127.0.0.1:{port}", self.node.process.pid
-        self.token = log_in(self.node, checked=False).token
+        self.token = log_in(self.node, validate=False).token
 
     def __enter__(self):
         return self
@@ -60,7 +68,7 @@ class Ours:
 
 def load(server, operation, *arguments):
     token = ["--token", server.token] if hasattr(server, "token") else []
-    done = subprocess.run(
+    result = subprocess.run(
         [
             str(BUILD / "tests/bench/nacos_load"),
             "--target",
@@ -73,82 +81,82 @@ def load(server, operation, *arguments):
         capture_output=True,
         text=True,
     )
-    assert done.returncode == 0, done.stderr
-    return json.loads(done.stdout)
+    assert result.returncode == 0, result.stderr
+    return json.loads(result.stdout)
 
 
-def measure_listeners(folder, options):
-    told = {}
-    for name, server in (("ours", Ours), ("theirs", rnacos)):
-        with server(folder / f"listeners-{name}") as running:
-            told[name] = load(
+def measure_listeners(directory, options):
+    reported = {}
+    for name, server in (("ours", NacosNode), ("theirs", rnacos)):
+        with server(directory / f"listeners-{name}") as running:
+            reported[name] = load(
                 running, "listen", "--clients", LISTENERS, "--rounds", options.rounds + 2, "--server-pid", running.pid
             )
-            say(f"  {LISTENERS:,} listeners, {name}: {told[name]}")
-    with Ours(folder / "many") as running:
+            log_progress(f"  {LISTENERS:,} listeners, {name}: {reported[name]}")
+    with NacosNode(directory / "many") as running:
         many = load(running, "listen", "--clients", MANY, "--rounds", options.rounds + 2, "--server-pid", running.pid)
-        say(f"  {MANY:,} listeners: {many}")
-    with Ours(folder / "large") as running:
+        log_progress(f"  {MANY:,} listeners: {many}")
+    with NacosNode(directory / "large") as running:
         large = load(
             running, "listen", "--clients", LISTENERS, "--rounds", 1, "--size", 40_000, "--server-pid", running.pid
         )
-    each = [told[name]["bytes_each"] / 1024 for name in ("ours", "theirs")]
-    last = [statistics.median(told[name]["last_told_ms"]) for name in ("ours", "theirs")]
+    kib_per_client = [reported[name]["bytes_each"] / 1024 for name in ("ours", "theirs")]
+    last = [statistics.median(reported[name]["last_told_ms"]) for name in ("ours", "theirs")]
     return [
-        Bar(
+        Measurement(
             f"{LISTENERS:,} gRPC clients of Nacos listen: anonymous memory of each, against r-nacos",
-            f"{each[0]:.1f} KiB",
-            f"{each[1]:.1f} KiB",
-            each[0] / each[1],
-            most=0.75,
+            f"{kib_per_client[0]:.1f} KiB",
+            f"{kib_per_client[1]:.1f} KiB",
+            kib_per_client[0] / kib_per_client[1],
+            maximum=0.75,
             unit="×",
         ),
-        Bar(
+        Measurement(
             f"{LISTENERS:,} gRPC clients of Nacos: anonymous memory of each, after a change of a 40 kB config",
             "",
             "",
             large["bytes_each_after_publishes"] / 1000,
-            most=31,
+            maximum=31,
             unit="kB",
         ),
-        Bar(
+        Measurement(
             f"{LISTENERS:,} gRPC clients of Nacos: last one told of a publish, against r-nacos",
             f"{last[0]:.0f} ms",
             f"{last[1]:.0f} ms",
             last[0] / last[1],
-            most=0.33,
+            maximum=0.33,
             unit="×",
         ),
-        Bar(
+        Measurement(
             f"{MANY:,} gRPC clients of Nacos: last one told of a publish",
             f"{many['bytes_each'] / 1024:.1f} KiB each",
             "",
             statistics.median(many["last_told_ms"]) / 1000,
-            most=0.5,
+            maximum=0.5,
             unit="s",
         ),
     ]
 
 
-def measure_rates(folder, options):
+def measure_rates(directory, options):
     rates = {(operation, name): [] for operation in ("publish", "query") for name in ("ours", "theirs")}
-    with Ours(folder / "rates-ours") as ours, rnacos(folder / "rates-theirs") as theirs:
+    with NacosNode(directory / "rates-ours") as ours, rnacos(directory / "rates-theirs") as theirs:
         for _ in range(options.rounds):
             for (operation, name), seen in rates.items():
                 seen.append(
                     load(ours if name == "ours" else theirs, operation, "--seconds", options.seconds)["per_second"]
                 )
-                say(f"  {operation}, {name}: {seen[-1]:,.0f}/s")
+                log_progress(f"  {operation}, {name}: {seen[-1]:,.0f}/s")
     return [
-        Bar(
-            f"{what} by gRPC as Nacos' clients do, 64 of them, against r-nacos",
-            per_second(rates[operation, "ours"]),
-            per_second(rates[operation, "theirs"]),
+        Measurement(
+            f"{description} by gRPC as Nacos' clients do, 64 of them, against r-nacos",
+            format_rate(rates[operation, "ours"]),
+            format_rate(rates[operation, "theirs"]),
             ratio(rates[operation, "ours"], rates[operation, "theirs"]),
-            least=least,
+            minimum=minimum,
             unit="×",
         )
-        for operation, what, least in (("publish", "publish", 2), ("query", "read", 1.5))
+        for operation, description, minimum in (("publish", "publish", 2), ("query", "read", 1.5))
     ]
 
 

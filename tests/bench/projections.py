@@ -5,8 +5,8 @@ import statistics
 import threading
 import time
 
-from cluster import publish_through_all, started
-from common import CLIENTS, CONTENT, Bar, per_second, ratio, say
+from cluster import publish_through_all, start_cluster
+from common import CLIENTS, CONTENT, Measurement, format_rate, log_progress, ratio
 from harness.node import wait_until
 from harness.postgres import Postgres
 from harness.redis_servers import Redis
@@ -34,34 +34,37 @@ class Servers:
         return {**self.postgres.settings(), **self.redis.settings()}
 
 
-def projected(group):
+def wait_for_projections(cluster):
     """Waits until the archive and the edge copy are up to date."""
     for path in ("/v1/archive", "/v1/edge"):
         wait_until(
-            lambda: group.client(1).get(path, expect=200).json()["lag_revisions"] == 0, f"{path} has everything", 120
+            lambda: cluster.client(1).get(path, expect=200).json()["lag_revisions"] == 0, f"{path} has everything", 120
         )
 
 
-def measure_publishes(folder, options):
+def measure_publishes(directory, options):
     with Servers() as servers:
-        with_both, without = started(folder / "with", **servers.settings()), started(folder / "without")
+        with_both, without = (
+            start_cluster(directory / "with", **servers.settings()),
+            start_cluster(directory / "without"),
+        )
         ours, theirs = [], []
         sides = [(ours, with_both), (theirs, without)]
         for _ in range(options.rounds + 2):  # with five processes more on two cores they differ more than others
-            for rates, group in sides:
-                rates.append(publish_through_all(group, options.seconds))
-                projected(with_both)  # outside of the measured rounds
+            for rates, cluster in sides:
+                rates.append(publish_through_all(cluster, options.seconds))
+                wait_for_projections(with_both)  # outside of the measured rounds
             sides.reverse()
-            say(f"  publishes: {ours[-1]:,.0f}/s, without {theirs[-1]:,.0f}/s")
+            log_progress(f"  publishes: {ours[-1]:,.0f}/s, without {theirs[-1]:,.0f}/s")
         with_both.stop()
         without.stop()
     return [
-        Bar(
+        Measurement(
             f"three nodes: publish, {CLIENTS} clients over all of them, with archive and edge copy, against without",
-            per_second(ours),
-            per_second(theirs),
+            format_rate(ours),
+            format_rate(theirs),
             ratio(ours, theirs),
-            least=0.9,
+            minimum=0.9,
             unit="×",
         )
     ]
@@ -70,23 +73,23 @@ def measure_publishes(folder, options):
 class Load:
     """Publishes at this rate over all nodes, and records the time of each response."""
 
-    def __init__(self, group):
+    def __init__(self, cluster):
         self._stopping, self.acknowledged, self.failures = threading.Event(), [], []
-        numbers = list(group.nodes)
+        numbers = list(cluster.nodes)
         self._threads = [
-            threading.Thread(target=self._write, args=(group.client(numbers[i % len(numbers)]), i))
+            threading.Thread(target=self._write, args=(cluster.client(numbers[i % len(numbers)]), i))
             for i in range(WRITERS)
         ]
         for thread in self._threads:
             thread.start()
 
     def _write(self, client, number):
-        begun, count = time.monotonic(), 0
+        started, count = time.monotonic(), 0
         try:
             while not self._stopping.is_set():
-                time.sleep(max(0, begun + count * WRITERS / RATE - time.monotonic()))
-                key = f"dev/bench/writer{number}/{count % 100}.txt"
-                revision = client.publish(key, b"%06d " % count + CONTENT[7:])["revision"]
+                time.sleep(max(0, started + count * WRITERS / RATE - time.monotonic()))
+                address = f"dev/bench/writer{number}/{count % 100}.txt"
+                revision = client.publish(address, b"%06d " % count + CONTENT[7:])["revision"]
                 self.acknowledged.append((revision, time.monotonic()))
                 count += 1
         except Exception as failure:
@@ -100,17 +103,17 @@ class Load:
         return sorted(self.acknowledged)
 
 
-class Seen:
+class RevisionPoller:
     """Polls the server for its latest revision, and records when each one appeared."""
 
-    def __init__(self, ask):
-        self._ask, self._stopping, self.samples = ask, threading.Event(), []
-        self._thread = threading.Thread(target=self._look)
+    def __init__(self, fetch):
+        self._request, self._stopping, self.samples = fetch, threading.Event(), []
+        self._thread = threading.Thread(target=self._poll)
         self._thread.start()
 
-    def _look(self):
+    def _poll(self):
         while not self._stopping.is_set():
-            revision = self._ask()
+            revision = self._request()
             self.samples.append((revision, time.monotonic()))
             time.sleep(0.02)
 
@@ -119,9 +122,9 @@ class Seen:
         revisions = [revision for revision, _ in self.samples]
         found = []
         for revision, when in acknowledged:
-            at = bisect.bisect_left(revisions, revision)
-            if at < len(revisions):
-                found.append(max(0.0, self.samples[at][1] - when))
+            offset = bisect.bisect_left(revisions, revision)
+            if offset < len(revisions):
+                found.append(max(0.0, self.samples[offset][1] - when))
         return found
 
     def stop(self):
@@ -138,105 +141,105 @@ def edge_revision(redis):
     return lambda: int(client.hget("config-center:position", "revision") or 0)
 
 
-def measure_lag(folder, options):
+def measure_lag(directory, options):
     with Servers() as servers:
-        group = started(folder / "lag", **servers.settings())
-        projected(group)
-        seen = [Seen(archive_revision(servers.postgres)), Seen(edge_revision(servers.redis))]
-        load = Load(group)
+        cluster = start_cluster(directory / "lag", **servers.settings())
+        wait_for_projections(cluster)
+        seen = [RevisionPoller(archive_revision(servers.postgres)), RevisionPoller(edge_revision(servers.redis))]
+        load = Load(cluster)
         time.sleep(options.seconds * 3)
         acknowledged = load.stop()
-        projected(group)
+        wait_for_projections(cluster)
         time.sleep(0.5)
-        for each in seen:
-            each.stop()
-        group.stop()
+        for item in seen:
+            item.stop()
+        cluster.stop()
     rate = len(acknowledged) / (options.seconds * 3)
-    bars = []
-    for what, each in zip(("archive", "edge copy"), seen):
-        lags = each.lags(acknowledged)
+    measurements = []
+    for description, item in zip(("archive", "edge copy"), seen):
+        lags = item.lags(acknowledged)
         assert len(lags) == len(acknowledged), "some were never seen"
-        say(
-            f"  lag of the {what}: {statistics.median(lags):.3f} s, at most {max(lags):.3f} s, at {rate:,.0f} publishes/s"
+        log_progress(
+            f"  lag of the {description}: {statistics.median(lags):.3f} s, at most {max(lags):.3f} s, at {rate:,.0f} publishes/s"
         )
-        bars.append(
-            Bar(
-                f"lag of the {what}, median, at {RATE:,} publishes a second",
+        measurements.append(
+            Measurement(
+                f"lag of the {description}, median, at {RATE:,} publishes a second",
                 f"at most {max(lags):.2f} s, {rate:,.0f}/s",
                 "",
                 statistics.median(lags),
-                most=1,
+                maximum=1,
                 unit="s",
             )
         )
-    return bars
+    return measurements
 
 
-def measure_following(folder, options):
+def measure_following(directory, options):
     """Uses few clients, so that the archive can keep up with the publishes."""
     with Servers() as servers:
-        group = started(folder / "following", **servers.settings())
-        projected(group)
-        clients, rate = 3, publish_through_all(group, 1, 3)
-        while (more := publish_through_all(group, 1, clients + 3)) < FOLLOWED and clients < CLIENTS:
-            clients, rate = clients + 3, more
-        projected(group)
-        rate = publish_through_all(group, options.seconds * 3, clients)
-        began, newest, took = time.monotonic(), group.newest(), {}
-        asked = {"archive": archive_revision(servers.postgres), "edge copy": edge_revision(servers.redis)}
+        cluster = start_cluster(directory / "following", **servers.settings())
+        wait_for_projections(cluster)
+        clients, rate = 3, publish_through_all(cluster, 1, 3)
+        while (extra := publish_through_all(cluster, 1, clients + 3)) < FOLLOWED and clients < CLIENTS:
+            clients, rate = clients + 3, extra
+        wait_for_projections(cluster)
+        rate = publish_through_all(cluster, options.seconds * 3, clients)
+        started_at, latest, elapsed = time.monotonic(), cluster.latest_revision(), {}
+        requested = {"archive": archive_revision(servers.postgres), "edge copy": edge_revision(servers.redis)}
 
-        def have_everything():
-            for what, ask in asked.items():
-                if what not in took and ask() >= newest:
-                    took[what] = time.monotonic() - began
-            return len(took) == len(asked)
+        def are_caught_up():
+            for description, fetch in requested.items():
+                if description not in elapsed and fetch() >= latest:
+                    elapsed[description] = time.monotonic() - started_at
+            return len(elapsed) == len(requested)
 
-        wait_until(have_everything, "both have everything", 120)
-        group.stop()
-    say(
+        wait_until(are_caught_up, "both have everything", 120)
+        cluster.stop()
+    log_progress(
         f"  followed {rate:,.0f} publishes/s; after the last "
-        + ", ".join(f"the {what} had everything in {s:.2f} s" for what, s in took.items())
+        + ", ".join(f"the {description} had everything in {s:.2f} s" for description, s in elapsed.items())
     )
     return [
-        Bar(
-            f"after {options.seconds * 3} s of as many publishes as come to less than {FOLLOWED:,} a second, the {what} has everything in",
+        Measurement(
+            f"after {options.seconds * 3} s of as many publishes as come to less than {FOLLOWED:,} a second, the {description} has everything in",
             f"{rate:,.0f}/s of {clients} clients",
             "",
             seconds,
-            most=1,
+            maximum=1,
             unit="s",
         )
-        for what, seconds in took.items()
+        for description, seconds in elapsed.items()
     ]
 
 
-def measure_catching_up(folder, options):
+def measure_catching_up(directory, options):
     away = 10 if options.quick else 60
     with Servers(proxied=True) as servers:
-        group = started(folder / "away", **servers.settings())
-        projected(group)
-        load = Load(group)
+        cluster = start_cluster(directory / "away", **servers.settings())
+        wait_for_projections(cluster)
+        load = Load(cluster)
         time.sleep(2)
         servers.postgres.primary.cut()
         time.sleep(away)
         missing = len(load.acknowledged)
         servers.postgres.primary.heal()
-        began = time.monotonic()
-        newest = load.acknowledged[-1][0]
-        ask = archive_revision(servers.postgres)
-        missing -= ask()
-        wait_until(lambda: ask() >= newest, "the archive has caught up", 300)
-        took = time.monotonic() - began
+        started_at = time.monotonic()
+        latest = load.acknowledged[-1][0]
+        fetch = archive_revision(servers.postgres)
+        missing -= fetch()
+        wait_until(lambda: fetch() >= latest, "the archive has caught up", 300)
+        elapsed = time.monotonic() - started_at
         load.stop()
-        group.stop()
-    say(f"  caught up {took:.2f} s after {away} s without the database")
+        cluster.stop()
+    log_progress(f"  caught up {elapsed:.2f} s after {away} s without the database")
     return [
-        Bar(
+        Measurement(
             f"after {away} s without the database under {RATE:,} publishes a second, caught up in",
             f"{missing:,} releases missing",
             "",
-            took,
-            most=30,
+            elapsed,
+            maximum=30,
             unit="s",
         )
     ]

@@ -11,8 +11,8 @@ import json
 import random
 import subprocess
 
-from common import Bar, build_go, processor_seconds, program, say
-from harness.authority import Authority
+from common import Measurement, build_go, cpu_seconds, log_progress, use_binary
+from harness.authority import CertificateAuthority
 from harness.client import log_in
 from harness.node import ADMIN_PASSWORD
 from worst_minute import fill_shop, start_with_nacos
@@ -20,12 +20,12 @@ from worst_minute import fill_shop, start_with_nacos
 CLIENTS = 15_000
 
 
-def reconnect(folder, load, clients, with_logins):
+def reconnect(directory, load, clients, with_logins):
     """The report of the load, with the processor seconds of the node as "processor"."""
-    node = start_with_nacos(folder)
-    _, headers = fill_shop(log_in(node, checked=False), random.Random(1))["Spring, one file"]
+    node = start_with_nacos(directory)
+    _, headers = fill_shop(log_in(node, validate=False), random.Random(1))["Spring, one file"]
     key = headers["X-Config-Token"]
-    certificate, private_key = Authority(folder / "authority").issue("127.0.0.1")
+    certificate, private_key = CertificateAuthority(directory / "authority").issue("127.0.0.1")
     node.restart(server_tls_certificate_file=certificate, server_tls_key_file=private_key)
     grpc_port = node.settings["protocols_nacos_grpc_port"]
     command = [
@@ -37,31 +37,40 @@ def reconnect(folder, load, clients, with_logins):
     ]
     if with_logins:
         command += ["-user=admin", f"-password={ADMIN_PASSWORD}"]
-    before = processor_seconds(node.process.pid)
+    before = cpu_seconds(node.process.pid)
     report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
-    report["processor"] = processor_seconds(node.process.pid) - before
+    report["processor"] = cpu_seconds(node.process.pid) - before
     node.stop()
-    say(f"  {folder.name}: {report}")
+    log_progress(f"  {directory.name}: {report}")
     return report
 
 
-def shown(report):
-    more = "> " if report["unfinished"] else ""
-    return f"{more}{report['seconds']:.1f} s; node's processor {report['processor']:.1f} s"
+def format_report(report):
+    extra = "> " if report["unfinished"] else ""
+    return f"{extra}{report['seconds']:.1f} s; node's processor {report['processor']:.1f} s"
 
 
-def measure_reconnect(folder, options):
+def measure_reconnect(directory, options):
     """With options.against, also the time against that program."""
-    load, clients, bars = build_go("reconnect_load", folder), 2_000 if options.quick else CLIENTS, []
-    for with_logins, name, how in ((True, "logins", "those of Nacos log in"), (False, "tokens", "all have a token")):
-        what = f"{clients:,} clients of all protocols reconnect over TLS, {how}"
-        ours = reconnect(folder / f"reconnect-{name}", load, clients, with_logins)
-        bars.append(Bar(f"{what}: refused", shown(ours), "", ours["refused"], most=0))
+    load, clients, measurements = build_go("reconnect_load", directory), 2_000 if options.quick else CLIENTS, []
+    for with_logins, name, mode in ((True, "logins", "those of Nacos log in"), (False, "tokens", "all have a token")):
+        description = f"{clients:,} clients of all protocols reconnect over TLS, {mode}"
+        ours = reconnect(directory / f"reconnect-{name}", load, clients, with_logins)
+        measurements.append(Measurement(f"{description}: refused", format_report(ours), "", ours["refused"], maximum=0))
         if not options.against:
             continue
-        with program(options.against):
-            theirs = reconnect(folder / f"reconnect-{name}-before", load, clients, with_logins)
-        bars[-1].before = theirs["refused"]
-        what += ": until the last has its configs, against the other build"
-        bars.append(Bar(what, shown(ours), shown(theirs), ours["seconds"] / theirs["seconds"], most=0.5, unit="×"))
-    return bars
+        with use_binary(options.against):
+            theirs = reconnect(directory / f"reconnect-{name}-before", load, clients, with_logins)
+        measurements[-1].before = theirs["refused"]
+        description += ": until the last has its configs, against the other build"
+        measurements.append(
+            Measurement(
+                description,
+                format_report(ours),
+                format_report(theirs),
+                ours["seconds"] / theirs["seconds"],
+                maximum=0.5,
+                unit="×",
+            )
+        )
+    return measurements

@@ -13,86 +13,104 @@ import threading
 import time
 import zipfile
 
-from cluster import ELECTION, others, started
-from common import CONTENT, Bar, say
-from harness.client import config
-from harness.node import DIES_WITH_THE_TEST, wait_until
+from cluster import ELECTION_SECONDS, other_nodes, start_cluster
+from common import CONTENT, Measurement, log_progress
+from harness.client import config_path
+from harness.node import KILL_WITH_PARENT, wait_until
 
-KEY = "dev/bench/default/measured.txt"
+ADDRESS = "dev/bench/default/measured.txt"
 _numbers = itertools.count()
 
 
-def try_publish(client, key=KEY):
+def try_publish(client, key=ADDRESS):
     """Whether new content was acknowledged."""
     try:
-        return client.put(config(key), b"%06d " % next(_numbers) + CONTENT[7:]).status in (200, 201)
+        return client.put(config_path(key), b"%06d " % next(_numbers) + CONTENT[7:]).status in (200, 201)
     except (OSError, http.client.HTTPException):
         return False
 
 
 @contextlib.contextmanager
-def under_load(folder, **settings):
+def under_load(directory, **settings):
     """A cluster. Each of its nodes gets up to 20 publishes and 100 reads a second, which may fail."""
-    group, stopping = started(folder, server_timeout="30s", **settings), threading.Event()
+    cluster, stopping = start_cluster(directory, server_timeout="30s", **settings), threading.Event()
 
     def publish(number):
-        client = group.client(number)
+        client = cluster.client(number)
         while not stopping.wait(0.05):
             try_publish(client, f"dev/bench/default/load{number}.txt")
 
     def read(number):
-        client = group.client(number)
+        client = cluster.client(number)
         while not stopping.wait(0.01):
             with contextlib.suppress(OSError, http.client.HTTPException):
-                client.get(config(KEY))
+                client.get(config_path(ADDRESS))
 
-    threads = [threading.Thread(target=load, args=(number,)) for load in (publish, read) for number in group.nodes]
+    threads = [threading.Thread(target=load, args=(number,)) for load in (publish, read) for number in cluster.nodes]
     try:
-        assert try_publish(group.client(1))
+        assert try_publish(cluster.client(1))
         for thread in threads:
             thread.start()
         time.sleep(2)  # the nodes learn each other's speed
-        yield group
+        yield cluster
     finally:
         stopping.set()
-        group.close()
+        cluster.close()
         for thread in threads:
             if thread.is_alive():
                 thread.join()
 
 
-def measure_hung_disk(folder, options):
-    took = []
+def measure_hung_disk(directory, options):
+    elapsed = []
     for number in range(options.rounds):
-        with under_load(folder / f"hung{number}", faulty_disks=True) as group:
-            leader = group.wait_leader()
-            client = group.client(others(group, leader)[0])
-            began = time.monotonic()
-            group[leader].faulty_disk.hang()
-            while not try_publish(client) and time.monotonic() - began < 60:
+        with under_load(directory / f"hung{number}", faulty_disks=True) as cluster:
+            leader = cluster.wait_leader()
+            client = cluster.client(other_nodes(cluster, leader)[0])
+            started_at = time.monotonic()
+            cluster[leader].faulty_disk.hang()
+            while not try_publish(client) and time.monotonic() - started_at < 60:
                 time.sleep(0.01)
-            took.append(time.monotonic() - began)
-            say(f"  a publish succeeded after {took[-1]:.2f} s")
-    what = f"the leader's disk hangs: time until a publish succeeds, longest of {options.rounds}"
-    return [Bar(what, f"{min(took):.2f} to {max(took):.2f} s", "", max(took), most=3 * ELECTION, unit="s")]
+            elapsed.append(time.monotonic() - started_at)
+            log_progress(f"  a publish succeeded after {elapsed[-1]:.2f} s")
+    description = f"the leader's disk hangs: time until a publish succeeds, longest of {options.rounds}"
+    return [
+        Measurement(
+            description,
+            f"{min(elapsed):.2f} to {max(elapsed):.2f} s",
+            "",
+            max(elapsed),
+            maximum=3 * ELECTION_SECONDS,
+            unit="s",
+        )
+    ]
 
 
-def measure_slow_disk(folder, options):
-    with under_load(folder / "slow", faulty_disks=True) as group:
-        leader = group.wait_leader()
-        group[leader].faulty_disk.sync_takes(500)
+def measure_slow_disk(directory, options):
+    with under_load(directory / "slow", faulty_disks=True) as cluster:
+        leader = cluster.wait_leader()
+        cluster[leader].faulty_disk.set_sync_delay(500)
         time.sleep(10)
-        took = []
-        for client in [group.client(number) for number in others(group, leader)] * 10:
-            began = time.monotonic()
+        elapsed = []
+        for client in [cluster.client(number) for number in other_nodes(cluster, leader)] * 10:
+            started_at = time.monotonic()
             assert try_publish(client)
-            took.append(time.monotonic() - began)
-    what = "its syncs take 0.5 s: time of a publish at the other nodes ten seconds later, median of 20"
+            elapsed.append(time.monotonic() - started_at)
+    description = "its syncs take 0.5 s: time of a publish at the other nodes ten seconds later, median of 20"
     # A tenth of the time with such a leader.
-    return [Bar(what, f"{min(took):.3f} to {max(took):.3f} s", "", statistics.median(took), most=0.11, unit="s")]
+    return [
+        Measurement(
+            description,
+            f"{min(elapsed):.3f} to {max(elapsed):.3f} s",
+            "",
+            statistics.median(elapsed),
+            maximum=0.11,
+            unit="s",
+        )
+    ]
 
 
-def zip_of(contents):
+def build_zip(contents):
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:
         for number, content in enumerate(contents):
@@ -100,53 +118,55 @@ def zip_of(contents):
     return out.getvalue()
 
 
-def elections_during(group, what, change):
+def elections_during(cluster, description, change):
     """`change` gets a client of the leader, and returns its response."""
-    client, term = group.client(group.wait_leader()), group.term()
-    began = time.monotonic()
-    answer = change(client)
-    took = time.monotonic() - began
-    group.wait_caught_up()
-    time.sleep(2 * ELECTION)  # an election that the change has caused begins within this time
-    elections = group.term() - term
-    assert answer.status == 200 or elections, answer
-    return [Bar(f"{what}: elections", f"{answer.status} after {took:.1f} s", "", elections, most=0)]
+    client, term = cluster.client(cluster.wait_leader()), cluster.term()
+    started_at = time.monotonic()
+    response = change(client)
+    elapsed = time.monotonic() - started_at
+    cluster.wait_caught_up()
+    time.sleep(2 * ELECTION_SECONDS)  # an election that the change has caused begins within this time
+    elections = cluster.term() - term
+    assert response.status == 200 or elections, response
+    return [
+        Measurement(f"{description}: elections", f"{response.status} after {elapsed:.1f} s", "", elections, maximum=0)
+    ]
 
 
-def measure_import(folder, options):
-    archive = zip_of(base64.b64encode(os.urandom(3 << 17)) for _ in range(64))
-    with under_load(folder / "import", delayed=True, server_max_body="40MiB") as group:
-        for node in group:
+def measure_import(directory, options):
+    archive = build_zip(base64.b64encode(os.urandom(3 << 17)) for _ in range(64))
+    with under_load(directory / "import", delayed=True, server_max_body="40MiB") as cluster:
+        for node in cluster:
             node.proxy.limit(16_000_000 // 8)
         return elections_during(
-            group, "an import of 32 MiB over 16 Mbit/s", lambda client: client.post("/v1/import/dev", archive)
+            cluster, "an import of 32 MiB over 16 Mbit/s", lambda client: client.post("/v1/import/dev", archive)
         )
 
 
-def measure_rollback(folder, options):
-    with under_load(folder / "rollback") as group:
+def measure_rollback(directory, options):
+    with under_load(directory / "rollback") as cluster:
         for version in (b"first", b"second"):
-            archive = zip_of(b"%s %06d " % (version, number) + CONTENT[14:] for number in range(20_000))
-            imported = group.client(group.wait_leader()).post("/v1/import/dev", archive, expect=200).json()
-        group.wait_caught_up()
+            archive = build_zip(b"%s %06d " % (version, number) + CONTENT[14:] for number in range(20_000))
+            imported = cluster.client(cluster.wait_leader()).post("/v1/import/dev", archive, expect=200).json()
+        cluster.wait_caught_up()
         path = f"/v1/revisions/{imported['revision']}/rollback"
-        return elections_during(group, "a rollback of 20,000 configs", lambda client: client.post(path))
+        return elections_during(cluster, "a rollback of 20,000 configs", lambda client: client.post(path))
 
 
-def measure_busy(folder, options):
-    with under_load(folder / "busy") as group, contextlib.ExitStack() as ending:
-        term, revision = group.term(), group.newest()
+def measure_busy(directory, options):
+    with under_load(directory / "busy") as cluster, contextlib.ExitStack() as ending:
+        term, revision = cluster.term(), cluster.latest_revision()
         for _ in range(os.cpu_count()):
-            loop = ending.enter_context(subprocess.Popen([*DIES_WITH_THE_TEST, "sh", "-c", "while :; do :; done"]))
+            loop = ending.enter_context(subprocess.Popen([*KILL_WITH_PARENT, "sh", "-c", "while :; do :; done"]))
             ending.callback(loop.kill)
         for minute in range(1, options.minutes + 1):
             time.sleep(60)
-            group.check_running()
-            changes = group.term() - term
-            say(f"  minute {minute}: {changes} changes of the leader")
-        publishes = wait_until(group.newest, "a node answers") - revision
-    what = f"{options.minutes} min with all cores busy and no fault: changes of the leader"
-    return [Bar(what, f"{publishes:,} publishes", "", changes, most=0)]
+            cluster.check_running()
+            changes = cluster.term() - term
+            log_progress(f"  minute {minute}: {changes} changes of the leader")
+        publishes = wait_until(cluster.latest_revision, "a node answers") - revision
+    description = f"{options.minutes} min with all cores busy and no fault: changes of the leader"
+    return [Measurement(description, f"{publishes:,} publishes", "", changes, maximum=0)]
 
 
 MEASUREMENTS = {

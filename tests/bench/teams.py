@@ -2,17 +2,17 @@
 
 import concurrent.futures
 
-from common import CLIENTS, CONTENT, SIZE, Bar, own_load, per_second, ratio, say, wrk
-from harness.client import Client, config, log_in
+from common import CLIENTS, CONTENT, SIZE, Measurement, format_rate, log_progress, ratio, run_http_load, wrk
+from harness.client import Client, config_path, log_in
 from harness.node import Node
 
-KEY, PASSWORD = "dev/app0/default/read.txt", "a password for the benchmark"
-APPLICATION_OF_LOAD = "config-center-bench"
+ADDRESS, PASSWORD = "dev/app0/default/read.txt", "a password for the benchmark"
+LOAD_APPLICATION = "config-center-bench"
 
 
-def member_of_company(node, teams, users):
+def populate_teams(node, teams, users):
     """Fills the node, and returns the token of a member of the first team."""
-    admin = log_in(node, checked=False)
+    admin = log_in(node, validate=False)
     for number in range(teams):
         path = f"/v1/teams/team{number}"
         admin.put(path, {}, expect=201)
@@ -22,7 +22,7 @@ def member_of_company(node, teams, users):
         admin.put(f"/v1/applications/app{number}", {"team": f"team{number}"}, expect=201)
 
     def add_users(numbers):
-        client = Client(node, admin.token, checked=False)
+        client = Client(node, admin.token, validate=False)
         for number in numbers:
             client.put(f"/v1/users/user-{number}", {"password": PASSWORD}, expect=201)
             client.post(f"/v1/teams/team{number % teams}/members", {"user": f"user-{number}"}, expect=200)
@@ -30,32 +30,34 @@ def member_of_company(node, teams, users):
     # Each password takes the time of its hash.
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         list(pool.map(add_users, (range(0, users, 2), range(1, users, 2))))
-    admin.put(f"/v1/applications/{APPLICATION_OF_LOAD}", {"team": "team0"}, expect=201)
+    admin.put(f"/v1/applications/{LOAD_APPLICATION}", {"team": "team0"}, expect=201)
     admin.post("/v1/teams/team0/members", {"user": "user-0", "admin": True}, expect=200)
-    admin.publish(KEY, CONTENT)
-    return log_in(node, "user-0", PASSWORD, checked=False).token
+    admin.publish(ADDRESS, CONTENT)
+    return log_in(node, "user-0", PASSWORD, validate=False).token
 
 
-def measure_teams(folder, options):
-    small, large = Node(folder / "one-team").start(), Node(folder / "many-teams").start()
-    tokens = {small: member_of_company(small, 1, 1), large: member_of_company(large, 300, 5000)}
+def measure_teams(directory, options):
+    small, large = Node(directory / "one-team").start(), Node(directory / "many-teams").start()
+    tokens = {small: populate_teams(small, 1, 1), large: populate_teams(large, 300, 5000)}
     load = ("--connections", CLIENTS, "--size", SIZE, "--duration", f"{options.seconds}s")
     rates = {
-        "read": lambda node: wrk(node.url + config(KEY), options.seconds, tokens[node]),
-        "publish": lambda node: own_load(node, tokens[node], "publish", *load)["per_second"],
+        "read": lambda node: wrk(node.url + config_path(ADDRESS), options.seconds, tokens[node]),
+        "publish": lambda node: run_http_load(node, tokens[node], "publish", *load)["per_second"],
     }
-    bars = []
-    for what, rate in rates.items():
+    measurements = []
+    for description, rate in rates.items():
         one, many = [], []
         for _ in range(options.rounds):
             one.append(rate(small))
             many.append(rate(large))
-            say(f"  {what}: {many[-1]:,.0f}/s, with one team {one[-1]:,.0f}/s")
-        title = f"cost of a {what} with 300 teams and 5,000 users, against one of each"
-        bars.append(Bar(title, per_second(many), per_second(one), ratio(one, many), most=1.05, unit="×"))
+            log_progress(f"  {description}: {many[-1]:,.0f}/s, with one team {one[-1]:,.0f}/s")
+        title = f"cost of a {description} with 300 teams and 5,000 users, against one of each"
+        measurements.append(
+            Measurement(title, format_rate(many), format_rate(one), ratio(one, many), maximum=1.05, unit="×")
+        )
     small.stop()
     large.stop()
-    return bars
+    return measurements
 
 
 MEASUREMENTS = {"teams": measure_teams}

@@ -17,8 +17,19 @@ import typing
 import growth
 import start
 from browser import Browser
-from common import CLIENTS, SIZE, Bar, own_load, per_second, processor_seconds, program, ratio, say, thread_seconds
-from company import MAIN, PLAIN, SHARED, Builder, Company, Request, forwarded_for, key_of, send_all, time_text
+from common import (
+    CLIENTS,
+    SIZE,
+    Measurement,
+    cpu_seconds,
+    format_rate,
+    log_progress,
+    ratio,
+    run_http_load,
+    thread_seconds,
+    use_binary,
+)
+from company import MAIN, PLAIN, SHARED, Builder, Company, Request, config_address, format_time, forwarded_for, send_all
 from harness.client import Client, log_in
 from harness.node import ADMIN_PASSWORD, Node
 from installations import SETTINGS, Installation, programs, wait_idle
@@ -32,7 +43,7 @@ TWO_ENVIRONMENTS = {"left": "staging", "right": "prod"}
 class Figure(typing.NamedTuple):
     """A result of one program. With `goal`, the row is its ratio to the other build, if there is one."""
 
-    what: str
+    description: str
     value: float
     unit: str = "ms"
     guard: float | None = None  # the most for the value
@@ -45,13 +56,13 @@ class Figure(typing.NamedTuple):
     def bar(self, other=None):
         if other and self.goal:
             figure = self.value / other.value if other.value > 0 else float("inf")
-            return Bar(self.what, self.text(), other.text(), figure, most=self.goal, unit="×")
-        bar = Bar(self.what, self.note, "", self.value, most=self.guard, unit=self.unit)
-        bar.before = other.value if other else None
-        return bar
+            return Measurement(self.description, self.text(), other.text(), figure, maximum=self.goal, unit="×")
+        measurement = Measurement(self.description, self.note, "", self.value, maximum=self.guard, unit=self.unit)
+        measurement.before = other.value if other else None
+        return measurement
 
 
-def repeated(measure, times, budget):
+def collect_samples(measure, times, budget):
     """The results of several calls. Stops early when their sum is above the budget, so slow requests run once."""
     results = []
     while len(results) < times and sum(results) < budget:
@@ -60,23 +71,23 @@ def repeated(measure, times, budget):
 
 
 class AgedInstallation(Installation):
-    def __init__(self, folder, options, binary):
+    def __init__(self, directory, options, binary):
         def fill(admin):
             return Builder(admin, Company(options.applications, options.seed)).build()
 
-        super().__init__(folder, options, binary, f"{options.applications}-applications-seed-{options.seed}", fill)
+        super().__init__(directory, options, binary, f"{options.applications}-applications-seed-{options.seed}", fill)
         self.company = Company(options.applications, options.seed)
         self.scale = max(1, options.applications / APPLICATIONS)  # of guards for work on everything
         self.admin = None  # while the node runs
 
     def seconds(self):
-        return processor_seconds(self.node.process.pid)
+        return cpu_seconds(self.node.process.pid)
 
     def log_seconds(self):
         """Of the thread that applies all changes. Publishes wait while it works."""
         return thread_seconds(self.node.process.pid, "cc-log")
 
-    def cost_once(self, action, clock):
+    def measure_once(self, action, clock):
         before = clock()
         action()
         time.sleep(0.005)  # the kernel adds the time of a thread when it stops running
@@ -84,12 +95,12 @@ class AgedInstallation(Installation):
 
     def cost(self, action):
         """The median processor time, in milliseconds."""
-        costs = repeated(lambda: self.cost_once(action, self.seconds), times=5, budget=1500)
+        costs = collect_samples(lambda: self.measure_once(action, self.seconds), times=5, budget=1500)
         if costs[0] > 2 * statistics.median(costs) + 5:
-            say(f"  the next figure had {costs[0]:.0f} ms at its first request")
+            log_progress(f"  the next figure had {costs[0]:.0f} ms at its first request")
         return statistics.median(costs)
 
-    def cost_of_get(self, path, client=None):
+    def measure_get(self, path, client=None):
         return self.cost(lambda: (client or self.admin).get(path, expect=200))
 
     def compares_in_pages(self):
@@ -97,27 +108,27 @@ class AgedInstallation(Installation):
         return "cursor" in json.dumps(operation["parameters"]).lower()
 
 
-def side_by_side(measure):
-    """Makes a measurement of `measure(installation, folder, options)`, which yields the Figures of one program."""
+def compare_builds(measure):
+    """Makes a measurement of `measure(installation, directory, options)`, which yields the Figures of one program."""
 
-    def figures(folder, options, binary, may_be_recorded):
-        aged = AgedInstallation(folder, options, binary)
-        record = aged.folder / f"{measure.__name__}.json"
-        if may_be_recorded and record.exists():
-            return [Figure(*each) for each in json.loads(record.read_text())]
-        aged.admin, results = aged.start(), []
-        for figure in measure(aged, folder / aged.folder.name, options):
-            say(f"  {binary}: {figure.what}: {figure.text()}")
+    def figures(directory, options, binary, use_recorded):
+        installation = AgedInstallation(directory, options, binary)
+        record = installation.directory / f"{measure.__name__}.json"
+        if use_recorded and record.exists():
+            return [Figure(*item) for item in json.loads(record.read_text())]
+        installation.admin, results = installation.start(), []
+        for figure in measure(installation, directory / installation.directory.name, options):
+            log_progress(f"  {binary}: {figure.description}: {figure.text()}")
             results.append(figure)
-        if aged.node.process:
-            aged.node.stop()
+        if installation.node.process:
+            installation.node.stop()
         record.write_text(json.dumps(results))
         return results
 
     @functools.wraps(measure)
-    def both(folder, options):
+    def both(directory, options):
         sides = [
-            figures(folder, options, binary, options.recorded and number > 0)
+            figures(directory, options, binary, options.recorded and number > 0)
             for number, binary in enumerate(programs(options))
         ]
         return [ours.bar(*theirs) for ours, *theirs in zip(*sides, strict=True)]
@@ -125,28 +136,28 @@ def side_by_side(measure):
     return both
 
 
-def build(folder, options):
+def build(directory, options):
     for binary in programs(options):
-        AgedInstallation(folder, options, binary)
+        AgedInstallation(directory, options, binary)
     return []
 
 
 # --- requests for everything ---
 
 
-@side_by_side
-def measure_search(aged, folder, options):
-    def search(query, least, most):
-        found = aged.admin.items("/v1/configs", **query)
-        assert least <= len(found) <= most, f"{query} finds {len(found)} configs"
+@compare_builds
+def measure_search(installation, directory, options):
+    def search(query, minimum, maximum):
+        found = installation.admin.items("/v1/configs", **query)
+        assert minimum <= len(found) <= maximum, f"{query} finds {len(found)} configs"
 
-    cost = aged.cost(lambda: search(RARE_VALUE, 0, 0))
-    yield Figure("search everywhere for timeout=99999", cost, guard=300 * aged.scale, goal=0.01)
-    cost = aged.cost(lambda: search(ABSENT_WORD, 0, 0))
-    yield Figure("search everywhere for a word that is nowhere", cost, guard=100 * aged.scale, goal=0.05)
+    cost = installation.cost(lambda: search(RARE_VALUE, 0, 0))
+    yield Figure("search everywhere for timeout=99999", cost, guard=300 * installation.scale, goal=0.01)
+    cost = installation.cost(lambda: search(ABSENT_WORD, 0, 0))
+    yield Figure("search everywhere for a word that is nowhere", cost, guard=100 * installation.scale, goal=0.05)
     # An empty index would meet the two bars above.
-    present = {"in": "all", "q": f"//{aged.company.measured}.prod.internal"}
-    cost = aged.cost(lambda: search(present, len(PLAIN), len(PLAIN) + 1))
+    present = {"in": "all", "q": f"//{installation.company.measured}.prod.internal"}
+    cost = installation.cost(lambda: search(present, len(PLAIN), len(PLAIN) + 1))
     yield Figure("search everywhere for a value of one application", cost)
 
 
@@ -161,55 +172,57 @@ def comparison_pages(client, limit):
         query["cursor"] = page["next"]
 
 
-@side_by_side
-def measure_compare(aged, folder, options):
+@compare_builds
+def measure_compare(installation, directory, options):
     def compare(limit, only_first=False):
         """The cost, and what the answers had."""
         counts = []
 
         def request():
-            pages = comparison_pages(aged.admin, limit)
+            pages = comparison_pages(installation.admin, limit)
             counts.append(len(next(pages)) if only_first else sum(map(len, pages)))
 
-        return aged.cost(request), f"{counts[0]:,} configs"
+        return installation.cost(request), f"{counts[0]:,} configs"
 
-    if aged.compares_in_pages():
+    if installation.compares_in_pages():
         first, whole = compare(100, only_first=True), compare(1000)
     else:
         first = whole = compare(None)
     yield Figure("compare two environments: the first page", first[0], guard=400, goal=0.02, note=first[1])
-    yield Figure("compare two environments: all", whole[0], guard=6000 * aged.scale, goal=0.3, note=whole[1])
+    yield Figure("compare two environments: all", whole[0], guard=6000 * installation.scale, goal=0.3, note=whole[1])
 
 
-@side_by_side
-def measure_audit(aged, folder, options):
-    company = aged.company
-    since = time_text(time.time() - 1)  # not a whole minute: that could include the end of the build
-    for what, query, client in (
-        ("of the last minute", f"from={since}&limit=1000", aged.admin),
-        ("of an application", f"target=prod/{company.measured}", aged.log_in(company.developer)),
-        ("of a user", f"actor={company.idle_user}", aged.admin),
+@compare_builds
+def measure_audit(installation, directory, options):
+    company = installation.company
+    since = format_time(time.time() - 1)  # not a whole minute: that could include the end of the build
+    for description, query, client in (
+        ("of the last minute", f"from={since}&limit=1000", installation.admin),
+        ("of an application", f"target=prod/{company.measured}", installation.log_in(company.developer)),
+        ("of a user", f"actor={company.idle_user}", installation.admin),
     ):
-        yield Figure(f"audit log {what}", aged.cost_of_get(f"/v1/audit?{query}", client), guard=20, goal=0.02)
+        yield Figure(
+            f"audit log {description}", installation.measure_get(f"/v1/audit?{query}", client), guard=20, goal=0.02
+        )
 
 
 # --- commits ---
 
 
-def waits_of_publishes(aged, changes):
+def measure_publish_stalls(installation, changes):
     """Makes these changes in order, five times. Returns {what: median milliseconds of the log thread}."""
-    costs = {what: [] for what in changes}
+    costs = {description: [] for description in changes}
     for _ in range(5):
-        for what, change in changes.items():
-            costs[what].append(aged.cost_once(change, aged.log_seconds))
+        for description, change in changes.items():
+            costs[description].append(installation.measure_once(change, installation.log_seconds))
             time.sleep(0.1)
-    return {f"{what}: publishes wait": statistics.median(each) for what, each in costs.items()}
+    return {f"{subject}: publishes wait": statistics.median(value) for subject, value in costs.items()}
 
 
-@side_by_side
-def measure_access(aged, folder, options):
-    admin, user, keys = aged.admin, f"/v1/users/new{time.time_ns()}", []
-    scope = {"application": aged.company.measured}
+@compare_builds
+def measure_access(installation, directory, options):
+    admin, user, keys = installation.admin, f"/v1/users/new{time.time_ns()}", []
+    scope = {"application": installation.company.measured}
     changes = {
         "create an access key": lambda: keys.append(admin.post("/v1/keys", scope, expect=201)),
         "revoke an access key": lambda: admin.delete(f"/v1/keys/{keys.pop().json()['id']}", expect=(200, 204)),
@@ -217,90 +230,92 @@ def measure_access(aged, folder, options):
         "grant a role": lambda: admin.post(f"{user}/grants", scope | {"role": "viewer"}, expect=(200, 201)),
         "delete a user": lambda: admin.delete(user, expect=(200, 204)),
     }
-    for what, cost in waits_of_publishes(aged, changes).items():
-        yield Figure(what, cost, guard=3, goal=0.1)
+    for description, cost in measure_publish_stalls(installation, changes).items():
+        yield Figure(description, cost, guard=3, goal=0.1)
 
 
-def publish_again(aged, environment, application):
+def publish_again(installation, environment, application):
     """Publishes a content that no earlier run has published."""
-    content = aged.company.next_content(environment, application, MAIN) + f"serial: {time.time_ns()}\n"
-    aged.admin.publish(key_of(environment, application, MAIN), content)
+    content = installation.company.next_content(environment, application, MAIN) + f"serial: {time.time_ns()}\n"
+    installation.admin.publish(config_address(environment, application, MAIN), content)
 
 
-def measure_publishes(folder, options):
+def measure_publishes(directory, options):
     """On copies, because the load would double the state."""
     sides = []
     for number, binary in enumerate(programs(options)):
-        node = Node(folder / f"publishes-{number}", **SETTINGS)
-        shutil.copytree(AgedInstallation(folder, options, binary).node.data, node.data)
-        with program(binary):
-            sides.append((node, log_in(node.start(), checked=False).token, []))
+        node = Node(directory / f"publishes-{number}", **SETTINGS)
+        shutil.copytree(AgedInstallation(directory, options, binary).node.data, node.data)
+        with use_binary(binary):
+            sides.append((node, log_in(node.start(), validate=False).token, []))
     os.sync()
     load = ("--connections", CLIENTS, "--size", SIZE, "--duration", f"{options.seconds}s")
     for number in range(options.rounds):
         for node, token, rates in reversed(sides) if number % 2 else sides:
-            for each, _, _ in sides:
-                wait_idle(each)  # the index of one side must not slow down the other
-            rates.append(own_load(node, token, "publish", *load)["per_second"])
-        say("  publishes: " + ", the other ".join(f"{rates[-1]:,.0f}/s" for _, _, rates in sides))
+            for side, _, _ in sides:
+                wait_idle(side)  # the index of one side must not slow down the other
+            rates.append(run_http_load(node, token, "publish", *load)["per_second"])
+        log_progress("  publishes: " + ", the other ".join(f"{rates[-1]:,.0f}/s" for _, _, rates in sides))
     for node, _, _ in sides:
         node.kill()
-    what, rates = f"publish, {SIZE} bytes, {CLIENTS} clients", [rates for _, _, rates in sides]
+    description, rates = f"publish, {SIZE} bytes, {CLIENTS} clients", [rates for _, _, rates in sides]
     if not options.against:
-        return [Bar(what, "", "", statistics.median(rates[0]), least=1000, unit="/s")]
-    return [Bar(what, *map(per_second, rates), ratio(*rates), least=0.9, unit="×")]
+        return [Measurement(description, "", "", statistics.median(rates[0]), minimum=1000, unit="/s")]
+    return [Measurement(description, *map(format_rate, rates), ratio(*rates), minimum=0.9, unit="×")]
 
 
 # --- the console ---
 
 
-def answered_requests(node):
+def request_count(node):
     return sum(count for name, count in node.metrics().items() if name.startswith("config_center_http_requests_total"))
 
 
-def load_of_publishes(aged, seconds, rng):
+def run_publish_load(installation, seconds, rng):
     """Publishes once a second, each time in any application. Returns the node's milliseconds and requests per second."""
-    requests = answered_requests(aged.node)
-    began, before = time.monotonic(), aged.seconds()
+    requests = request_count(installation.node)
+    started_at, before = time.monotonic(), installation.seconds()
     for second in range(1, seconds + 1):
-        publish_again(aged, "dev", rng.choice(aged.company.applications))
-        time.sleep(max(0, began + second - time.monotonic()))
-    used, elapsed = aged.seconds() - before, time.monotonic() - began
-    return used * 1000 / elapsed, (answered_requests(aged.node) - requests) / elapsed
+        publish_again(installation, "dev", rng.choice(installation.company.applications))
+        time.sleep(max(0, started_at + second - time.monotonic()))
+    used, elapsed = installation.seconds() - before, time.monotonic() - started_at
+    return used * 1000 / elapsed, (request_count(installation.node) - requests) / elapsed
 
 
-def open_tabs(aged, browser, count):
+def open_tabs(installation, browser, count):
     """Each profile of the browser has one tab of each kind, and its own application."""
     pages = ("/", "/apps", "/apps/{}", "/audit", "/apps/{}?tab=connect")
     login = {"username": "admin", "password": ADMIN_PASSWORD}
-    session = Client(aged.node, checked=False).post(
+    session = Client(installation.node, validate=False).post(
         "/v1/session", login, headers={"X-Requested-With": "config-center-console"}, expect=200
     )
     cookie, tabs = session.headers["Set-Cookie"], []
-    profiles = [browser.new_profile(aged.node.url, cookie) for _ in range(0, count, len(pages))]
+    profiles = [browser.new_profile(installation.node.url, cookie) for _ in range(0, count, len(pages))]
     for number, page in enumerate(pages):  # Connect is the last, because its polls can keep an old build busy
         opened = [
-            browser.open(profile, f"{aged.node.url}/console{page.format(application)}")
-            for _, profile, application in zip(range(number, count, len(pages)), profiles, aged.company.applications)
+            browser.open(profile, f"{installation.node.url}/console{page.format(application)}")
+            for _, profile, application in zip(
+                range(number, count, len(pages)), profiles, installation.company.applications
+            )
         ]
         for tab in opened:
-            browser.wait_drawn(tab)
+            browser.wait_rendered(tab)
         tabs += opened
-        say(f"  {len(tabs)} tabs are open")
+        log_progress(f"  {len(tabs)} tabs are open")
     return tabs
 
 
-@side_by_side
-def measure_tabs(aged, folder, options):
+@compare_builds
+def measure_tabs(installation, directory, options):
     seconds, rng = 6 * options.seconds, random.Random(options.seed)
-    alone, own_requests = load_of_publishes(aged, seconds, rng)
-    with Browser(folder / "browser") as browser:
-        tabs = open_tabs(aged, browser, options.tabs)
-        load_of_publishes(aged, 2 * options.seconds, rng)  # until the first requests of the pages have ended
-        with_tabs, requests = load_of_publishes(aged, seconds, rng)
+    alone, own_requests = run_publish_load(installation, seconds, rng)
+    with Browser(directory / "browser") as browser:
+        tabs = open_tabs(installation, browser, options.tabs)
+        run_publish_load(installation, 2 * options.seconds, rng)  # until the first requests of the pages have ended
+        with_tabs, requests = run_publish_load(installation, seconds, rng)
         for tab in tabs:
-            browser.wait_drawn(tab)  # it has not crashed, and is still logged in
-    aged.node.kill()  # it may still work for the tabs
+            browser.wait_rendered(tab)  # it has not crashed, and is still logged in
+    installation.node.kill()  # it may still work for the tabs
     yield Figure(
         f"{options.tabs} idle tabs, one publish a second",
         with_tabs - alone,
@@ -314,103 +329,103 @@ def measure_tabs(aged, folder, options):
 # --- a bounded request beside long ones ---
 
 
-def request_for_ever(client, path, query):
+def request_forever(client, path, query):
     """Follows all pages, and begins again."""
     os.nice(19)  # only the work of the node shall delay the rollback
     cursor = None
     while True:
-        answer = client.get(path, query=query | {"cursor": cursor}, expect=(200, 429))
-        if answer.status == 200:
-            cursor = answer.json().get("next")
+        response = client.get(path, query=query | {"cursor": cursor}, expect=(200, 429))
+        if response.status == 200:
+            cursor = response.json().get("next")
         else:
             time.sleep(0.05)
 
 
 @contextlib.contextmanager
-def long_requests(aged):
+def long_requests(installation):
     """Two users search and two compare. Each is a process, so that it does not hold the interpreter's lock here."""
-    comparison = TWO_ENVIRONMENTS | {"limit": 1000 if aged.compares_in_pages() else None}
+    comparison = TWO_ENVIRONMENTS | {"limit": 1000 if installation.compares_in_pages() else None}
     requests = [("/v1/configs", RARE_VALUE), ("/v1/compare", comparison)] * 2
     processes = [
-        multiprocessing.get_context("fork").Process(target=request_for_ever, args=(aged.log_in(user), *request))
-        for user, request in zip(aged.company.publishers, requests)
+        multiprocessing.get_context("fork").Process(target=request_forever, args=(installation.log_in(user), *request))
+        for user, request in zip(installation.company.publishers, requests)
     ]
     try:
-        for each in processes:
-            each.start()
+        for process in processes:
+            process.start()
         time.sleep(1)
         yield
-        assert all(each.is_alive() for each in processes), "a search or a comparison has failed"
+        assert all(item.is_alive() for item in processes), "a search or a comparison has failed"
     finally:
-        for each in processes:
-            each.kill()
-            each.join()
+        for process in processes:
+            process.kill()
+            process.join()
 
 
-@side_by_side
-def measure_rollback(aged, folder, options):
-    application = aged.company.measured
-    query = {"scope": f"test/{application}", "to": aged.facts["halfway"]}
+@compare_builds
+def measure_rollback(installation, directory, options):
+    application = installation.company.measured
+    query = {"scope": f"test/{application}", "to": installation.facts["halfway"]}
 
     def milliseconds():
-        configs = aged.company.next_configs(["test"], application, PLAIN)
-        aged.admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # what the rollback undoes
+        configs = installation.company.next_configs(["test"], application, PLAIN)
+        installation.admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # what the rollback undoes
         time.sleep(0.1)
-        began = time.monotonic()
-        aged.admin.post("/v1/rollback", query=query, expect=200)
-        return (time.monotonic() - began) * 1000
+        started_at = time.monotonic()
+        installation.admin.post("/v1/rollback", query=query, expect=200)
+        return (time.monotonic() - started_at) * 1000
 
-    alone = statistics.median(repeated(milliseconds, times=21, budget=5000))
-    with long_requests(aged):
-        beside = statistics.median(repeated(milliseconds, times=21, budget=5000))
-    aged.node.kill()  # an old build does not end requests whose caller is gone
-    what = "a rollback beside four searches and comparisons, against alone, elapsed"
-    yield Figure(what, beside / alone, "×", guard=2, note=f"{beside:,.1f} ms, alone {alone:.1f} ms")
+    alone = statistics.median(collect_samples(milliseconds, times=21, budget=5000))
+    with long_requests(installation):
+        beside = statistics.median(collect_samples(milliseconds, times=21, budget=5000))
+    installation.node.kill()  # an old build does not end requests whose caller is gone
+    description = "a rollback beside four searches and comparisons, against alone, elapsed"
+    yield Figure(description, beside / alone, "×", guard=2, note=f"{beside:,.1f} ms, alone {alone:.1f} ms")
 
 
 # --- sizes, and the start ---
 
 
-@side_by_side
-def measure_size(aged, folder, options):
-    aged.node.stop()
+@compare_builds
+def measure_size(installation, directory, options):
+    installation.node.stop()
     state, index = (
-        sum(file.stat().st_size for file in aged.node.data.glob(pattern)) / 1e6
+        sum(file.stat().st_size for file in installation.node.data.glob(pattern)) / 1e6
         for pattern in ("state.db*", "index.db*")
     )
     note = f"index {index:,.0f} MB"
-    yield Figure("size of the state", state + index, "MB", guard=800 * aged.scale, goal=1.5, note=note)
+    yield Figure("size of the state", state + index, "MB", guard=800 * installation.scale, goal=1.5, note=note)
 
 
-def measure_start(folder, options):
+def measure_start(directory, options):
     if options.against:
-        return start.compare_start(folder, options, most=0.5)
-    return start.measure_start(folder, options)
+        return start.compare_start(directory, options, maximum=0.5)
+    return start.measure_start(directory, options)
 
 
 # --- other requests ---
 
 
-def start_instances(aged):
+def start_instances(installation):
     """Ten for each application, each with its own address. Returns how many belong to the measured one: a twentieth."""
-    applications = aged.company.applications
+    applications = installation.company.applications
 
     def read(number):
         index = 0 if number % 20 == 0 else 1 + number % (len(applications) - 1)
         path = f"/spring/prod/{applications[index]}/default"
-        return Request("GET", path, token=aged.facts["keys"][index], headers=forwarded_for(number))
+        return Request("GET", path, token=installation.facts["keys"][index], headers=forwarded_for(number))
 
     numbers = range(10 * len(applications))
-    send_all(aged.admin, map(read, numbers))
+    send_all(installation.admin, map(read, numbers))
     return len(numbers[::20])
 
 
-def other_reads(aged):
+def other_reads(installation):
     """{what: path} of an administrator, and of a developer of one application."""
-    app, halfway = aged.company.measured, aged.facts["halfway"]
-    key, changes = key_of("prod", app, MAIN), "/v1/changes?limit=30"
-    refusals = f"action=config.read&outcome=permission_denied&from={time_text(time.time() - 1)}&limit=1"
-    of_admin = {
+    app, halfway = installation.company.measured, installation.facts["halfway"]
+    key, changes = config_address("prod", app, MAIN), "/v1/changes?limit=30"
+    rejections = f"action=config.read&outcome=permission_denied&from={format_time(time.time() - 1)}&limit=1"
+    admin_reads = {
         "configs of an application": f"/v1/configs?application={app}&limit=1000",
         "history of a config": f"/v1/releases/{key}",
         "blame": f"/v1/blame/{key}",
@@ -419,52 +434,60 @@ def other_reads(aged):
         "rollback of an application: preview": f"/v1/rollback?scope=prod/{app}&to={halfway}",
         "export of an application": f"/v1/export/prod/{app}",
         "search in an application": f"/v1/configs?application={app}&in=all&q=no.such.key",
-        "a change request": f"/v1/change-requests/{aged.facts['change_request']}",
+        "a change request": f"/v1/change-requests/{installation.facts['change_request']}",
         "change requests of an application": f"/v1/change-requests?application={app}&status=all",
         "gray releases of an application": f"/v1/gray?prefix=prod/{app}/",
         "status of the cluster": "/v1/cluster",
         "recent changes": changes,
         "recent changes of an application": f"{changes}&application={app}",
         "recent changes of an environment": f"{changes}&environment=prod",
-        "recent changes of a user who made none": f"{changes}&author={aged.company.idle_user}",
+        "recent changes of a user who made none": f"{changes}&author={installation.company.idle_user}",
         "recent changes until a time": f"{changes}&until={halfway}",
         "audit log: the first page": "/v1/audit",
         "search everywhere, by name": "/v1/configs?q=no.such.key",
-        "count the instances of the shared config": f"/v1/instances/counts?address={key_of('prod', SHARED, MAIN)}",
+        "count the instances of the shared config": f"/v1/instances/counts?address={config_address('prod', SHARED, MAIN)}",
     }
-    of_developer = {
+    developer_reads = {
         "applications of a developer": "/v1/applications?limit=1000",
         "change requests that wait for a developer": "/v1/change-requests?waiting=true&limit=1000",
         "search by a developer of one application": "/v1/configs?in=all&q=no.such.key",
-        "audit log: the latest refusal, as the page Connect asks": f"/v1/audit?target=prod/{app}&{refusals}",
+        "audit log: the latest refusal, as the page Connect asks": f"/v1/audit?target=prod/{app}&{rejections}",
     }
-    return of_admin, of_developer
+    return admin_reads, developer_reads
 
 
-@side_by_side
-def measure_others(aged, folder, options):
-    admin, app = aged.admin, aged.company.measured
-    yield Figure("applications whose schema was refused", aged.facts["refused_schemas"], "", guard=0)
-    started = start_instances(aged)
-    counted = sum(each["instances"] for each in admin.items("/v1/instances/counts", address=key_of("prod", app, MAIN)))
+@compare_builds
+def measure_others(installation, directory, options):
+    admin, app = installation.admin, installation.company.measured
+    yield Figure("applications whose schema was refused", installation.facts["refused_schemas"], "", guard=0)
+    started = start_instances(installation)
+    counted = sum(
+        count["instances"] for count in admin.items("/v1/instances/counts", address=config_address("prod", app, MAIN))
+    )
     yield Figure("instances of the largest application that are not counted", started - counted, "", guard=0)
-    for client, reads in zip((admin, aged.log_in(aged.company.developer)), other_reads(aged)):
-        for what, path in reads.items():
-            yield Figure(what, aged.cost_of_get(path, client))
-    for what, path in (("applications", "/v1/applications"), ("users", "/v1/users"), ("access keys", "/v1/keys")):
-        yield Figure(f"all {what}", aged.cost(lambda: admin.items(path, limit=1000)))
+    for client, reads in zip((admin, installation.log_in(installation.company.developer)), other_reads(installation)):
+        for description, path in reads.items():
+            yield Figure(description, installation.measure_get(path, client))
+    for description, path in (
+        ("applications", "/v1/applications"),
+        ("users", "/v1/users"),
+        ("access keys", "/v1/keys"),
+    ):
+        yield Figure(f"all {description}", installation.cost(lambda: admin.items(path, limit=1000)))
     promotion = {"from": f"staging/{app}", "to": "prod", "dry_run": True}
-    yield Figure("promote an application: preview", aged.cost(lambda: admin.post("/v1/promote", promotion, expect=200)))
-    yield Figure("publish", aged.cost(lambda: publish_again(aged, "dev", app)))
+    yield Figure(
+        "promote an application: preview", installation.cost(lambda: admin.post("/v1/promote", promotion, expect=200))
+    )
+    yield Figure("publish", installation.cost(lambda: publish_again(installation, "dev", app)))
     new = f"/v1/applications/new{time.time_ns()}"
     changes = {
         "create an application": lambda: admin.put(new, {}, expect=201),
         "delete an application": lambda: admin.delete(new, expect=(200, 204)),
     }
-    for what, cost in waits_of_publishes(aged, changes).items():
-        yield Figure(what, cost)
-    yield Figure("size of /metrics", len(aged.node.metrics_page()) / 1000, "kB", guard=200)
-    yield Figure("anonymous memory after these requests", aged.node.resident() / 2**20, "MiB")
+    for description, cost in measure_publish_stalls(installation, changes).items():
+        yield Figure(description, cost)
+    yield Figure("size of /metrics", len(installation.node.metrics_page()) / 1000, "kB", guard=200)
+    yield Figure("anonymous memory after these requests", installation.node.resident_bytes() / 2**20, "MiB")
 
 
 MEASUREMENTS = {

@@ -4,51 +4,51 @@ how long three nodes are without a leader; how long documents are checked; how f
 import json
 import statistics
 
-from cluster import Failovers
+from cluster import FailoverBenchmark
 from common import (
     BUILD,
     CLIENTS,
     CONTENT,
     SIZE,
-    Bar,
+    Measurement,
+    cpu_seconds,
+    format_rate,
     import_configs,
-    per_second,
-    processor_seconds,
-    program,
+    log_progress,
     ratio,
-    say,
+    use_binary,
     wrk,
 )
-from harness.client import config, log_in
-from harness.cluster.bed import Loopback
-from harness.cluster.group import Group
+from harness.client import config_path, log_in
+from harness.cluster.bed import LoopbackNetwork
+from harness.cluster.group import Cluster
 from harness.command import Command
 from harness.node import Node
 from start import compare_start
 
-KEY = "dev/bench/default/read.txt"
-SLOWER = 1.05  # the most that a duration may grow
+ADDRESS = "dev/bench/default/read.txt"
+MAX_SLOWDOWN = 1.05  # the most that a duration may grow
 
 
-class Side:
-    def __init__(self, folder, binary, count):
+class BenchmarkTarget:
+    def __init__(self, directory, binary, count):
         self.publishes, self.reads = [], []
-        with program(binary):
+        with use_binary(binary):
             if count == 1:
-                self.nodes = [Node(folder / "node").start()]
-                self.token = log_in(self.nodes[0], checked=False).token
+                self.nodes = [Node(directory / "node").start()]
+                self.token = log_in(self.nodes[0], validate=False).token
             else:
-                self.group = Group(
-                    folder, place=Loopback(), raft_election_timeout="1s", raft_heartbeat_interval="100ms"
+                self.cluster = Cluster(
+                    directory, network=LoopbackNetwork(), raft_election_timeout="1s", raft_heartbeat_interval="100ms"
                 ).start()
-                self.nodes, self.token = list(self.group), self.group.token
-        self.admin = log_in(self.nodes[0], checked=False)
-        self.admin.publish(KEY, CONTENT)
+                self.nodes, self.token = list(self.cluster), self.cluster.token
+        self.admin = log_in(self.nodes[0], validate=False)
+        self.admin.publish(ADDRESS, CONTENT)
 
     def publish(self, seconds):
         shares = [CLIENTS // len(self.nodes)] * len(self.nodes)
         loads = [
-            Command(each.folder / "home", each, CONFIG_CENTER_TOKEN=self.token).http_load.start(
+            Command(item.directory / "home", item, CONFIG_CENTER_TOKEN=self.token).http_load.start(
                 "publish",
                 "--connections",
                 clients,
@@ -59,7 +59,7 @@ class Side:
                 "-o",
                 "json",
             )
-            for each, clients in zip(self.nodes, shares)
+            for item, clients in zip(self.nodes, shares)
         ]
         total = 0
         for load in loads:
@@ -69,88 +69,88 @@ class Side:
         self.publishes.append(total)
 
     def read(self, seconds):
-        self.reads.append(wrk(self.nodes[0].url + config(KEY), seconds, self.token))
+        self.reads.append(wrk(self.nodes[0].url + config_path(ADDRESS), seconds, self.token))
 
     def memory(self):
         """MiB of all its nodes."""
-        return sum(each.resident() for each in self.nodes) / 2**20
+        return sum(node.resident_bytes() for node in self.nodes) / 2**20
 
     def stop(self):
-        for each in self.nodes:
-            each.kill()
+        for node in self.nodes:
+            node.kill()
 
 
-def compare(folder, options, count):
-    what = ("one node" if count == 1 else "three nodes") + ", against the other build"
+def compare(directory, options, count):
+    description = ("one node" if count == 1 else "three nodes") + ", against the other build"
     sides = [
-        Side(folder / f"new-{count}", BUILD / "config-center", count),
-        Side(folder / f"old-{count}", options.against, count),
+        BenchmarkTarget(directory / f"new-{count}", BUILD / "config-center", count),
+        BenchmarkTarget(directory / f"old-{count}", options.against, count),
     ]
     ours, theirs = sides
-    for each in sides:
-        import_configs(each.admin)
-    memory = [each.memory() for each in sides]
+    for side in sides:
+        import_configs(side.admin)
+    memory = [item.memory() for item in sides]
     for load in ("read", "publish"):
         for _ in range(options.rounds):
-            for each in sides:
-                getattr(each, load)(options.seconds)
+            for side in sides:
+                getattr(side, load)(options.seconds)
             sides.reverse()  # alternates the order, because pending disk writes slow down the next side
-            say(
-                f"  {what}, {load}: {getattr(ours, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s, "
+            log_progress(
+                f"  {description}, {load}: {getattr(ours, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s, "
                 f"the other {getattr(theirs, load + ('s' if load == 'read' else 'es'))[-1]:,.0f}/s"
             )
-    for each in sides:
-        each.stop()
+    for side in sides:
+        side.stop()
     return [
-        Bar(
-            f"{what}: publish, 256 bytes, {CLIENTS} clients",
-            per_second(ours.publishes),
-            per_second(theirs.publishes),
+        Measurement(
+            f"{description}: publish, 256 bytes, {CLIENTS} clients",
+            format_rate(ours.publishes),
+            format_rate(theirs.publishes),
             ratio(ours.publishes, theirs.publishes),
-            least=0.95,
+            minimum=0.95,
             unit="×",
         ),
-        Bar(
-            f"{what}: read",
-            per_second(ours.reads),
-            per_second(theirs.reads),
+        Measurement(
+            f"{description}: read",
+            format_rate(ours.reads),
+            format_rate(theirs.reads),
             ratio(ours.reads, theirs.reads),
-            least=0.95,
+            minimum=0.95,
             unit="×",
         ),
-        Bar(
-            f"{what}: memory with 100,000 configs",
+        Measurement(
+            f"{description}: memory with 100,000 configs",
             f"{memory[0]:.0f} MiB",
             f"{memory[1]:.0f} MiB",
             memory[0] / memory[1],
-            most=1.1,
+            maximum=1.1,
             unit="×",
         ),
     ]
 
 
-def compare_failover(folder, options):
+def compare_failover(directory, options):
     """Kills the leaders of two clusters in turn, while the other cluster is idle."""
     binaries = [BUILD / "config-center", options.against]
     sides = []
     for name, binary in zip(("new", "old"), binaries):
-        with program(binary):
-            sides.append(Failovers(folder / f"{name}-failover"))
+        with use_binary(binary):
+            sides.append(FailoverBenchmark(directory / f"{name}-failover"))
     for _ in range(options.kills):
         for side, binary in zip(sides, binaries):
-            with program(binary):  # the node is started again
+            with use_binary(binary):  # the node is started again
                 side.kill()
-        say(f"  failover: {sides[0].took[-1]:.3f} s, the other {sides[1].took[-1]:.3f} s")
+        log_progress(f"  failover: {sides[0].durations[-1]:.3f} s, the other {sides[1].durations[-1]:.3f} s")
     for side in sides:
-        side.group.stop()
-    ours, theirs = (statistics.median(side.took) for side in sides)
+        side.cluster.stop()
+    ours, theirs = (statistics.median(side.durations) for side in sides)
     return [
-        Bar(
+        Measurement(
             f"three nodes: kill -9 of the leader to the next acknowledged write, median of {options.kills}",
             f"{ours:.3f} s ({sides[0].range()})",
             f"{theirs:.3f} s ({sides[1].range()})",
             ours / theirs,
-            most=1.25,
+            maximum=1.25,
             unit="×",
         )
     ]
@@ -187,41 +187,44 @@ def document(extension):
     return begin + "".join(blocks) + end
 
 
-def compare_checks(folder, options):
+def compare_checks(directory, options):
     """The time to check a document of one MiB, for each format: the minimum of many rounds."""
-    sides = [Side(folder / "new-check", BUILD / "config-center", 1), Side(folder / "old-check", options.against, 1)]
-    bars = []
+    sides = [
+        BenchmarkTarget(directory / "new-check", BUILD / "config-center", 1),
+        BenchmarkTarget(directory / "old-check", options.against, 1),
+    ]
+    measurements = []
     for extension in DOCUMENTS:
         body = {"address": f"dev/bench/default/large.{extension}", "content": document(extension)}
         best = {side: float("inf") for side in sides}
         for _ in range(10 * options.rounds):
             for side in sides:
                 pid = side.nodes[0].process.pid
-                before = processor_seconds(pid)
-                answer = side.admin.post("/v1/check", body, expect=200).json()
-                best[side] = min(best[side], processor_seconds(pid) - before)
-                assert not any(problem["severity"] == "error" for problem in answer["problems"]), answer
+                before = cpu_seconds(pid)
+                response = side.admin.post("/v1/check", body, expect=200).json()
+                best[side] = min(best[side], cpu_seconds(pid) - before)
+                assert not any(problem["severity"] == "error" for problem in response["problems"]), response
         ours, theirs = (best[side] for side in sides)
-        bars.append(
-            Bar(
+        measurements.append(
+            Measurement(
                 f"check of 1 MiB of {extension}",
                 f"{ours * 1000:.1f} ms",
                 f"{theirs * 1000:.1f} ms",
                 ours / theirs,
-                most=1.25,
+                maximum=1.25,
                 unit="×",
             )
         )
-        say(f"  check, {extension}: {ours * 1000:.1f} ms, the other {theirs * 1000:.1f} ms")
+        log_progress(f"  check, {extension}: {ours * 1000:.1f} ms, the other {theirs * 1000:.1f} ms")
     for side in sides:
         side.stop()
-    return bars
+    return measurements
 
 
 MEASUREMENTS = {
-    "one": lambda folder, options: compare(folder, options, 1),
-    "three": lambda folder, options: compare(folder, options, 3),
+    "one": lambda directory, options: compare(directory, options, 1),
+    "three": lambda directory, options: compare(directory, options, 3),
     "failover": compare_failover,
     "check": compare_checks,
-    "start": lambda folder, options: compare_start(folder, options, most=SLOWER),
+    "start": lambda directory, options: compare_start(directory, options, maximum=MAX_SLOWDOWN),
 }

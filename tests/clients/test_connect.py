@@ -11,7 +11,7 @@ import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import BINARY, TIMEOUT_FACTOR, Node
 from harness.ports import Ports
 from harness.public_clients import go, java, python, run
@@ -20,7 +20,9 @@ from harness.public_clients import go, java, python, run
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     ports = Ports()
-    node = Node(tmp_path_factory.mktemp("connect"), server_port=ports.take(beside=1000), protocols_nacos="true").start()
+    node = Node(
+        tmp_path_factory.mktemp("connect"), server_port=ports.take(paired_offset=1000), protocols_nacos="true"
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -49,19 +51,19 @@ def environment(tmp_path, node, admin):
     }
 
 
-def pasted(node, language, section, page="connect"):
+def doc_example(node, language, section, page="connect"):
     """The block of that language in a section, for this node."""
     text = (ROOT / f"docs/users/{page}.md").read_text()
     block = re.search(rf"^##+ {re.escape(section)}\n(?:.*?)^```{language}\n(.*?)^```", text, re.S | re.M)
     return block[1].replace("127.0.0.1:8848", f"127.0.0.1:{node.port}").replace("port: 8848", f"port: {node.port}")
 
 
-def follows(admin, command, folder, environment):
+def assert_follows(admin, command, directory, environment):
     """Checks that the program, which prints the greeting repeatedly, first prints "hello" and then the published text."""
     with (
-        open(folder / "errors", "w+") as errors,
+        open(directory / "errors", "w+") as errors,
         subprocess.Popen(
-            list(map(str, command)), stdout=subprocess.PIPE, stderr=errors, text=True, cwd=folder, env=environment
+            list(map(str, command)), stdout=subprocess.PIPE, stderr=errors, text=True, cwd=directory, env=environment
         ) as program,
     ):
         seen = []
@@ -80,20 +82,20 @@ def follows(admin, command, folder, environment):
         assert seen[-2:] == ["hello", "bye"], f"{seen}\n{errors.read()[-4000:]}"
 
 
-def main_of(folder, clients, source):
-    (folder / "Main.java").write_text(source)
+def compile_main(directory, clients, source):
+    (directory / "Main.java").write_text(source)
     return [
-        *java(folder, clients, folder / "Main.java"),
-        f"-Duser.home={folder}",
-        f"-Dapollo.cache-dir={folder}",
+        *java(directory, clients, directory / "Main.java"),
+        f"-Duser.home={directory}",
+        f"-Dapollo.cache-dir={directory}",
         "Main",
     ]
 
 
 @pytest.mark.parametrize("section, clients", [("Spring Boot", "spring"), ("Nacos", "nacos_spring")])
 def test_spring_boot(tmp_path, node, admin, environment, section, clients):
-    (tmp_path / "application.yml").write_text(pasted(node, "yaml", section))
-    command = main_of(
+    (tmp_path / "application.yml").write_text(doc_example(node, "yaml", section))
+    command = compile_main(
         tmp_path,
         clients,
         """
@@ -113,33 +115,33 @@ def test_spring_boot(tmp_path, node, admin, environment, section, clients):
           }
         }""",
     )
-    follows(admin, command, tmp_path, environment)
+    assert_follows(admin, command, tmp_path, environment)
 
 
 def test_java(tmp_path, node, admin, environment):
-    command = main_of(tmp_path, "apollo", pasted(node, "java", "Java"))
-    follows(admin, command, tmp_path, environment)
+    command = compile_main(tmp_path, "apollo", doc_example(node, "java", "Java"))
+    assert_follows(admin, command, tmp_path, environment)
 
 
 def test_agollo(tmp_path, node, admin, environment):
     for name in ("go.mod", "go.sum"):
         shutil.copy(ROOT / "tests/apollo_clients" / name, tmp_path)
-    (tmp_path / "main.go").write_text(pasted(node, "go", "Go", "apollo"))
+    (tmp_path / "main.go").write_text(doc_example(node, "go", "Go", "apollo"))
     go(tmp_path, tmp_path / "client")
-    follows(admin, [tmp_path / "client"], tmp_path, environment)
+    assert_follows(admin, [tmp_path / "client"], tmp_path, environment)
 
 
 def test_apollo_client_python(tmp_path, node, admin, environment):
     interpreter = python(tmp_path, "apollo-client-python==0.2.5")
-    (tmp_path / "main.py").write_text(pasted(node, "python", "Python", "apollo"))
-    follows(admin, [interpreter, "main.py"], tmp_path, environment)
+    (tmp_path / "main.py").write_text(doc_example(node, "python", "Python", "apollo"))
+    assert_follows(admin, [interpreter, "main.py"], tmp_path, environment)
 
 
 def test_consul_for_node_js(tmp_path, node, admin, environment):
-    installed("npm")
+    require_program("npm")
     run("npm", "install", "--prefix", tmp_path, "--silent", "--no-audit", "--no-fund", "consul@2.0.1")
-    (tmp_path / "main.js").write_text(pasted(node, "js", "Node.js", "consul"))
-    follows(admin, ["node", "main.js"], tmp_path, environment)
+    (tmp_path / "main.js").write_text(doc_example(node, "js", "Node.js", "consul"))
+    assert_follows(admin, ["node", "main.js"], tmp_path, environment)
 
 
 @pytest.fixture
@@ -174,19 +176,19 @@ def test_dot_net(tmp_path, node, admin, environment, dotnet):
         <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><UseAppHost>false</UseAppHost>
         <NuGetAudit>false</NuGetAudit><EnableDefaultCompileItems>false</EnableDefaultCompileItems></PropertyGroup>
         <ItemGroup><Compile Include="main.cs"/><FrameworkReference Include="Microsoft.AspNetCore.App"/></ItemGroup></Project>""")
-    (tmp_path / "main.cs").write_text(pasted(node, "csharp", ".NET"))
+    (tmp_path / "main.cs").write_text(doc_example(node, "csharp", ".NET"))
     run(dotnet, "build", "--nologo", "-o", "out", cwd=tmp_path, env=environment)
     with subprocess.Popen(
         [
             "bash",
             "-c",
-            "set -e; " + pasted(node, "sh", ".NET").replace("config-center agent", "exec config-center agent"),
+            "set -e; " + doc_example(node, "sh", ".NET").replace("config-center agent", "exec config-center agent"),
         ],
         cwd=tmp_path,
         env=environment,
     ) as agent:
         try:
-            follows(
+            assert_follows(
                 admin,
                 ["bash", "-c", f"until [ -e appsettings.json ]; do sleep 0.1; done; exec {dotnet} out/main.dll"],
                 tmp_path,
@@ -198,20 +200,20 @@ def test_dot_net(tmp_path, node, admin, environment, dotnet):
 
 
 def test_shell(tmp_path, node, environment):
-    done = subprocess.run(
-        ["bash", "-c", pasted(node, "sh", "Shell")], capture_output=True, text=True, cwd=tmp_path, env=environment
+    result = subprocess.run(
+        ["bash", "-c", doc_example(node, "sh", "Shell")], capture_output=True, text=True, cwd=tmp_path, env=environment
     )
-    assert (done.stdout, done.returncode) == ("hello\n", 0), done.stderr
+    assert (result.stdout, result.returncode) == ("hello\n", 0), result.stderr
 
 
 def test_files(tmp_path, node, admin, environment):
     with subprocess.Popen(
-        ["bash", "-c", pasted(node, "sh", "Files").replace("config-center agent", "exec config-center agent")],
+        ["bash", "-c", doc_example(node, "sh", "Files").replace("config-center agent", "exec config-center agent")],
         cwd=tmp_path,
         env=environment,
     ) as agent:
         try:
-            follows(
+            assert_follows(
                 admin,
                 ["bash", "-c", "while sleep 0.1; do sed -s 's/=/: /' application.properties; done"],
                 tmp_path,
@@ -223,7 +225,7 @@ def test_files(tmp_path, node, admin, environment):
 
 
 def test_curl(tmp_path, node, environment):
-    done = subprocess.run(
-        ["bash", "-c", pasted(node, "sh", "curl")], capture_output=True, text=True, cwd=tmp_path, env=environment
+    result = subprocess.run(
+        ["bash", "-c", doc_example(node, "sh", "curl")], capture_output=True, text=True, cwd=tmp_path, env=environment
     )
-    assert (done.stdout, done.returncode) == ("greeting=hello\n", 0), done.stderr
+    assert (result.stdout, result.returncode) == ("greeting=hello\n", 0), result.stderr

@@ -6,7 +6,7 @@ from harness import TESTS
 from harness.client import log_in
 from harness.node import ADMIN_PASSWORD, Node
 from harness.ports import Ports
-from harness.public_clients import go, hears_a_change, java, python
+from harness.public_clients import assert_receives_change, go, java, python
 
 CLIENTS = TESTS / "nacos_clients"
 
@@ -14,7 +14,9 @@ CLIENTS = TESTS / "nacos_clients"
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     ports = Ports()
-    node = Node(tmp_path_factory.mktemp("clients"), server_port=ports.take(beside=1000), protocols_nacos="true").start()
+    node = Node(
+        tmp_path_factory.mktemp("clients"), server_port=ports.take(paired_offset=1000), protocols_nacos="true"
+    ).start()
     yield node
     node.stop()
     node.check_log()
@@ -36,9 +38,9 @@ def change(admin, app):
 @pytest.mark.parametrize("version", ["1.4.8", "2.5.2", "3.2.1"])
 def test_java(tmp_path, node, app, change, version):
     command = java(tmp_path, "nacos", CLIENTS / "NacosClient.java", f"-Dnacos.version={version}")
-    folders = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
-    hears_a_change(
-        [*command, *folders, "NacosClient", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD, version],
+    directories = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
+    assert_receives_change(
+        [*command, *directories, "NacosClient", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD, version],
         tmp_path,
         change,
     )
@@ -46,26 +48,26 @@ def test_java(tmp_path, node, app, change, version):
 
 def test_java_admin_api_and_fuzzy_watch(tmp_path, node, app, change):
     command = java(tmp_path, "nacos_admin", TESTS / "nacos_admin_clients/NacosAdmin.java")
-    folders = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
-    hears_a_change(
-        [*command, *folders, "NacosAdmin", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change
+    directories = [f"-Duser.home={tmp_path}", f"-DJM.LOG.PATH={tmp_path}", f"-DJM.SNAPSHOT.PATH={tmp_path}"]
+    assert_receives_change(
+        [*command, *directories, "NacosAdmin", f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change
     )
 
 
 @pytest.mark.parametrize("version, program", [("2.0.11", "http_client.py"), ("3.2.0", "grpc_client.py")])
 def test_python(tmp_path, tmp_path_factory, node, app, change, version, program):
-    # One folder for both versions: pip takes 20 s to look up their sixty dependencies.
+    # One directory for both versions: pip takes 20 s to look up their sixty dependencies.
     interpreter = python(
         tmp_path_factory.getbasetemp(), "-c", CLIENTS / "constraints.txt", f"nacos-sdk-python=={version}"
     )
-    hears_a_change(
+    assert_receives_change(
         [interpreter, str(CLIENTS / program), f"127.0.0.1:{node.port}", app, "admin", ADMIN_PASSWORD], tmp_path, change
     )
 
 
 def test_go(tmp_path, node, app, change):
     go(CLIENTS, tmp_path / "client")
-    hears_a_change(
+    assert_receives_change(
         [str(tmp_path / "client"), "127.0.0.1", str(node.port), app, "admin", ADMIN_PASSWORD], tmp_path, change
     )
 
@@ -80,4 +82,4 @@ def test_spring_cloud_alibaba(tmp_path, node, admin, app, change):
         "--spring.cloud.nacos.config.username=key",
         f"--spring.cloud.nacos.config.password={key}",
     ]
-    hears_a_change([*command, f"-Duser.home={tmp_path}", "NacosSpring", *settings], tmp_path, change)
+    assert_receives_change([*command, f"-Duser.home={tmp_path}", "NacosSpring", *settings], tmp_path, change)

@@ -32,8 +32,8 @@ class Browser:
     def open(self, url, **form):
         data = urllib.parse.urlencode(form).encode() if form else None
         try:
-            with self.opener.open(url, data) as answer:
-                return answer.url, answer.read().decode()
+            with self.opener.open(url, data) as response:
+                return response.url, response.read().decode()
         except urllib.error.HTTPError as error:
             return error.url, error.read().decode()
 
@@ -44,8 +44,8 @@ class Browser:
 
     def sign_on(self, node, name, page="/console/apps"):
         """Up to the page of the console where the login leads."""
-        asked = self.open(f"http://127.0.0.1:{node.port}/v1/sso/login?return={page}")
-        consent = self.submit(asked, login=name, password="any")
+        requested = self.open(f"http://127.0.0.1:{node.port}/v1/sso/login?return={page}")
+        consent = self.submit(requested, login=name, password="any")
         return self.submit(consent) if "<form" in consent[1] and "/interaction/" in consent[0] else consent
 
     def client(self, node):
@@ -58,11 +58,12 @@ class Browser:
 
 @pytest.fixture(scope="module")
 def installed(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("provider")
+    directory = tmp_path_factory.mktemp("provider")
     subprocess.run(
-        ["npm", "install", "--prefix", folder, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"], check=True
+        ["npm", "install", "--prefix", directory, "--silent", "--no-audit", "--no-fund", "oidc-provider@8.8.1"],
+        check=True,
     )
-    return folder
+    return directory
 
 
 @pytest.fixture(scope="module")
@@ -179,7 +180,7 @@ def test_renewing_does_not_move_the_end_of_the_login(node, provider):
 
 
 @pytest.mark.parametrize("name", ["Admin", "\u0430dmin", "restore"])
-def test_name_that_looks_like_another_is_refused(node, provider, name):
+def test_name_that_looks_like_another_is_rejected(node, provider, name):
     assert "login=refused" in Browser().sign_on(node, name)[0]
 
 
@@ -200,10 +201,10 @@ def test_response_of_the_provider_is_valid_once_in_one_browser(node, provider):
         )()
     )
     victim.sign_on(node, "li")
-    answer = next(url for url in seen if "/v1/sso/callback?" in url)
-    assert "login=expired" in thief.open(answer)[0]
+    response = next(url for url in seen if "/v1/sso/callback?" in url)
+    assert "login=expired" in thief.open(response)[0]
     assert thief.user(node) is None
-    assert "login=" in victim.open(answer)[0]
+    assert "login=" in victim.open(response)[0]
 
 
 def test_login_redirects_only_to_the_console(node, provider):
@@ -217,19 +218,19 @@ def test_login_survives_a_change_of_the_secret(node, provider):
         node.settings.update(settings)
         node.start()
 
-    def finish(browser, asked):
-        consent = browser.submit(asked, login="li", password="any")
+    def finish(browser, requested):
+        consent = browser.submit(requested, login="li", password="any")
         return browser.submit(consent)[0]
 
     old, new = "signs the first tokens of a node, in tests", "signs the next tokens of a node, in tests"
     restart(security_jwt_secret=old)
     in_time, late = Browser(), Browser()
-    asked = {each: each.open(f"http://127.0.0.1:{node.port}/v1/sso/login") for each in (in_time, late)}
+    requested = {item: item.open(f"http://127.0.0.1:{node.port}/v1/sso/login") for item in (in_time, late)}
     restart(security_jwt_secret=new, security_previous_jwt_secret=old)
-    finish(in_time, asked[in_time])
+    finish(in_time, requested[in_time])
     assert in_time.user(node)["name"] == "li"
     restart(security_previous_jwt_secret="")
-    assert "login=expired" in finish(late, asked[late])
+    assert "login=expired" in finish(late, requested[late])
 
 
 def test_users_with_a_password_can_log_in_without_the_provider(tmp_path):

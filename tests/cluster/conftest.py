@@ -2,34 +2,36 @@
 
 import pytest
 
-from harness.cluster.archived import Archived
-from harness.cluster.edged import COUNTING, Edged
+from harness.cluster.archived import ArchiveCluster
+from harness.cluster.edged import RATE_LIMIT_SETTINGS, EdgeCluster
 from harness.node import wait_until
 
 
 @pytest.fixture
-def archived(make_postgres, make_group, seed):
-    """archived(settings, replicas=2, …) → a group with those settings and a database that is its archive."""
+def make_archive_cluster(make_postgres, make_cluster, seed):
+    """make_archive_cluster(settings, replicas=2, …) → a group with those settings and a database that is its archive."""
 
-    def make(settings=None, **more):
-        postgres = make_postgres(**more)
-        made = Archived(
-            make_group(**postgres.settings(), raft_snapshot_entries=500, **(settings or {})), postgres, seed
+    def make(settings=None, **kwargs):
+        postgres = make_postgres(**kwargs)
+        scenario = ArchiveCluster(
+            make_cluster(**postgres.settings(), raft_snapshot_entries=500, **(settings or {})), postgres, seed
         )
-        made.wait_begun()
-        return made
+        scenario.wait_initialized()
+        return scenario
 
     return make
 
 
 @pytest.fixture
-def edged(make_redis, make_group, seed):
-    """edged(proxied=True, …) → a cluster with its copy in Redis: a primary, a replica and three Sentinels."""
+def make_edge_cluster(make_redis, make_cluster, seed):
+    """make_edge_cluster(proxied=True, …) → a cluster with its copy in Redis: a primary, a replica and three Sentinels."""
 
-    def make(**more):
-        redis = make_redis(replica=True, sentinels=True, **more)
-        made = Edged(make_group(**redis.settings(), raft_snapshot_entries=500, **COUNTING), redis, seed)
-        wait_until(lambda: made.copy.position(), "there is a copy", 60)
-        return made
+    def make(**kwargs):
+        redis = make_redis(replica=True, sentinels=True, **kwargs)
+        scenario = EdgeCluster(
+            make_cluster(**redis.settings(), raft_snapshot_entries=500, **RATE_LIMIT_SETTINGS), redis, seed
+        )
+        wait_until(lambda: scenario.copy.position(), "there is a copy", 60)
+        return scenario
 
     return make

@@ -4,7 +4,7 @@
   soak.py [MINUTES] [SEED]     one hour, and a seed of its own, when not given
 
 Called by script/soak, which builds. The first schedule that is not passed ends it, with status 1; the logs of its nodes and
-the history stay in the folder that it names, and the nodes' data where they had no small disks of their own: those are in
+the history stay in the directory that it names, and the nodes' data where they had no small disks of their own: those are in
 memory. Schedule N of a seed is always the same: SEED:N repeats it alone."""
 
 import collections
@@ -18,43 +18,43 @@ import time
 
 sys.dont_write_bytecode = True
 
-from harness.cluster.bed import Bed, Loopback  # noqa: E402
-from harness.cluster.group import Group  # noqa: E402
-from harness.cluster.nemesis import disturb, plan  # noqa: E402
+from harness.cluster.bed import LoopbackNetwork, NamespaceNetwork  # noqa: E402
+from harness.cluster.group import Cluster  # noqa: E402
+from harness.cluster.nemesis import plan, run_with_faults  # noqa: E402
 
 STEPS = 30
 
 
-def schedule(seed, folder):
+def schedule(seed, directory):
     """Runs one schedule on a new cluster, and returns the result."""
-    dice = random.Random(seed)
-    size = dice.choice([3, 3, 3, 5])
+    rng = random.Random(seed)
+    size = rng.choice([3, 3, 3, 5])
     root = os.getuid() == 0
     shape = {
-        "clocks": dice.random() < 0.5,
-        "disks": "112m" if root and dice.random() < 0.5 else None,
-        "faulty_disks": dice.random() < 0.7,
-        "delayed": dice.random() < 0.4,
-        "raft_snapshot_entries": dice.choice([100, 500, 5000]),
+        "clocks": rng.random() < 0.5,
+        "disks": "112m" if root and rng.random() < 0.5 else None,
+        "faulty_disks": rng.random() < 0.7,
+        "delayed": rng.random() < 0.4,
+        "raft_snapshot_entries": rng.choice([100, 500, 5000]),
     }
-    widely = dice.choice([0, 0, 0.1, 0.6])
-    print(f"schedule {seed}: {size} nodes, {shape}, {widely:.0%} of the faults may hit all", flush=True)
-    place = Bed() if root and dice.random() < 0.7 else Loopback()
-    with place:
-        group = Group(folder, size, place=place, **shape)
+    majority_ratio = rng.choice([0, 0, 0.1, 0.6])
+    print(f"schedule {seed}: {size} nodes, {shape}, {majority_ratio:.0%} of the faults may hit all", flush=True)
+    network = NamespaceNetwork() if root and rng.random() < 0.7 else LoopbackNetwork()
+    with network:
+        cluster = Cluster(directory, size, network=network, **shape)
         try:
-            group.start()
-            return disturb(
-                group,
+            cluster.start()
+            return run_with_faults(
+                cluster,
                 seed,
-                plan(seed, group, STEPS, widely=widely),
-                keys=dice.choice([1, 4, 16]),
-                writers=dice.choice([3, 6, 12]),
-                readers=dice.choice([1, 4]),
-                watchers=dice.choice([2, 6]),
+                plan(seed, cluster, STEPS, majority_ratio=majority_ratio),
+                keys=rng.choice([1, 4, 16]),
+                writers=rng.choice([3, 6, 12]),
+                readers=rng.choice([1, 4]),
+                watchers=rng.choice([2, 6]),
             )
         finally:
-            group.close()
+            cluster.close()
 
 
 def main(minutes="60", seed=None):
@@ -65,13 +65,13 @@ def main(minutes="60", seed=None):
     print(f"seed {seed}", flush=True)
     while number == 0 or not alone and time.monotonic() < end:
         name = f"{seed}:{alone or number}"
-        folder = pathlib.Path(tempfile.mkdtemp(prefix="config-center-soak-"))
+        directory = pathlib.Path(tempfile.mkdtemp(prefix="config-center-soak-"))
         try:
-            verdict = schedule(name, folder)
+            verdict = schedule(name, directory)
         except BaseException:
-            print(f"schedule {name} failed; what there is of it is in {folder}", flush=True)
+            print(f"schedule {name} failed; what there is of it is in {directory}", flush=True)
             raise
-        shutil.rmtree(folder)
+        shutil.rmtree(directory)
         kinds += verdict.faults
         operations += sum(verdict.operations.values())
         seconds += verdict.seconds
@@ -79,8 +79,8 @@ def main(minutes="60", seed=None):
     print(
         f"{number} schedules, {sum(kinds.values())} faults, {operations} operations, {operations / seconds:.0f}/s: nothing lost, all linearizable"
     )
-    for (kind, whose), count in sorted(kinds.items()):
-        print(f"  {kind:12} of a {whose:8} {count}")
+    for (kind, role), count in sorted(kinds.items()):
+        print(f"  {kind:12} of a {role:8} {count}")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from harness.cluster.bed import PREFIX, Bed, run
+from harness.cluster.bed import PREFIX, NamespaceNetwork, run
 from harness.node import free_port, wait_until
 from harness.proxy import Proxy
 
@@ -31,46 +31,58 @@ for _ in range(int(sys.argv[2])):
 """
 
 
-def arrived(bed, sender, receiver, count):
+def count_delivered(testbed, sender, receiver, count):
     """How many of so many packets arrive."""
     python = [sys.executable, "-c"]
     with subprocess.Popen(
-        [*bed.inside(receiver), *python, COUNT, bed.host(receiver)], stdout=subprocess.PIPE, text=True
+        [*testbed.exec_prefix(receiver), *python, COUNT, testbed.host(receiver)], stdout=subprocess.PIPE, text=True
     ) as counting:
         assert counting.stdout.readline() == "ready\n"
-        subprocess.run([*bed.inside(sender), *python, SEND, bed.host(receiver), str(count)], check=True)
+        subprocess.run([*testbed.exec_prefix(sender), *python, SEND, testbed.host(receiver), str(count)], check=True)
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as end:  # packets from outside are not lost
-            end.sendto(b"end", (bed.host(receiver), 4000))
+            end.sendto(b"end", (testbed.host(receiver), 4000))
         return int(counting.stdout.readline())
 
 
 @pytest.fixture
-def three(bed):
+def three_hosts(testbed):
     for node in (1, 2, 3):
-        bed.host(node)
-    return bed
+        testbed.host(node)
+    return testbed
 
 
 @pytest.mark.root
-def test_partition_blocks_both_directions_and_ends(three):
-    assert arrived(three, 1, 2, 20) == 20
-    three.isolate([1])
-    assert [arrived(three, *way, 20) for way in ((1, 2), (2, 1), (1, 3), (2, 3), (3, 2))] == [0, 0, 0, 20, 20]
-    three.heal()
-    assert [arrived(three, *way, 20) for way in ((1, 2), (2, 1), (1, 3))] == [20, 20, 20]
+def test_partition_blocks_both_directions_and_ends(three_hosts):
+    assert count_delivered(three_hosts, 1, 2, 20) == 20
+    three_hosts.isolate([1])
+    assert [count_delivered(three_hosts, *method, 20) for method in ((1, 2), (2, 1), (1, 3), (2, 3), (3, 2))] == [
+        0,
+        0,
+        0,
+        20,
+        20,
+    ]
+    three_hosts.heal()
+    assert [count_delivered(three_hosts, *method, 20) for method in ((1, 2), (2, 1), (1, 3))] == [20, 20, 20]
 
 
 @pytest.mark.root
-def test_loss_in_one_direction_does_not_affect_the_other(three):
-    three.lose([1], [2, 3])
-    assert [arrived(three, *way, 20) for way in ((1, 2), (1, 3), (2, 1), (3, 1), (2, 3))] == [0, 0, 20, 20, 20]
+def test_loss_in_one_direction_does_not_affect_the_other(three_hosts):
+    three_hosts.drop_packets([1], [2, 3])
+    assert [count_delivered(three_hosts, *method, 20) for method in ((1, 2), (1, 3), (2, 1), (3, 1), (2, 3))] == [
+        0,
+        0,
+        20,
+        20,
+        20,
+    ]
 
 
 @pytest.mark.root
-def test_loses_some_packets(three):
-    three.lose([1], [2], 30)
-    assert 100 < arrived(three, 1, 2, 200) < 180  # the receiver would lose more than its buffer holds
-    assert arrived(three, 2, 1, 100) == 100
+def test_loses_some_packets(three_hosts):
+    three_hosts.drop_packets([1], [2], 30)
+    assert 100 < count_delivered(three_hosts, 1, 2, 200) < 180  # the receiver would lose more than its buffer holds
+    assert count_delivered(three_hosts, 2, 1, 100) == 100
 
 
 @pytest.mark.root
@@ -79,8 +91,8 @@ def test_does_not_change_the_networks_of_the_machine():
         # -brief: without the lifetime of addresses
         links = ["nsenter", f"--net=/proc/{outside.pid}/ns/net", "--", "ip", "-brief", "address"]
         before = run(*links).stdout
-        with Bed() as bed:
-            command = bed.inside(1)
+        with NamespaceNetwork() as testbed:
+            command = testbed.exec_prefix(1)
             assert run(*links).stdout == before
             with pytest.raises(ConnectionRefusedError):
                 socket.create_connection(server.getsockname())
@@ -95,7 +107,7 @@ def test_cleans_up_after_a_killed_test():
     gone.wait()
     left = f"{PREFIX}{gone.pid}-0-1"
     run("ip", "netns", "add", left)
-    with Bed():
+    with NamespaceNetwork():
         assert left not in run("ip", "netns").stdout
 
 
@@ -108,9 +120,9 @@ def echo():
         with contextlib.suppress(OSError):
             while True:
                 connection, _ = listener.accept()
-                threading.Thread(target=answer, args=(connection,), daemon=True).start()
+                threading.Thread(target=respond, args=(connection,), daemon=True).start()
 
-    def answer(connection):
+    def respond(connection):
         with connection:
             while data := connection.recv(1 << 16):
                 connection.sendall(data)
@@ -131,14 +143,14 @@ def proxy(echo, tmp_path):
 
 def exchange(connection, data):
     """Sends data, and returns the response and its delay in seconds."""
-    began = time.monotonic()
+    started_at = time.monotonic()
     sending = threading.Thread(target=connection.sendall, args=(data,))
     sending.start()
     back = b""
     while len(back) < len(data):
         back += connection.recv(1 << 16)
     sending.join()
-    return back, time.monotonic() - began
+    return back, time.monotonic() - started_at
 
 
 def test_proxy_forwards_everything_in_order_with_a_delay(proxy):
@@ -147,9 +159,9 @@ def test_proxy_forwards_everything_in_order_with_a_delay(proxy):
     with socket.create_connection(("127.0.0.1", port)) as connection:
         assert exchange(connection, data)[0] == data
         proxy.delay(200)
-        back, took = exchange(connection, data)
+        back, elapsed = exchange(connection, data)
         assert back == data
-        assert took >= 0.4
+        assert elapsed >= 0.4
         proxy.delay(0)
         assert exchange(connection, data)[0] == data
 
@@ -159,9 +171,9 @@ def test_proxy_limits_the_speed(proxy):
     data = b"".join(number.to_bytes(4, "big") for number in range(50_000))
     with socket.create_connection(("127.0.0.1", port)) as connection:
         proxy.limit(len(data) * 2)
-        back, took = exchange(connection, data)
+        back, elapsed = exchange(connection, data)
     assert back == data
-    assert took >= 0.45
+    assert elapsed >= 0.45
 
 
 def test_proxy_forwards_the_end_of_a_connection_and_keeps_its_beginning(proxy, tmp_path):

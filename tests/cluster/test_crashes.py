@@ -3,7 +3,7 @@
 import pytest
 
 from harness.cluster import faults
-from harness.cluster.nemesis import disturb, plan
+from harness.cluster.nemesis import plan, run_with_faults
 from harness.cluster.promised import FAULTS
 
 pytestmark = pytest.mark.long
@@ -12,25 +12,27 @@ KINDS = [
     faults.Kill,
     faults.Restart,
     faults.Pause,
-    faults.Clock,
+    faults.ClockJump,
     faults.FullDisk,
     faults.Wipe,
-    faults.DamagedTail,
+    faults.CorruptTail,
     faults.TornTail,
 ]
 
 
 @pytest.mark.root
-def test_three_nodes_with_one_fault_at_a_time(make_group, seed):
-    group = make_group(clocks=True, disks="320m", raft_snapshot_entries=500)
-    verdict = disturb(group, seed, plan(seed, group, FAULTS["crashes"], KINDS))
+def test_three_nodes_with_one_fault_at_a_time(make_cluster, seed):
+    cluster = make_cluster(clocks=True, disks="320m", raft_snapshot_entries=500)
+    verdict = run_with_faults(cluster, seed, plan(seed, cluster, FAULTS["crashes"], KINDS))
     assert verdict.hit_leaders_and_followers(KINDS)
     assert verdict.faults.total() == FAULTS["crashes"]
 
 
 @pytest.mark.root
-def test_three_nodes_with_any_number_of_faults(make_group, seed):
+def test_three_nodes_with_any_number_of_faults(make_cluster, seed):
     """Changes may stop, but none is lost."""
-    group = make_group(clocks=True, disks="320m", raft_snapshot_entries=500)
-    verdict = disturb(group, seed, plan(seed, group, FAULTS["crashes of any number"], KINDS, widely=0.7))
+    cluster = make_cluster(clocks=True, disks="320m", raft_snapshot_entries=500)
+    verdict = run_with_faults(
+        cluster, seed, plan(seed, cluster, FAULTS["crashes of any number"], KINDS, majority_ratio=0.7)
+    )
     assert verdict.faults.total() == FAULTS["crashes of any number"]

@@ -5,85 +5,85 @@ import signal
 
 import pytest
 
-from harness.cluster.under_load import AWAY
+from harness.cluster.under_load import OUTAGE_SECONDS
 
 
-@pytest.mark.parametrize("how", ["kill", "pause", "cut"])
-def test_follows_a_failover(edged, how):
+@pytest.mark.parametrize("mode", ["kill", "pause", "cut"])
+def test_follows_a_failover(make_edge_cluster, mode):
     """The old primary returns when another one has taken over, and becomes its replica."""
-    it = edged(proxied=True)
-    old = it.redis.primary
-    with it.load():
-        getattr(old, how)()
-        it.redis.wait_failover()
-        it.wait_caught_up()
-        it.subscribe()
-        {"kill": old.start, "pause": old.resume, "cut": old.heal}[how]()
-        assert it.redis.wait_one_primary() is not old
-        it.wait_caught_up()
-    it.check()
+    scenario = make_edge_cluster(proxied=True)
+    old = scenario.redis.primary
+    with scenario.load():
+        getattr(old, mode)()
+        scenario.redis.wait_failover()
+        scenario.wait_caught_up()
+        scenario.subscribe()
+        {"kill": old.start, "pause": old.resume, "cut": old.heal}[mode]()
+        assert scenario.redis.wait_one_primary() is not old
+        scenario.wait_caught_up()
+    scenario.check()
 
 
-def test_fills_an_empty_redis_again(edged):
+def test_fills_an_empty_redis_again(make_edge_cluster):
     """Clients continue to publish while the copy is filled again."""
-    it = edged()
-    with it.load(keys=100):
-        for server in it.redis.servers:
+    scenario = make_edge_cluster()
+    with scenario.load(keys=100):
+        for server in scenario.redis.servers:
             server.kill()
-            server.forget()
-        it.wait_behind()
-        it.goes_on()
-        for server in it.redis.servers:
+            server.remove()
+        scenario.wait_behind()
+        scenario.wait_for_progress()
+        for server in scenario.redis.servers:
             server.start()
-        it.redis.wait_one_primary()
-        it.wait_caught_up()
-        it.subscribe()
-        it.goes_on()
-    it.check()
+        scenario.redis.wait_one_primary()
+        scenario.wait_caught_up()
+        scenario.subscribe()
+        scenario.wait_for_progress()
+    scenario.check()
 
 
-@pytest.mark.parametrize("how", ["cut", "refuse", "pause"])
-def test_redis_is_unreachable(edged, how):
+@pytest.mark.parametrize("mode", ["cut", "refuse", "pause"])
+def test_redis_is_unreachable(make_edge_cluster, mode):
     """Packets are lost, the port is closed, or the processes hang. This affects all servers at once, so there is no
     failover."""
-    it = edged(proxied=True)
-    it.subscribe()
-    with it.load():
-        for server in it.redis.servers:
-            getattr(server, how)()
-        it.hold(AWAY)
-        it.wait_behind()
-        for server in it.redis.servers:  # the primary first
-            server.resume() if how == "pause" else server.heal()
-            it.redis.wait_sentinels()
-        it.wait_caught_up()
-    it.check()
+    scenario = make_edge_cluster(proxied=True)
+    scenario.subscribe()
+    with scenario.load():
+        for server in scenario.redis.servers:
+            getattr(server, mode)()
+        scenario.hold(OUTAGE_SECONDS)
+        scenario.wait_behind()
+        for server in scenario.redis.servers:  # the primary first
+            server.resume() if mode == "pause" else server.heal()
+            scenario.redis.wait_sentinels()
+        scenario.wait_caught_up()
+    scenario.check()
 
 
-def test_leader_fails(edged):
-    it = edged()
-    it.subscribe()
-    with it.load(nodes_fail=True):
+def test_leader_fails(make_edge_cluster):
+    scenario = make_edge_cluster()
+    scenario.subscribe()
+    with scenario.load(allow_node_failures=True):
         for _ in range(3):
-            leader = it.group.wait_leader()
-            it.group[leader].kill()
-            it.goes_on()
-            it.group[leader].start(wait=False)
-            it.group.wait_caught_up()
-    it.check()
+            leader = scenario.cluster.wait_leader()
+            scenario.cluster[leader].kill()
+            scenario.wait_for_progress()
+            scenario.cluster[leader].start(wait=False)
+            scenario.cluster.wait_caught_up()
+    scenario.check()
 
 
-def test_restarts_all_nodes(edged):
-    it = edged()
-    it.subscribe()
-    with it.load(nodes_fail=True):
-        for how in (signal.SIGKILL, signal.SIGTERM):
-            it.hold(1)
-            if how == signal.SIGTERM:
-                it.group.stop()
+def test_restarts_all_nodes(make_edge_cluster):
+    scenario = make_edge_cluster()
+    scenario.subscribe()
+    with scenario.load(allow_node_failures=True):
+        for mode in (signal.SIGKILL, signal.SIGTERM):
+            scenario.hold(1)
+            if mode == signal.SIGTERM:
+                scenario.cluster.stop()
             else:
-                for node in it.group:
+                for node in scenario.cluster:
                     node.kill()
-            it.group.start()
-            it.wait_caught_up()
-    it.check()
+            scenario.cluster.start()
+            scenario.wait_caught_up()
+    scenario.check()

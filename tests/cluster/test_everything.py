@@ -3,15 +3,15 @@
 import pytest
 
 from harness.cluster import faults
-from harness.cluster.nemesis import disturb, plan
+from harness.cluster.nemesis import plan, run_with_faults
 from harness.cluster.promised import FAULTS
 
 
 @pytest.mark.root
-def test_five_nodes(make_group, bed, seed):
-    group = make_group(
-        5, place=bed, delayed=True, clocks=True, disks="112m", faulty_disks=True, raft_snapshot_entries=500
+def test_five_nodes(make_cluster, testbed, seed):
+    cluster = make_cluster(
+        5, network=testbed, delayed=True, clocks=True, disks="112m", faulty_disks=True, raft_snapshot_entries=500
     )
-    verdict = disturb(group, seed, plan(seed, group, FAULTS["everything"], widely=0.1))
+    verdict = run_with_faults(cluster, seed, plan(seed, cluster, FAULTS["everything"], majority_ratio=0.1))
     assert {kind for kind, _ in verdict.faults} == {kind.__name__ for kind in faults.ALL}
     assert verdict.faults.total() == FAULTS["everything"]

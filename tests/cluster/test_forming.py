@@ -13,52 +13,52 @@ from harness.errors import has_reason
 from harness.node import wait_until
 
 
-def form(group, order):
+def form(cluster, order):
     """Starts the nodes in this order, each after the previous one is running."""
     for number in order:
-        group[number].start(wait=False)
-        wait_until(lambda: answers(group.raft_addresses[number]), f"node {number} listens for the others")
-    group.start()
+        cluster[number].start(wait=False)
+        wait_until(lambda: is_listening(cluster.raft_addresses[number]), f"node {number} listens for the others")
+    cluster.start()
 
 
-def answers(address):
+def is_listening(address):
     host, _, port = address.rpartition(":")
     with socket.socket() as connection:
         return connection.connect_ex((host, int(port))) == 0
 
 
 @pytest.mark.parametrize("order", itertools.permutations([1, 2, 3]), ids=str)
-def test_nodes_form_a_cluster_in_any_order(make_group, order):
-    group = make_group(start=False)
-    form(group, order)
+def test_nodes_form_a_cluster_in_any_order(make_cluster, order):
+    cluster = make_cluster(start=False)
+    form(cluster, order)
     for number in order:
-        publish(group, number, f"by {number}")
-    group.wait_one()
-    assert len({group.ask(number)["cluster_id"] for number in order}) == 1
+        publish(cluster, number, f"by {number}")
+    cluster.wait_converged()
+    assert len({cluster.fetch_status(number)["cluster_id"] for number in order}) == 1
 
 
 @pytest.mark.parametrize("size", [2, 5])
-def test_clusters_of_other_sizes(make_group, size):
-    group = make_group(size)
-    for number in group.nodes:
-        publish(group, number, f"by {number}")
-    group.wait_one()
+def test_clusters_of_other_sizes(make_cluster, size):
+    cluster = make_cluster(size)
+    for number in cluster.nodes:
+        publish(cluster, number, f"by {number}")
+    cluster.wait_converged()
 
 
-def test_stopped_cluster_restarts_in_any_order(make_group):
-    group = make_group()
-    revision = publish(group, 1, "before")
-    cluster = group.ask(1)["cluster_id"]
+def test_stopped_cluster_restarts_in_any_order(make_cluster):
+    raft_cluster = make_cluster()
+    revision = publish(raft_cluster, 1, "before")
+    cluster = raft_cluster.fetch_status(1)["cluster_id"]
     for order in ([3, 1, 2], [2, 3, 1]):
-        group.stop()
-        form(group, order)
-        assert group.ask(order[-1])["cluster_id"] == cluster
-        assert group.wait_one() >= revision
-        revision = publish(group, order[0], f"after {order}")
+        raft_cluster.stop()
+        form(raft_cluster, order)
+        assert raft_cluster.fetch_status(order[-1])["cluster_id"] == cluster
+        assert raft_cluster.wait_converged() >= revision
+        revision = publish(raft_cluster, order[0], f"after {order}")
 
 
-def test_rejects_a_node_with_the_data_of_another_cluster(make_group):
-    ours, others = make_group(), make_group()
+def test_rejects_a_node_with_the_data_of_another_cluster(make_cluster):
+    ours, others = make_cluster(), make_cluster()
     publish(ours, 1, "ours")
     publish(others, 1, "theirs")
     others.stop()
@@ -66,66 +66,66 @@ def test_rejects_a_node_with_the_data_of_another_cluster(make_group):
     node.kill()
     node.wipe()
     shutil.copytree(others[2].data, node.data, dirs_exist_ok=True)
-    assert has_reason(node.refusal(), "peer_of_other_cluster")
+    assert has_reason(node.expect_start_failure(), "peer_of_other_cluster")
     publish(ours, 3, "ours goes on")
     node.wipe()
     ours.start()
-    ours.wait_one()
+    ours.wait_converged()
 
 
-def test_rejects_a_second_node_with_the_same_id(make_group):
-    group = make_group()
-    second = group[2]
-    intruder = group.prepare(
+def test_rejects_a_second_node_with_the_same_id(make_cluster):
+    cluster = make_cluster()
+    second = cluster[2]
+    intruder = cluster.prepare(
         2,
-        folder=group.folder / "intruder",
-        raft_peers=group.peers(),
-        raft_listen=f"127.0.0.1:{group.place.port(2, 'raft')}",
+        directory=cluster.directory / "intruder",
+        raft_peers=cluster.peers(),
+        raft_listen=f"127.0.0.1:{cluster.network.port(2, 'raft')}",
     )
     try:
-        output = intruder.refusal()
+        output = intruder.expect_start_failure()
     finally:
-        group.nodes[2] = second
+        cluster.nodes[2] = second
         intruder.close()
     assert "2" in output and (has_reason(output, "node_id_taken") or has_reason(output, "node_id_already_running")), (
         output
     )
-    publish(group, 2, "the first goes on")
-    group.wait_one()
+    publish(cluster, 2, "the first goes on")
+    cluster.wait_converged()
 
 
-def test_rejects_a_node_with_another_secret(make_group):
-    group = make_group()
-    revision = publish(group, 1, "before")
-    node = group[3]
+def test_rejects_a_node_with_another_secret(make_cluster):
+    cluster = make_cluster()
+    revision = publish(cluster, 1, "before")
+    node = cluster[3]
     node.kill()
     node.settings["raft_secret"] = "some other secret, which is as long as it must be"
     node.start(wait=False)
     reasons = ("peer_rejects_secret", "peer_authentication_failed", "peer_secret_or_certificates_differ")
     wait_until(lambda: any(has_reason(node.log(), reason) for reason in reasons), "the log has the reason")
     assert "some other secret, which" not in node.log()
-    publish(group, 2, "goes on")
+    publish(cluster, 2, "goes on")
     node.kill()
-    node.settings["raft_secret"] = group[1].settings["raft_secret"]
-    group.start()
-    assert group.wait_one() > revision
+    node.settings["raft_secret"] = cluster[1].settings["raft_secret"]
+    cluster.start()
+    assert cluster.wait_converged() > revision
 
 
 # --- clients without the secret ---
 
 
-def garbage(dice):
+def garbage(rng):
     yield b""
     yield b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"
     yield b"\0" * 4096
     yield b"\xff" * 4096
     for size in (1, 3, 100, 5000, 1 << 20):
-        yield dice.randbytes(size)
+        yield rng.randbytes(size)
     for prefix in (b"\xff\xff\xff\x7f", b"\x7f\xff\xff\xff"):  # announces a long message
-        yield prefix + dice.randbytes(100)
+        yield prefix + rng.randbytes(100)
 
 
-def say(address, data):
+def send(address, data):
     """Sends data on a new connection, and waits until the node closes it, or disconnects if the node keeps waiting."""
     host, _, port = address.rpartition(":")
     with socket.create_connection((host, int(port)), timeout=60) as connection:
@@ -138,49 +138,49 @@ def say(address, data):
             pass
 
 
-def say_all(sayings):
-    with concurrent.futures.ThreadPoolExecutor(16) as saying:
-        for done in [saying.submit(say, *each) for each in sayings]:
+def send_all(messages):
+    with concurrent.futures.ThreadPoolExecutor(16) as message:
+        for done in [message.submit(send, *item) for item in messages]:
             done.result()
 
 
-def test_rejects_clients_without_the_secret(make_group, seed):
-    group = make_group(raft_election_timeout="5s")  # so that a new term has a cause
-    publish(group, 1, "before")
-    before = group.ask(1)
-    say_all(itertools.product(group.raft_addresses.values(), garbage(random.Random(seed))))
-    assert_unmoved(group, before)
+def test_rejects_clients_without_the_secret(make_cluster, seed):
+    cluster = make_cluster(raft_election_timeout="5s")  # so that a new term has a cause
+    publish(cluster, 1, "before")
+    before = cluster.fetch_status(1)
+    send_all(itertools.product(cluster.raft_addresses.values(), garbage(random.Random(seed))))
+    assert_unaffected(cluster, before)
 
 
-def test_rejects_replayed_messages(make_group, tmp_path):
-    said = tmp_path / "said"
-    said.mkdir()
-    group = make_group(delayed=True, recorded=said, raft_election_timeout="5s")
+def test_rejects_replayed_messages(make_cluster, tmp_path):
+    output = tmp_path / "said"
+    output.mkdir()
+    cluster = make_cluster(delayed=True, recorded=output, raft_election_timeout="5s")
     for number in range(20):
-        publish(group, 1 + number % 3, f"before {number}")
-    group.wait_one()
-    before = group.ask(1)
+        publish(cluster, 1 + number % 3, f"before {number}")
+    cluster.wait_converged()
+    before = cluster.fetch_status(1)
     recorded = {
-        number: [file.read_bytes() for file in (said / address).iterdir()]
-        for number, address in group.raft_addresses.items()
+        number: [file.read_bytes() for file in (output / address).iterdir()]
+        for number, address in cluster.raft_addresses.items()
     }
     for number, data in recorded.items():
         assert sum(map(len, data)) > 1000, f"hardly anything was said to node {number}"
-    say_all(
+    send_all(
         (node.settings["raft_listen"], data[:much])
-        for node in group  # to the original receiver and to the others
-        for each in recorded.values()
-        for data in each
+        for node in cluster  # to the original receiver and to the others
+        for item in recorded.values()
+        for data in item
         for much in (len(data), len(data) // 2)
     )
-    assert_unmoved(group, before)
+    assert_unaffected(cluster, before)
 
 
-def assert_unmoved(group, before):
-    group.check_running()
-    after = group.ask(1)
+def assert_unaffected(cluster, before):
+    cluster.check_running()
+    after = cluster.fetch_status(1)
     unmoved = ("term", "leader_id", "revision", "cluster_id")
     assert {name: after[name] for name in unmoved} == {name: before[name] for name in unmoved}
     assert [member["node"] for member in after["members"]] == [member["node"] for member in before["members"]]
-    publish(group, 2, "goes on")
-    group.wait_one()
+    publish(cluster, 2, "goes on")
+    cluster.wait_converged()

@@ -5,26 +5,26 @@ from harness.nacos_grpc import NacosGrpc
 from harness.node import free_port
 
 
-def test_a_mapping_reaches_the_clients_of_all_nodes(make_group):
-    group = make_group(start=False, protocols_nacos="true")
-    for node in group:
+def test_a_mapping_reaches_the_clients_of_all_nodes(make_cluster):
+    cluster = make_cluster(start=False, protocols_nacos="true")
+    for node in cluster:
         node.settings["protocols_nacos_grpc_port"] = free_port()
-    group.start()
-    admin = Client(group[1], group.token)
+    cluster.start()
+    admin = Client(cluster[1], cluster.token)
     admin.publish("dev/shop/default/a", b"1")
-    group.wait_caught_up()
+    cluster.wait_caught_up()
     config = {"dataId": "a", "group": "G"}
-    listener = NacosGrpc(group[2].host, group[2].settings["protocols_nacos_grpc_port"], group.token)
+    listener = NacosGrpc(cluster[2].host, cluster[2].settings["protocols_nacos_grpc_port"], cluster.token)
     listener.request("ConfigBatchListenRequest", {"configListenContexts": [config | {"md5": ""}]})
 
     admin.put("/v1/mappings/nacos-group/G", {"target": "shop"}, expect=201)
     assert listener.push()["group"] == "G"
     listener.close()
-    group[3].kill()
-    group[3].wipe()
-    group[3].start()
-    group.wait_caught_up()
-    group.wait_one()
-    for node in group:
-        read = Client(node, checked=False).get("/nacos/v1/cs/configs", query=config | {"accessToken": group.token})
+    cluster[3].kill()
+    cluster[3].wipe()
+    cluster[3].start()
+    cluster.wait_caught_up()
+    cluster.wait_converged()
+    for node in cluster:
+        read = Client(node, validate=False).get("/nacos/v1/cs/configs", query=config | {"accessToken": cluster.token})
         assert read.text == "1"

@@ -5,34 +5,34 @@ import contextlib
 import pytest
 
 from harness.node import wait_until
-from harness.receivers import Hook
+from harness.receivers import WebhookReceiver
 
 KEYS = [f"dev/shop/default/{name}.txt" for name in "abc"]
 
 
 @pytest.fixture
 def hook():
-    with contextlib.closing(Hook()) as hook:
+    with contextlib.closing(WebhookReceiver()) as hook:
         yield hook
 
 
-def versions_told(hook, key):
+def notified_releases(hook, key):
     """In the order of their first arrival, because a new leader can repeat messages that were not recorded."""
-    told = [posted.json()["data"] for posted in list(hook.received)]
-    return list(dict.fromkeys(each["version"] for each in told if each["target"] == key))
+    reported = [posted.json()["data"] for posted in list(hook.received)]
+    return list(dict.fromkeys(item["version"] for item in reported if item["target"] == key))
 
 
-def test_any_leader_sends_each_change_in_order(make_group, hook):
-    group = make_group(notifications_receivers="any")
-    group.client(1).put("/v1/applications/shop", {}, expect=201)
-    group.client(1).put(
+def test_any_leader_sends_each_change_in_order(make_cluster, hook):
+    cluster = make_cluster(notifications_receivers="any")
+    cluster.client(1).put("/v1/applications/shop", {}, expect=201)
+    cluster.client(1).put(
         "/v1/notifications/subscriptions/shop", {"application": "shop", "address": hook.at("/")}, expect=201
     )
     published = 0
 
     def publish(count):
         nonlocal published
-        client = group.client(next(node.number for node in group if node.running))
+        client = cluster.client(next(node.number for node in cluster if node.running))
         for _ in range(count):
             published += 1
             for key in KEYS:
@@ -42,21 +42,23 @@ def test_any_leader_sends_each_change_in_order(make_group, hook):
 
     publish(10)
     for _ in range(2):
-        leader = group.wait_leader()
+        leader = cluster.wait_leader()
         hook.status = 503  # the next leader has to repeat these messages
         publish(5)
-        group[leader].kill()
+        cluster[leader].kill()
         hook.status = 200
-        group.wait_leader(other_than=leader)
+        cluster.wait_leader(other_than=leader)
         publish(5)
-        group[leader].start()
+        cluster[leader].start()
     for key in KEYS:
-        wait_until(lambda: len(versions_told(hook, key)) == published, f"all changes of {key} are sent", 120)
-        assert versions_told(hook, key) == list(range(1, published + 1))
+        wait_until(lambda: len(notified_releases(hook, key)) == published, f"all changes of {key} are sent", 120)
+        assert notified_releases(hook, key) == list(range(1, published + 1))
     ids = {posted.headers["webhook-id"] for posted in hook.received}
     assert len(ids) == published * len(KEYS), "repeated messages have the same id"
-    group.stop()
-    group.start()
+    cluster.stop()
+    cluster.start()
     publish(1)
-    wait_until(lambda: versions_told(hook, KEYS[2])[-1] == published, "it goes on after all nodes were restarted", 60)
-    group.wait_one()
+    wait_until(
+        lambda: notified_releases(hook, KEYS[2])[-1] == published, "it goes on after all nodes were restarted", 60
+    )
+    cluster.wait_converged()

@@ -4,8 +4,8 @@ import contextlib
 
 import pytest
 
-from harness.agent import Running
-from harness.cluster.publishing import KEY
+from harness.agent import BackgroundCommand
+from harness.cluster.publishing import ADDRESS
 from harness.command import Command
 from harness.node import wait_until
 
@@ -15,42 +15,48 @@ def watchers(node):
 
 
 @pytest.mark.root
-def test_clients_leave_a_stale_node_and_never_go_back(make_group, bed, tmp_path):
-    group = make_group(place=bed)
-    group.client(group.wait_leader()).publish(KEY, "old")
-    group.wait_one()
+def test_clients_leave_a_stale_node_and_never_go_back(make_cluster, testbed, tmp_path):
+    cluster = make_cluster(network=testbed)
+    cluster.client(cluster.wait_leader()).publish(ADDRESS, "old")
+    cluster.wait_converged()
     file, hooked = tmp_path / "file", tmp_path / "hooked"
 
     def command(name, nodes):
         servers = ",".join(node.url for node in nodes)
-        return Command(tmp_path / name, CONFIG_CENTER_SERVER=servers, CONFIG_CENTER_TOKEN=group.token)
+        return Command(tmp_path / name, CONFIG_CENTER_SERVER=servers, CONFIG_CENTER_TOKEN=cluster.token)
 
     def has(path, content):
         return lambda: path.exists() and path.read_text() == content
 
     with contextlib.ExitStack() as running:
-        agent = Running(command("agent", group), "agent", "--file", f"{KEY}={file}")
+        agent = BackgroundCommand(command("agent", cluster), "agent", "--file", f"{ADDRESS}={file}")
         running.callback(agent.close)
         agent.wait_for(has(file, "old"), "the agent has started")
-        away = wait_until(lambda: next((number for number in group.nodes if watchers(group[number])), None), "it waits")
-        others = [number for number in group.nodes if number != away]
-        away_first = [group[number] for number in (away, *others)]
-        watch = Running(command("watch", away_first), "watch", KEY, "--initial", "--exec", f"cat > {hooked}")
+        away = wait_until(
+            lambda: next((number for number in cluster.nodes if watchers(cluster[number])), None), "it waits"
+        )
+        others = [number for number in cluster.nodes if number != away]
+        away_first = [cluster[number] for number in (away, *others)]
+        watch = BackgroundCommand(
+            command("watch", away_first), "watch", ADDRESS, "--initial", "--exec", f"cat > {hooked}"
+        )
         running.callback(watch.close)
         watch.wait_for(has(hooked, "old"), "the watch has started")
 
-        group.place.isolate([away])
-        wait_until(lambda: "X-Config-Stale" in group.client(away).read(KEY).headers, "the node is stale")
-        group.wait_leader(other_than=away)
-        group.client(others[0]).publish(KEY, "new")
+        cluster.network.isolate([away])
+        wait_until(lambda: "X-Config-Stale" in cluster.client(away).read(ADDRESS).headers, "the node is stale")
+        cluster.wait_leader(other_than=away)
+        cluster.client(others[0]).publish(ADDRESS, "new")
         agent.wait_for(has(file, "new"), "the agent has left the node")
         watch.wait_for(has(hooked, "new"), "the watch has left the node")
 
-    assert command("person", away_first)("get", KEY).stdout == "new"
+    assert command("person", away_first)("get", ADDRESS).stdout == "new"
     command("person", away_first)("publish", "dev/shop/default/other.txt", "--file", "-", input="x")
-    alone = command("person", [group[away]])("get", KEY)
+    alone = command("person", [cluster[away]])("get", ADDRESS)
     assert alone.stdout == "old" and alone.stderr.count("are stale") == 1
 
     file.unlink()
-    again = command("agent", [group[away]])("agent", "--once", "--start-timeout", "1ms", "--file", f"{KEY}={file}")
+    again = command("agent", [cluster[away]])(
+        "agent", "--once", "--start-timeout", "1ms", "--file", f"{ADDRESS}={file}"
+    )
     assert file.read_text() == "new" and "no server is current" in again.stderr

@@ -17,24 +17,24 @@ CHANGES = 60
 
 
 @pytest.mark.parametrize("protocol", [Consul, Apollo, Spring, Nacos])
-def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protocol):
-    group, dice = make_group(security_anonymous_read="true", protocols_nacos="true"), random.Random(seed)
-    admin = Client(group[1], group.token, checked=False)
+def test_clients_never_see_an_old_value_after_a_new_one(make_cluster, seed, protocol):
+    cluster, rng = make_cluster(security_anonymous_read="true", protocols_nacos="true"), random.Random(seed)
+    admin = Client(cluster[1], cluster.token, validate=False)
     admin.publish(APP, b"n=0\n")
-    group.wait_one()  # it is in the state of each node, so even a stale response has the config
-    seen, wrong, stopping = [0], [], threading.Event()
+    cluster.wait_converged()  # it is in the state of each node, so even a stale response has the config
+    seen, invalid, stopping = [0], [], threading.Event()
 
-    def ask(path, form=None, headers=None, **query):
+    def fetch(path, form=None, headers=None, **query):
         """At any node that answers."""
         until = time.monotonic() + 60 * TIMEOUT_FACTOR
         while True:
             try:
-                client = Client(dice.choice(list(group)), checked=False)
-                answer = client.send(
+                client = Client(rng.choice(list(cluster)), validate=False)
+                response = client.send(
                     "POST" if form else "GET", path + "?" + urllib.parse.urlencode(query), form, headers=headers
                 )
-                if answer.status < 500:
-                    return answer
+                if response.status < 500:
+                    return response
             except (OSError, http.client.HTTPException):
                 pass
             assert time.monotonic() < until, "no node answers"
@@ -43,22 +43,22 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
     def follow():
         client = protocol()
         while not stopping.is_set():
-            for is_newest, number in client.read(ask):
-                if number < seen[-1] and is_newest:
-                    wrong.append((number, seen[-1]))
+            for is_latest, number in client.read(fetch):
+                if number < seen[-1] and is_latest:
+                    invalid.append((number, seen[-1]))
                 seen.append(max(number, seen[-1]))
 
     reader = threading.Thread(target=follow, daemon=True)
     reader.start()
     for number in range(1, CHANGES + 1):
-        victim = dice.choice(list(group)) if number % 10 == 0 else None
+        victim = rng.choice(list(cluster)) if number % 10 == 0 else None
         if victim:
             victim.kill()
 
         def publish():
-            for node in group:
+            for node in cluster:
                 try:
-                    if Client(node, group.token, checked=False).put(
+                    if Client(node, cluster.token, validate=False).put(
                         "/v1/configs/" + APP, f"n={number}\n".encode()
                     ).status in (200, 201):
                         return True
@@ -71,4 +71,4 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
     wait_until(lambda: seen[-1] == CHANGES, "the last change is heard of", 60)
     stopping.set()
     reader.join(60 * TIMEOUT_FACTOR)
-    assert not wrong, wrong
+    assert not invalid, invalid

@@ -6,10 +6,10 @@ import subprocess
 import pytest
 
 from harness.client import Client
-from harness.cluster.nemesis import judge, wait_for_changes
+from harness.cluster.nemesis import verify_history, wait_for_changes
 from harness.cluster.promised import FAULTS
 from harness.cluster.workload import Workload
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import wait_until
 
 CONFIGURATION = """
@@ -39,17 +39,17 @@ class Balancer:
     number, host = 0, "127.0.0.1"
     starts = None  # the responding node is unknown
 
-    def __init__(self, group, folder):
-        program = installed("haproxy")
-        self.port = group.place.port(None, "balancer")
-        self.nodes, self.token = {0: self}, group.token
-        servers = "\n".join(f"  server node{node.number} {node.host}:{node.port}" for node in group)
-        file = folder / "haproxy.cfg"
+    def __init__(self, cluster, directory):
+        program = require_program("haproxy")
+        self.port = cluster.network.port(None, "balancer")
+        self.nodes, self.token = {0: self}, cluster.token
+        servers = "\n".join(f"  server node{node.number} {node.host}:{node.port}" for node in cluster)
+        file = directory / "haproxy.cfg"
         file.write_text(CONFIGURATION.format(port=self.port, servers=servers))
         self.process = subprocess.Popen([program, "-db", "-q", "-f", str(file)])
 
-    def client(self, number=0, **more):
-        return Client(self, self.token, checked=False, **more)
+    def client(self, number=0, **kwargs):
+        return Client(self, self.token, validate=False, **kwargs)
 
     def ready(self):
         try:
@@ -63,10 +63,10 @@ class Balancer:
 
 
 @pytest.fixture
-def balancer(make_group, tmp_path):
-    group = make_group(server_drain="2s")
-    balancer = Balancer(group, tmp_path)
-    yield group, balancer
+def balancer(make_cluster, tmp_path):
+    cluster = make_cluster(server_drain="2s")
+    balancer = Balancer(cluster, tmp_path)
+    yield cluster, balancer
     balancer.close()
 
 
@@ -74,10 +74,11 @@ def assert_handed_over(node):
     """A leader that stops transfers leadership before it waits for load balancers."""
     records = node.records(since_start=True)
     stopping, waiting = (
-        [each["message"].startswith(words) for each in records].index(True) for words in ("stopping", "still serving")
+        [record["message"].startswith(words) for record in records].index(True)
+        for words in ("stopping", "still serving")
     )
     before, after = (
-        [each["role"] for each in part if each["message"] == "role changed"]
+        [item["role"] for item in part if item["message"] == "role changed"]
         for part in (records[:stopping], records[stopping:waiting])
     )
     if before[-1:] == ["leader"]:
@@ -85,23 +86,23 @@ def assert_handed_over(node):
 
 
 def test_rolling_restart_fails_no_request(balancer, seed):
-    group, balancer = balancer
+    cluster, balancer = balancer
     wait_until(balancer.ready, "the balancer has found the nodes")
-    workload = Workload(balancer, seed, writers=6, readers=4, watchers=4, patient=60).start()
+    workload = Workload(balancer, seed, writers=6, readers=4, watchers=4, timeout=60).start()
     done = collections.Counter()
     try:
         for _ in range(2):
-            for node in list(group):
-                done["Restart", "leader" if node.number == group.wait_leader() else "follower"] += 1
+            for node in list(cluster):
+                done["Restart", "leader" if node.number == cluster.wait_leader() else "follower"] += 1
                 node.stop()
                 assert_handed_over(node)
                 node.start()
-                group.wait_caught_up()
+                cluster.wait_caught_up()
                 wait_for_changes(workload)
     finally:
         workload.stopping.set()
     workload.stop()
-    assert workload.unanswered == []
-    workload.group = group  # checks the data of each node directly
-    verdict = judge(group, workload, done)
+    assert workload.failed_requests == []
+    workload.cluster = cluster  # checks the data of each node directly
+    verdict = verify_history(cluster, workload, done)
     assert verdict.faults.total() == FAULTS["a rolling restart"] and verdict.faults["Restart", "leader"] > 0

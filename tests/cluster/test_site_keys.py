@@ -4,10 +4,17 @@ import pytest
 
 from harness.apollo import signature
 from harness.change_requests import REQUESTS, open_request
-from harness.client import Client, config, draft
+from harness.client import Client, config_path, draft_path
 from harness.cluster.group import SECRETS
 from harness.cluster.members import add_observer
-from harness.encryption import bytes_of, data_keys, decrypts, retired, rows_of, wraps_of
+from harness.encryption import (
+    can_decrypt,
+    data_keys,
+    query_state,
+    read_data_bytes,
+    read_wrapped_keys,
+    wait_until_keys_retired,
+)
 from harness.errors import has_reason
 from harness.node import wait_until
 
@@ -16,66 +23,66 @@ VALUES = "prod/cart/default/application.properties"
 
 
 @pytest.fixture
-def group(make_group):
+def cluster(make_cluster):
     """Voter 1, and observer 2 for `dev`. The observer asks for more in its own settings."""
-    group = make_group(1, raft_secret=SECRETS["raft_secret"], raft_observer_environments="2=dev; 3=*")
-    admin = group.client(1)
+    cluster = make_cluster(1, raft_secret=SECRETS["raft_secret"], raft_observer_environments="2=dev; 3=*")
+    admin = cluster.client(1)
     admin.publish(SERVED, b"password=served-horse\n", secret="true")
     admin.publish(OTHER, b"password=other-horse\n", secret="true")
     value = admin.post("/v1/encrypt/prod/cart", b"other-horse", expect=200).json()["encrypted"]
     admin.publish(VALUES, f"password={value}\n")
     own = {"security_jwt_secret": None, "security_encryption_key": None, "raft_observer_environments": "2=*"}
-    add_observer(group, 2, raft_join_as="observer", **own)
-    return group
+    add_observer(cluster, 2, raft_join_as="observer", **own)
+    return cluster
 
 
-def create_key(group, **scope):
-    key = group.client(1).post("/v1/keys", scope, expect=201).json()
-    group.client(2).get("/v1/whoami", query={"consistency": "strong"}, expect=200)
+def create_key(cluster, **scope):
+    key = cluster.client(1).post("/v1/keys", scope, expect=201).json()
+    cluster.client(2).get("/v1/whoami", query={"consistency": "strong"}, expect=200)
     return key
 
 
-def opened_places(site):
+def decryptable_scopes(site):
     """The places of all ciphertexts that the keys of the observer decrypt."""
     site.stop()
     keys = data_keys(site, (site.data / "secrets/encryption_key").read_text().strip())
-    items = rows_of(
+    items = query_state(
         site,
         "SELECT key, content FROM release JOIN config ON number = config WHERE secret "
         "UNION SELECT './password/' || name, password_hash FROM user "
         "UNION SELECT iif(role = 'viewer', environment, '.') || '/' || id, sealed FROM access_key",
     )
     site.start()
-    return {place for place, sealed in items if decrypts(keys, place, sealed)}
+    return {scope for scope, encrypted in items if can_decrypt(keys, scope, encrypted)}
 
 
-def test_files_of_an_observer_open_only_what_it_serves(group):
-    served = create_key(group, application="shop", environment="dev")
+def test_files_of_an_observer_open_only_what_it_serves(cluster):
+    served = create_key(cluster, application="shop", environment="dev")
     others = [
-        create_key(group, application="shop", environment="prod"),
-        create_key(group, application="shop"),
-        create_key(group, application="shop", environment="dev", role="publisher"),
+        create_key(cluster, application="shop", environment="prod"),
+        create_key(cluster, application="shop"),
+        create_key(cluster, application="shop", environment="dev", role="publisher"),
     ]
-    assert opened_places(group[2]) == {SERVED, f"dev/{served['id']}"}
-    kept = bytes_of(group[2])
+    assert decryptable_scopes(cluster[2]) == {SERVED, f"dev/{served['id']}"}
+    retained = read_data_bytes(cluster[2])
     for secret in ("other-horse", "$argon2", SECRETS["security_encryption_key"], *(key["key"] for key in others)):
-        assert secret.encode() not in kept
+        assert secret.encode() not in retained
     target = "/apollo/dev/configs/shop/default/application"
-    signed = Client(group[2], checked=False).get(target, headers=signature(served["key"], target), expect=200)
+    signed = Client(cluster[2], validate=False).get(target, headers=signature(served["key"], target), expect=200)
     assert "served-horse" in signed.text
-    assert group.client(1).get("/v1/encryption", expect=200).json()["observers"] == [
+    assert cluster.client(1).get("/v1/encryption", expect=200).json()["observers"] == [
         {"node": 2, "environments": ["dev"], "has_voter_key": False}
     ]
 
 
-def test_each_protocol_says_that_a_secret_is_not_served(group):
-    for application, key in (("shop", OTHER), ("cart", VALUES)):
-        token = create_key(group, application=application, environment="prod")["key"]
-        for client in (Client(group[2], token, checked=False), Client(group[2], group.token, checked=False)):
+def test_each_protocol_reports_that_a_secret_is_not_served(cluster):
+    for application, address in (("shop", OTHER), ("cart", VALUES)):
+        token = create_key(cluster, application=application, environment="prod")["key"]
+        for client in (Client(cluster[2], token, validate=False), Client(cluster[2], cluster.token, validate=False)):
             for path in (
-                config(key),
-                config(OTHER) + "?release=1" if key == OTHER else config(key) + "?consistency=strong",
-                "/v1/kv/" + key,
+                config_path(address),
+                config_path(OTHER) + "?release=1" if address == OTHER else config_path(address) + "?consistency=strong",
+                "/v1/kv/" + address,
                 f"/v1/kv/prod/{application}?recurse",
                 f"/apollo/prod/configs/{application}/default/application",
                 f"/spring/prod/{application}/default",
@@ -83,27 +90,27 @@ def test_each_protocol_says_that_a_secret_is_not_served(group):
                 assert has_reason(client.get(path, expect=403).text, "secret_not_served_here", environment="prod"), path
 
 
-def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(group):
-    voter, site = group
-    wait_until(lambda: len(wraps_of(voter)) == 2, "the state file has the part of the observer")
-    old_parts = [box for *_, box in wraps_of(voter)]
+def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(cluster):
+    voter, site = cluster
+    wait_until(lambda: len(read_wrapped_keys(voter)) == 2, "the state file has the part of the observer")
+    old_parts = [box for *_, box in read_wrapped_keys(voter)]
     voter.restart(raft_observer_environments="2=prod")
-    wait_until(lambda: group.client(2).get(config(OTHER)).status == 200, "the site serves prod")
-    group.client(1).post("/v1/encryption/rotate", expect=200)
-    retired(group.client(1))
+    wait_until(lambda: cluster.client(2).get(config_path(OTHER)).status == 200, "the site serves prod")
+    cluster.client(1).post("/v1/encryption/rotate", expect=200)
+    wait_until_keys_retired(cluster.client(1))
     wait_until(lambda: "removed the retired keys" in site.log(), "the site has removed the old keys")
-    assert group.client(2).read(VALUES).text == "password=other-horse\n"
-    group.client(2).get(config(SERVED), expect=403)
-    assert opened_places(site) == {OTHER}
-    assert not any(part in bytes_of(node) for part in old_parts for node in group)
+    assert cluster.client(2).read(VALUES).text == "password=other-horse\n"
+    cluster.client(2).get(config_path(SERVED), expect=403)
+    assert decryptable_scopes(site) == {OTHER}
+    assert not any(part in read_data_bytes(node) for part in old_parts for node in cluster)
 
 
-def test_what_is_not_served_is_never_shown_as_empty_or_masked(group):
-    admin, site = group.client(1), Client(group[2], group.token, checked=False)
-    served, other = (open_request(admin, f"{place}/shop/default/new.yaml", "evil: 1\n") for place in ("dev", "prod"))
-    admin.put(draft(OTHER), b"a=1\n", expect=200)
-    shown = site.get(f"{REQUESTS}/{served['number']}", query={"consistency": "strong"}, expect=200)
-    assert "evil: 1" in shown.text
+def test_what_is_not_served_is_never_shown_as_empty_or_masked(cluster):
+    admin, site = cluster.client(1), Client(cluster[2], cluster.token, validate=False)
+    served, other = (open_request(admin, f"{scope}/shop/default/new.yaml", "evil: 1\n") for scope in ("dev", "prod"))
+    admin.put(draft_path(OTHER), b"a=1\n", expect=200)
+    response = site.get(f"{REQUESTS}/{served['number']}", query={"consistency": "strong"}, expect=200)
+    assert "evil: 1" in response.text
     for path in (f"{REQUESTS}/{other['number']}", "/v1/export/prod/shop"):
         assert has_reason(site.get(path, expect=403).text, "secret_not_served_here", environment="prod"), path
     site.get("/v1/export/dev/shop", expect=200)
@@ -112,15 +119,21 @@ def test_what_is_not_served_is_never_shown_as_empty_or_masked(group):
     assert SERVED in site.get("/v1/configs", query={"q": "horse", "in": "content"}, expect=200).text
 
 
-def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(group):
+def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(cluster):
     plain = "prod/shop/default/plain.properties"
-    group.client(1).publish(plain, b"a=1\n")
-    client = Client(group[1], create_key(group, application="shop")["key"], checked=False)
+    cluster.client(1).publish(plain, b"a=1\n")
+    client = Client(cluster[1], create_key(cluster, application="shop")["key"], validate=False)
     instance = {"X-Config-Instance": "one"}
-    for key, is_told in ((SERVED, True), (plain, True), (OTHER, False)):
-        revision = client.get(config(key), headers=instance, expect=200).revision
-        report = {"state": "refused", "reason": "bad value horse", "configs": [{"address": key, "revision": revision}]}
+    for address, is_notified in ((SERVED, True), (plain, True), (OTHER, False)):
+        revision = client.get(config_path(address), headers=instance, expect=200).revision
+        report = {
+            "state": "refused",
+            "reason": "bad value horse",
+            "configs": [{"address": address, "revision": revision}],
+        }
         client.post("/v1/instances/reports", report, headers=instance)
-        at_voter, at_site = (group.client(n).get("/v1/instances", query={"address": key}, expect=200).text for n in (1, 2))
+        at_voter, at_site = (
+            cluster.client(n).get("/v1/instances", query={"address": address}, expect=200).text for n in (1, 2)
+        )
         assert "horse" in at_voter and "refused" in at_site
-        assert ("horse" in at_site) == is_told, key
+        assert ("horse" in at_site) == is_notified, address

@@ -1,28 +1,30 @@
 """Tokens of workloads at all nodes."""
 
-from harness.client import Client, config
-from harness.token_issuer import Issuer, answer_with_keys, pod
+from harness.client import Client, config_path
+from harness.token_issuer import FakeIssuer, get_when_keys_loaded, pod
 
-KEY = "dev/shop/default/a.yaml"
+ADDRESS = "dev/shop/default/a.yaml"
 
 
-def test_every_node_accepts_the_token_until_its_key_is_revoked(make_group):
-    with Issuer() as issuer:
-        group = make_group(workloads_issuers=issuer.setting)
-        admin = group.client(group.wait_leader())
+def test_every_node_accepts_the_token_until_its_key_is_revoked(make_cluster):
+    with FakeIssuer() as issuer:
+        cluster = make_cluster(workloads_issuers=issuer.setting)
+        admin = cluster.client(cluster.wait_leader())
         rule = {"issuer": "ci", "claims": {"kubernetes.io/namespace": ["shop"]}}
-        made = admin.post("/v1/keys", {"application": "shop", "role": "publisher", "workload": rule}, expect=201).json()
-        group.wait_one()
+        created = admin.post(
+            "/v1/keys", {"application": "shop", "role": "publisher", "workload": rule}, expect=201
+        ).json()
+        cluster.wait_converged()
         token = issuer.token(**pod("shop"))
-        pods = [Client(group[number], token, checked=False) for number in group.nodes]
-        for number, each in enumerate(pods):
-            assert answer_with_keys(each).status == 200
-            each.publish(KEY, f"a: {number}\n")
-        group.wait_one()
-        streams = [each.events(config(KEY)) for each in pods]
+        pods = [Client(cluster[number], token, validate=False) for number in cluster.nodes]
+        for number, item in enumerate(pods):
+            assert get_when_keys_loaded(item).status == 200
+            item.publish(ADDRESS, f"a: {number}\n")
+        cluster.wait_converged()
+        streams = [entry.events(config_path(ADDRESS)) for entry in pods]
         assert all(stream.next()["data"]["release"] == 3 for stream in streams)
-        admin.delete(f"/v1/keys/{made['id']}", expect=200)
+        admin.delete(f"/v1/keys/{created['id']}", expect=200)
         assert all(stream.next() is None for stream in streams)
-        for number in group.nodes:
-            records = group.client(number).items("/v1/audit", action="config.publish")
+        for number in cluster.nodes:
+            records = cluster.client(number).items("/v1/audit", action="config.publish")
             assert ["pod/name=web-0" in record["message"] for record in records] == [True] * 3

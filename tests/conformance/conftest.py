@@ -8,14 +8,14 @@ import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.cluster.bed import Loopback
-from harness.cluster.group import Group
+from harness.cluster.bed import LoopbackNetwork
+from harness.cluster.group import Cluster
 from harness.conformance.application import Application
 from harness.conformance.differences import AGENT_DIFFERS
-from harness.conformance.front import Front
-from harness.conformance.subjects import SUBJECTS, Program, Programs, build
+from harness.conformance.front import StubProxy
+from harness.conformance.subjects import SUBJECTS, Program, ProgramGroup, build
 from harness.node import Node, free_port
-from harness.token_issuer import Issuer
+from harness.token_issuer import FakeIssuer
 
 
 def pytest_addoption(parser):
@@ -24,23 +24,27 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
-    if unknown := set(selected(config)) - set(SUBJECTS):
+    if unknown := set(selected_subjects(config)) - set(SUBJECTS):
         raise pytest.UsageError(f"--subjects: {', '.join(unknown)} is not one of {', '.join(SUBJECTS)}")
 
 
-def selected(config):
+def selected_subjects(config):
     return config.getoption("--subjects").split(",")
 
 
-def subjects_of(item):
+def applicable_subjects(item):
     """A test with the parameter `language` is only about that library."""
     if language := getattr(item, "callspec", None) and item.callspec.params.get("language"):
-        return [language] if language in selected(item.config) else []
-    return [each for each in selected(item.config) if each != "agent" or item.originalname not in AGENT_DIFFERS]
+        return [language] if language in selected_subjects(item.config) else []
+    return [
+        subject
+        for subject in selected_subjects(item.config)
+        if subject != "agent" or item.originalname not in AGENT_DIFFERS
+    ]
 
 
 def pytest_collection_modifyitems(config, items):
-    unused = {item for item in items if item.nodeid.startswith("conformance/") and not subjects_of(item)}
+    unused = {item for item in items if item.nodeid.startswith("conformance/") and not applicable_subjects(item)}
     config.hook.pytest_deselected(items=list(unused))
     items[:] = [item for item in items if item not in unused]
 
@@ -49,35 +53,35 @@ def pytest_collection_modifyitems(config, items):
 def pytest_runtest_makereport(item):
     report = (yield).get_result()
     if report.failed:
-        for program in (each for programs in getattr(item, "started", ()) for each in programs):
+        for program in (entry for programs in getattr(item, "started", ()) for entry in programs):
             report.sections.append((f"end of the log of {program.name}", program.log()[-2000:]))
 
 
 @pytest.fixture(scope="session")
-def built(pytestconfig):
+def built_programs(pytestconfig):
     """{subject: its program}"""
-    subjects, builds = selected(pytestconfig), pathlib.Path(pytestconfig.getoption("--builds")).resolve()
+    subjects, builds = selected_subjects(pytestconfig), pathlib.Path(pytestconfig.getoption("--builds")).resolve()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         return dict(zip(subjects, pool.map(lambda subject: build(subject, builds), subjects)))
 
 
 @pytest.fixture
-def start(request, built, tmp_path):
-    """start(application, "--resolve", servers=[…], labels="blue") → Programs, one of each subject.
+def start(request, built_programs, tmp_path):
+    """start(application, "--resolve", servers=[…], labels="blue") → ProgramGroup, one of each subject.
 
     Keywords are variables without CONFIG_CENTER_, in which {name} is the subject; None unsets one. A subject has the
-    same home folder, and so the same copies, in all starts of a test. At the end, all programs must close cleanly."""
+    same home directory, and so the same copies, in all starts of a test. At the end, all programs must close cleanly."""
     started = request.node.started = []
     tokens = set()
 
     def start(application, *arguments, servers=None, named=None, **settings):
-        urls = ",".join(getattr(each, "url", each) for each in servers or [application.admin.node])
+        urls = ",".join(getattr(server, "url", server) for server in servers or [application.admin.node])
         settings = {"server": urls, "token": application.access_key["key"], **settings}
         tokens.add(application.access_key["key"])
         variables = {f"CONFIG_CENTER_{name.upper()}": value for name, value in settings.items()}
-        started.append(Programs())
-        for name in subjects_of(request.node):
-            command = [built[name], named or application.path, *arguments]
+        started.append(ProgramGroup())
+        for name in applicable_subjects(request.node):
+            command = [built_programs[name], named or application.path, *arguments]
             started[-1].append(Program(name, command, tmp_path / name, variables))
         return started[-1]
 
@@ -86,7 +90,9 @@ def start(request, built, tmp_path):
         for programs in started:
             if programs.is_running and not hasattr(request.node, "has_failed"):
                 programs.close()
-            assert not [each.name for each in programs for token in tokens if token in each.log()], "a token is logged"
+            assert not [program.name for program in programs for token in tokens if token in program.log()], (
+                "a token is logged"
+            )
     finally:
         for programs in started:
             programs.kill()
@@ -94,7 +100,7 @@ def start(request, built, tmp_path):
 
 @pytest.fixture(scope="session")
 def issuer():
-    with Issuer() as issuer:
+    with FakeIssuer() as issuer:
         yield issuer
 
 
@@ -117,8 +123,8 @@ def shop(admin):
 
 
 @pytest.fixture
-def front(node, closing):
-    return closing(Front(node))
+def stub_proxy(node, closing):
+    return closing(StubProxy(node))
 
 
 @pytest.fixture
@@ -128,6 +134,6 @@ def make_node(tmp_path, closing):
 
 
 @pytest.fixture
-def group(tmp_path, closing):
+def cluster(tmp_path, closing):
     """Three nodes. Each has a proxy that can cut it off from the others."""
-    return closing(Group(tmp_path / "group", place=Loopback(), delayed=True)).start()
+    return closing(Cluster(tmp_path / "group", network=LoopbackNetwork(), delayed=True)).start()

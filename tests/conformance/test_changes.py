@@ -31,48 +31,52 @@ def test_configs_of_one_commit_arrive_together_also_for_concurrent_readers(start
     programs = start(shop).get("n1", size=1)
     for number in range(2, 31):
         commit(number)
-        for each in programs:
-            each.ask()
-    for each in programs:
-        while (size := each.next()["pool"]["size"]) < 30:
-            assert each.current == values(f"n{size}", size), each.name
+        for program in programs:
+            program.request_values()
+    for program in programs:
+        while (size := program.next()["pool"]["size"]) < 30:
+            assert program.current == values(f"n{size}", size), program.name
 
 
-def test_requests_carry_the_cursor_and_the_report(start, shop, front):
+def test_requests_carry_the_cursor_and_the_report(start, shop, stub_proxy):
     def last_request(program, is_expected):
-        return wait_until(lambda: is_expected(body := front.requests(program.name)[-1].json()) and body, "it asks", 12)
+        return wait_until(
+            lambda: is_expected(body := stub_proxy.requests(program.name)[-1].json()) and body, "it asks", 12
+        )
 
     shop.publish("hello")
-    programs = start(shop, servers=[front], labels="blue,zone=a").get("hello")
+    programs = start(shop, servers=[stub_proxy], labels="blue,zone=a").get("hello")
     cursors = {}
-    for each in programs:
-        first = front.requests(each.name)[0]
+    for program in programs:
+        first = stub_proxy.requests(program.name)[0]
         assert first.line == f"POST /v1/merged/{shop.path}/default HTTP/1.1"
-        assert first.headers["User-Agent"] == f"config-center-{each.name}/{VERSION}"
+        assert first.headers["User-Agent"] == f"config-center-{program.name}/{VERSION}"
         assert first.headers["X-Config-Labels"] == "blue,zone=a"
-        assert not {"after", "wait", "applied", "refusal"} & set(first.json()), each.name
-        body = last_request(each, lambda body: "wait" in body)
-        assert (body["wait"], body["applied"], body.get("refusal")) == ("10s", body["after"], None), each.name
-        cursors[each.name] = body["after"]
+        assert not {"after", "wait", "applied", "refusal"} & set(first.json()), program.name
+        body = last_request(program, lambda body: "wait" in body)
+        assert (body["wait"], body["applied"], body.get("refusal")) == ("10s", body["after"], None), program.name
+        cursors[program.name] = body["after"]
 
     shop.publish("bad", size=0)
-    for each in programs:
-        body = last_request(each, lambda body: "refusal" in body)
-        assert body["applied"] == cursors[each.name] != body["after"], each.name
+    for program in programs:
+        body = last_request(program, lambda body: "refusal" in body)
+        assert body["applied"] == cursors[program.name] != body["after"], program.name
 
     shop.publish("bye")
-    for each in programs.get("bye"):
-        body = last_request(each, lambda body: body["applied"] != cursors[each.name])
-        assert (body["applied"], body.get("refusal")) == (body["after"], None), each.name
+    for program in programs.get("bye"):
+        body = last_request(program, lambda body: body["applied"] != cursors[program.name])
+        assert (body["applied"], body.get("refusal")) == (body["after"], None), program.name
 
 
-def test_wait_without_a_change_is_repeated_on_the_same_connection(start, shop, front):
+def test_wait_without_a_change_is_repeated_on_the_same_connection(start, shop, stub_proxy):
     shop.publish("hello")
-    programs = start(shop, servers=[front]).get("hello")
-    front.answer(response(204), response(204), response(204), b"").wait_for(programs, 4)
-    for each in programs:
-        assert len({(request.connection, request.body) for request in front.requests(each.name)}) == 1, each.name
-    programs.keep_their_values()
+    programs = start(shop, servers=[stub_proxy]).get("hello")
+    stub_proxy.respond_with(response(204), response(204), response(204), b"").wait_for(programs, 4)
+    for program in programs:
+        assert len({(request.connection, request.body) for request in stub_proxy.requests(program.name)}) == 1, (
+            program.name
+        )
+    programs.assert_values_unchanged()
 
 
 @pytest.mark.parametrize(
@@ -89,7 +93,7 @@ def test_refused_change_keeps_the_old_values_and_is_reported(start, shop, conten
     programs = start(shop).get("hello")
     shop.publish(**content)
     shop.wait_state(programs, "refused", reason)
-    programs.keep_their_values()
+    programs.assert_values_unchanged()
     shop.publish("corrected")
     programs.get("corrected")
     shop.wait_state(programs, "applied")
@@ -102,8 +106,8 @@ def test_exception_in_a_listener_ends_nothing(start, shop):
     programs.get("throw in listener")
     shop.wait_state(programs, "applied")
     shop.publish("bye")
-    for each in programs.get("bye"):
-        assert each.log(), f"{each.name} has not logged the exception"
+    for program in programs.get("bye"):
+        assert program.log(), f"{program.name} has not logged the exception"
 
 
 def test_report_reaches_a_node_that_has_restarted(start, make_node):
@@ -116,7 +120,7 @@ def test_report_reaches_a_node_that_has_restarted(start, make_node):
     node.kill()
     node.start()
     shop.wait_state(programs, "refused", POSITIVE)
-    programs.keep_their_values()
+    programs.assert_values_unchanged()
 
 
 def test_secret_arrives_in_clear_text_and_is_in_no_reason_or_log(start, shop):
@@ -124,8 +128,8 @@ def test_secret_arrives_in_clear_text_and_is_in_no_reason_or_log(start, shop):
     programs = start(shop).get("t0ps3cret")
     shop.publish("t0ps3cret", size="s3cret-too")
     listed = shop.wait_state(programs, "refused")
-    for each in programs:
-        assert "s3cret" not in each.log() + json.dumps(listed[each.name]), each.name
+    for program in programs:
+        assert "s3cret" not in program.log() + json.dumps(listed[program.name]), program.name
 
 
 @pytest.mark.parametrize("selected_by", ["name", "label"])
@@ -133,7 +137,11 @@ def test_gray_release_reaches_only_the_selected_instances(start, shop, selected_
     shop.publish("hello")
     others = start(shop).get("hello")
     canaries = start(shop, instance="{name}-canary", labels="zone=a,blue").get("hello")
-    rule = {"labels": ["blue"]} if selected_by == "label" else {"members": [f"{each.name}-canary" for each in canaries]}
+    rule = (
+        {"labels": ["blue"]}
+        if selected_by == "label"
+        else {"members": [f"{canary.name}-canary" for canary in canaries]}
+    )
     gray = f"/v1/gray/{shop.config}"
     shop.admin.put(gray, {"content": "greeting: gray\n", **rule}, query={"gray": "canary"}, expect=201)
     canaries.get("gray")
@@ -143,14 +151,14 @@ def test_gray_release_reaches_only_the_selected_instances(start, shop, selected_
     others.get("bye")
 
 
-def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, group, closing, tmp_path):
-    def roll_out(*content, every, **more):
+def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, cluster, closing, tmp_path):
+    def roll_out(*content, every, **kwargs):
         admin.put("/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "every": every}}, expect=200)
-        path = f"/v1/rollouts/{shop.publish(*content, **more)['rollout']['name']}"
+        path = f"/v1/rollouts/{shop.publish(*content, **kwargs)['rollout']['name']}"
         return wait_until(lambda: (now := admin.get(path).json())["status"] != "rolling out" and now, "it ends")
 
-    balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in group])).start()
-    admin = Client(balancer, group.token, checked=False)
+    balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in cluster])).start()
+    admin = Client(balancer, cluster.token, validate=False)
     shop = Application(admin)
     shop.publish("hello")
     programs = start(shop, servers=[f"http://{balancer.address}"]).get("hello")
@@ -159,9 +167,9 @@ def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, gro
     rollout = roll_out("bad", size=0, every="1h")
     assert rollout["status"] == "abandoned", rollout
     listed = shop.wait_state(programs, "applied")
-    [reason] = [each["refusal"]["reason"] for each in listed.values() if each.get("refusal")]
+    [reason] = [item["refusal"]["reason"] for item in listed.values() if item.get("refusal")]
     assert POSITIVE in reason
-    programs.keep_their_values()
+    programs.assert_values_unchanged()
 
     rollout = roll_out("good", every="2s")
     assert rollout["status"] == "published", rollout

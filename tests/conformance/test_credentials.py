@@ -4,19 +4,19 @@ import socket
 
 import pytest
 
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.client import Client
 from harness.command import Command
 from harness.conformance.application import Application
 from harness.node import wait_until
-from harness.token_issuer import answer_with_keys, pod
+from harness.token_issuer import get_when_keys_loaded, pod
 
-SOON = ("--start-timeout", "1")
+SHORT_TIMEOUT = ("--start-timeout", "1")
 
 
 @pytest.fixture
 def authority(tmp_path):
-    return Authority(tmp_path / "authority")
+    return CertificateAuthority(tmp_path / "authority")
 
 
 @pytest.fixture
@@ -30,7 +30,9 @@ def shop_with_tls(make_node, authority):
         certificate, key = authority.issue("server", names=names)
         node.settings.update(server_tls_certificate_file=certificate, server_tls_key_file=key, **settings)
         node.start(wait=False)  # the probe has no client certificate
-        wait_until(lambda: "serving" in [each.get("message") for each in node.records(since_start=True)], "it serves")
+        wait_until(
+            lambda: "serving" in [record.get("message") for record in node.records(since_start=True)], "it serves"
+        )
         return shop
 
     return make
@@ -38,7 +40,7 @@ def shop_with_tls(make_node, authority):
 
 def test_tls_with_a_client_certificate(start, shop_with_tls, authority, tmp_path):
     shop = shop_with_tls(server_tls_client_ca_file=authority.certificate)
-    start(shop, *SOON, ca_file=authority.certificate).fail()
+    start(shop, *SHORT_TIMEOUT, ca_file=authority.certificate).fail()
 
     certificate, key = authority.issue("client")
     tls = {"ca_file": authority.certificate, "cert_file": certificate, "cert_key_file": key}
@@ -51,14 +53,14 @@ def test_tls_with_a_client_certificate(start, shop_with_tls, authority, tmp_path
 
 def test_certificate_of_an_unknown_authority_is_not_trusted(start, shop_with_tls, authority, tmp_path):
     shop = shop_with_tls()
-    other = Authority(tmp_path / "other")
-    for programs in [start(shop, *SOON), start(shop, *SOON, ca_file=other.certificate)]:
+    other = CertificateAuthority(tmp_path / "other")
+    for programs in [start(shop, *SHORT_TIMEOUT), start(shop, *SHORT_TIMEOUT, ca_file=other.certificate)]:
         programs.fail()
     start(shop, ca_file=authority.certificate).get("hello")
 
 
 def test_certificate_for_another_host_is_not_trusted(start, shop_with_tls, authority):
-    start(shop_with_tls("DNS:other.example.com"), *SOON, ca_file=authority.certificate).fail()
+    start(shop_with_tls("DNS:other.example.com"), *SHORT_TIMEOUT, ca_file=authority.certificate).fail()
 
 
 def test_token_file_is_read_for_each_request(start, shop, node, issuer, tmp_path):
@@ -70,7 +72,7 @@ def test_token_file_is_read_for_each_request(start, shop, node, issuer, tmp_path
     workload = {"issuer": "ci", "claims": {"kubernetes.io/namespace": [shop.name]}}
     shop.admin.post("/v1/keys", {"application": shop.name, "environment": "prod", "workload": workload}, expect=201)
     new.write_text(token := issuer.token(**pod(shop.name)))
-    answer_with_keys(Client(node, token))
+    get_when_keys_loaded(Client(node, token))
     new.rename(file)
     shop.publish("replaced")
     programs.get("replaced")
@@ -85,32 +87,34 @@ def test_token_has_priority_over_the_token_file(start, shop, tmp_path):
     start(shop, token_file=tmp_path / "token").get("hello")
 
 
-def test_empty_token_file_fails_the_start_and_is_logged_later(start, shop, front, tmp_path):
+def test_empty_token_file_fails_the_start_and_is_logged_later(start, shop, stub_proxy, tmp_path):
     (file := tmp_path / "token").write_text("\n")
     shop.publish("hello")
-    start(shop, servers=[front], token=None, token_file=file).fail("empty")
+    start(shop, servers=[stub_proxy], token=None, token_file=file).fail("empty")
 
     file.write_text(shop.access_key["key"])
-    programs = start(shop, servers=[front], token=None, token_file=file).get("hello")
+    programs = start(shop, servers=[stub_proxy], token=None, token_file=file).get("hello")
     shop.wait_state(programs, "applied")
     file.write_text("")
-    front.forward()
-    for each in programs:
-        wait_until(lambda: "empty" in each.log(), f"{each.name} logs the empty file")
+    stub_proxy.forward()
+    for program in programs:
+        wait_until(lambda: "empty" in program.log(), f"{program.name} logs the empty file")
     file.write_text(shop.access_key["key"])
     shop.publish("bye")
     programs.get("bye")
 
 
-def test_token_cannot_add_a_header(start, shop, front):
+def test_token_cannot_add_a_header(start, shop, stub_proxy):
     shop.publish("hello")
-    programs = start(shop, *SOON, servers=[front], token=shop.access_key["key"] + "\r\nX-Config-Labels: blue")
+    programs = start(
+        shop, *SHORT_TIMEOUT, servers=[stub_proxy], token=shop.access_key["key"] + "\r\nX-Config-Labels: blue"
+    )
     programs.fail()
-    assert not [each.name for each in programs if front.requests(each.name)]
+    assert not [program.name for program in programs if stub_proxy.requests(program.name)]
 
 
-def test_instance_is_named_after_its_host_by_default(start, shop, front):
+def test_instance_is_named_after_its_host_by_default(start, shop, stub_proxy):
     shop.publish("hello")
-    programs = start(shop, servers=[front], instance=None).get("hello")
-    agents = {request.headers["User-Agent"] for request in front.requests(socket.gethostname())}
+    programs = start(shop, servers=[stub_proxy], instance=None).get("hello")
+    agents = {request.headers["User-Agent"] for request in stub_proxy.requests(socket.gethostname())}
     assert len(agents) == len(programs), agents

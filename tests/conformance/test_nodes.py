@@ -7,112 +7,112 @@ import pytest
 from harness.client import log_in
 from harness.command import Command
 from harness.conformance.application import Application
-from harness.conformance.front import Front, error
+from harness.conformance.front import StubProxy, error
 from harness.node import wait_until
 
 
-def cut_off(group, number):
+def cut_off(cluster, number):
     """Returns when the node is stale, and the others have a leader."""
-    group[number].proxy.refuse()
-    wait_until(lambda: group.ask(number)["stale"], f"node {number} is stale")
-    group.wait_leader(other_than=number)
+    cluster[number].proxy.refuse()
+    wait_until(lambda: cluster.fetch_status(number)["stale"], f"node {number} is stale")
+    cluster.wait_leader(other_than=number)
 
 
 @pytest.fixture
-def shop(group):
+def shop(cluster):
     """Has "hello" at all nodes, and publishes at node 1."""
-    shop = Application(group.client(1))
+    shop = Application(cluster.client(1))
     shop.publish("hello")
-    group.wait_caught_up()
+    cluster.wait_caught_up()
     return shop
 
 
 @pytest.fixture
-def at_node_3(start, shop, group, closing):
+def at_node_3(start, shop, cluster, closing):
     """Programs that know nodes 1 and 3, and wait at node 3."""
-    first = closing(Front(group[1])).answer(error(503))
-    programs = start(shop, servers=[first, group[3]]).get("hello")
+    first = closing(StubProxy(cluster[1])).respond_with(error(503))
+    programs = start(shop, servers=[first, cluster[3]]).get("hello")
     shop.wait_state(programs, "applied")
     first.forward()
     return programs
 
 
-def test_any_node_can_be_killed(start, shop, group):
-    programs = start(shop, servers=list(group)).get("hello")
-    for node in group:
+def test_any_node_can_be_killed(start, shop, cluster):
+    programs = start(shop, servers=list(cluster)).get("hello")
+    for node in cluster:
         node.kill()
-        shop.admin = group.client(node.number % 3 + 1)
+        shop.admin = cluster.client(node.number % 3 + 1)
         shop.publish(f"without {node.number}")
         programs.get(f"without {node.number}")
         node.start()
 
 
-def test_program_leaves_a_node_that_hangs(at_node_3, shop, group):
-    group[3].pause()
+def test_program_leaves_a_node_that_hangs(at_node_3, shop, cluster):
+    cluster[3].pause()
     shop.publish("bye")
     at_node_3.get("bye")
 
 
-def test_program_leaves_a_stale_node(at_node_3, shop, group):
-    cut_off(group, 3)
+def test_program_leaves_a_stale_node(at_node_3, shop, cluster):
+    cut_off(cluster, 3)
     shop.publish("bye")
     at_node_3.get("bye")
 
 
-def test_start_takes_a_stale_snapshot_only_if_there_is_no_other(start, shop, group, closing):
-    cut_off(group, 3)
+def test_start_takes_a_stale_snapshot_only_if_there_is_no_other(start, shop, cluster, closing):
+    cut_off(cluster, 3)
     shop.publish("bye")
-    stale = [closing(Front(group[3])) for _ in range(7)]  # after the shuffle, one of them is probably the first
-    start(shop, servers=[*stale, group[1]], copies="none").get("bye")
+    stale = [closing(StubProxy(cluster[3])) for _ in range(7)]  # after the shuffle, one of them is probably the first
+    start(shop, servers=[*stale, cluster[1]], copies="none").get("bye")
     start(shop, servers=stale[:2], copies="none").get("hello")
 
 
-def test_stale_node_that_lacks_the_access_key_does_not_fail_the_start(start, shop, group, closing):
-    cut_off(group, 3)
+def test_stale_node_that_lacks_the_access_key_does_not_fail_the_start(start, shop, cluster, closing):
+    cut_off(cluster, 3)
     shop.renew_access_key()
-    front = closing(Front(group[3]))
-    programs = start(shop, "--start-timeout", "3600", servers=[front])
-    front.wait_for(programs, 2)
-    front.forward(group[1])
+    stub_proxy = closing(StubProxy(cluster[3]))
+    programs = start(shop, "--start-timeout", "3600", servers=[stub_proxy])
+    stub_proxy.wait_for(programs, 2)
+    stub_proxy.forward(cluster[1])
     programs.get("hello")
 
 
-def test_program_never_goes_back_in_time(start, shop, group, closing):
-    cut_off(group, 3)
+def test_program_never_goes_back_in_time(start, shop, cluster, closing):
+    cut_off(cluster, 3)
     shop.publish("newer")
-    balancer = closing(Front(group[1]))
+    balancer = closing(StubProxy(cluster[1]))
     programs = start(shop, servers=[balancer]).get("newer")
-    balancer.forward(group[3]).wait_for(programs, 2)
-    programs.keep_their_values()
+    balancer.forward(cluster[3]).wait_for(programs, 2)
+    programs.assert_values_unchanged()
     programs.close()
 
     programs = start(shop, "--start-timeout", "1", servers=[balancer]).get("newer")
     shop.publish("newest")
-    group[3].proxy.heal()
+    cluster[3].proxy.heal()
     programs.get("newest")
 
 
-@pytest.mark.parametrize("how", ["restore", "new installation"])
-def test_program_follows_a_server_that_begins_again(start, make_node, closing, tmp_path, how):
+@pytest.mark.parametrize("mode", ["restore", "new installation"])
+def test_program_follows_a_server_that_begins_again(start, make_node, closing, tmp_path, mode):
     settings = {"security_encryption_key": "ab" * 32, "backup_storage_path": str(tmp_path / "backups")}
     node = make_node(security_anonymous_read="true", **settings)
-    cli = Command(tmp_path / "operator", **{f"CONFIG_CENTER_{name.upper()}": each for name, each in settings.items()})
-    shop, front = Application.at(node), closing(Front(node))
+    cli = Command(tmp_path / "operator", **{f"CONFIG_CENTER_{name.upper()}": value for name, value in settings.items()})
+    shop, stub_proxy = Application.at(node), closing(StubProxy(node))
     shop.publish("in the backup")
     backup = cli.json("backup", "create", "--data-dir", node.data)["file"]
     for number in range(5):
         shop.publish(f"lost {number}")
-    programs = start(shop, servers=[front], token=None).get("lost 4")
+    programs = start(shop, servers=[stub_proxy], token=None).get("lost 4")
 
-    front.answer(error(503))
+    stub_proxy.respond_with(error(503))
     node.kill()
     shutil.rmtree(node.data)
-    if how == "restore":
+    if mode == "restore":
         cli("backup", "restore", backup, "--data-dir", node.data, "--yes")
     shop.admin = log_in(node.start())
-    if how == "new installation":
+    if mode == "new installation":
         shop.publish("in the backup")
-    front.forward()
+    stub_proxy.forward()
     programs.get("in the backup")
     shop.publish("bye")
     programs.get("bye")

@@ -6,7 +6,7 @@ import tarfile
 import pytest
 
 from harness import ROOT
-from harness.conformance.subjects import LIBRARIES, VERSION, copy_of
+from harness.conformance.subjects import LIBRARIES, VERSION, copy_sources
 from harness.public_clients import run
 
 pytestmark = pytest.mark.long
@@ -34,7 +34,7 @@ def test_libraries_have_the_version_of_the_server():
 
 
 def test_packages_are_built_with_their_license(tmp_path):
-    clone = copy_of(tmp_path / "clone", "clients", "script/package-libraries", "VERSION")
+    clone = copy_sources(tmp_path / "clone", "clients", "script/package-libraries", "VERSION")
     run("git", "init", "--quiet", clone)
     run("git", "add", ".", cwd=clone)
     run(clone / "script/package-libraries")
@@ -45,6 +45,6 @@ def test_packages_are_built_with_their_license(tmp_path):
         f"python/config_center-{VERSION}.tar.gz",
         f"python/config_center-{VERSION}-py3-none-any.whl",
     }
-    for language, needed in {"cpp": "CMakeLists.txt", "node": "dist/index.d.ts", "python": "pyproject.toml"}.items():
+    for language, required in {"cpp": "CMakeLists.txt", "node": "dist/index.d.ts", "python": "pyproject.toml"}.items():
         with tarfile.open(next((out / language).glob("*gz"))) as archive:
-            assert {needed, "LICENSE"} <= {name.partition("/")[2] for name in archive.getnames()}, language
+            assert {required, "LICENSE"} <= {name.partition("/")[2] for name in archive.getnames()}, language

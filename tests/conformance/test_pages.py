@@ -1,4 +1,4 @@
-"""The pages about the libraries: a new user pastes their commands and programs into an empty folder."""
+"""The pages about the libraries: a new user pastes their commands and programs into an empty directory."""
 
 import contextlib
 import json
@@ -12,7 +12,7 @@ import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.conformance.subjects import LIBRARIES, copy_of
+from harness.conformance.subjects import LIBRARIES, copy_sources
 from harness.node import ADMIN_PASSWORD, BINARY, wait_until
 
 pytestmark = pytest.mark.long
@@ -26,7 +26,7 @@ LANGUAGES = {
 }
 CONNECT, GUIDE = "docs/users/connect.md", "docs/users/libraries.md"
 CONFIG = "prod/shop/default/order.yaml"
-# How the examples are started in their folders.
+# How the examples are started in their directories.
 EXAMPLES = {
     "cpp": "cmake -B build && cmake --build build && build/shop",
     "go": "go run .",
@@ -50,49 +50,49 @@ def step(number):
 class User:
     """Has a node and a clone as script/server leaves them, and a shell in which step 1 of the guide has run."""
 
-    def __init__(self, node, folder):
-        self.node, self.admin, self.folder = node, log_in(node), folder / "project"
-        self.folder.mkdir()
-        self.clone = copy_of(folder / "clone", "clients", *(f"examples/{each}" for each in LIBRARIES))
+    def __init__(self, node, directory):
+        self.node, self.admin, self.directory = node, log_in(node), directory / "project"
+        self.directory.mkdir()
+        self.clone = copy_sources(directory / "clone", "clients", *(f"examples/{library}" for library in LIBRARIES))
         (self.clone / "build/data").mkdir(parents=True)
         (self.clone / "build/data/admin-password").write_text(ADMIN_PASSWORD)
         (self.clone / "build/release").symlink_to(os.path.dirname(os.path.abspath(BINARY)))
-        # The tools keep their caches and settings in the real home folder.
+        # The tools keep their caches and settings in the real home directory.
         self.variables = {
             **os.environ,
-            "XDG_CONFIG_HOME": str(folder / "settings"),
-            "TMPDIR": str(folder),
-            "CONFIG_CENTER_COPIES": str(folder / "copies"),
+            "XDG_CONFIG_HOME": str(directory / "settings"),
+            "TMPDIR": str(directory),
+            "CONFIG_CENTER_COPIES": str(directory / "copies"),
             "CMAKE_CXX_COMPILER_LAUNCHER": "ccache",
-            "CCACHE_BASEDIR": str(folder),
+            "CCACHE_BASEDIR": str(directory),
         }
         [prepare] = step(1)
         self.continues_after(f'cd "{self.clone}"\n{prepare}cd -')
 
     def continues_after(self, script):
-        """Runs a script. Later ones get its variables and its current folder, as in one terminal."""
+        """Runs a script. Later ones get its variables and its current directory, as in one terminal."""
         file = self.clone.with_name("variables")
         self.runs(f'set -a\n{script}\nenv -0 > "{file}"')
-        self.variables = dict(each.split("=", 1) for each in file.read_text().split("\0") if each)
-        self.folder = pathlib.Path(self.variables["PWD"])
+        self.variables = dict(part.split("=", 1) for part in file.read_text().split("\0") if part)
+        self.directory = pathlib.Path(self.variables["PWD"])
 
     def _shell(self, script):
         return ["bash", "-euc", script.replace("http://127.0.0.1:8848", self.node.url)]
 
     def runs(self, script, status=0):
-        done = subprocess.run(
+        result = subprocess.run(
             self._shell(script),
-            cwd=self.folder,
+            cwd=self.directory,
             env=self.variables,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
         )
-        assert done.returncode == status, f"{script}\n{done.stdout[-4000:]}"
-        return done.stdout
+        assert result.returncode == status, f"{script}\n{result.stdout[-4000:]}"
+        return result.stdout
 
-    def exports_the_access_key(self):
+    def export_access_key(self):
         self.variables["CONFIG_CENTER_TOKEN"] = self.variables["ACCESS_KEY"]
 
     @contextlib.contextmanager
@@ -106,10 +106,10 @@ class User:
 
             return wait_until(has_printed, f"{script} prints {text}", 60).string
 
-        output = self.folder.with_name("output")
+        output = self.directory.with_name("output")
         with open(output, "w") as file:
             process = subprocess.Popen(
-                self._shell(script), cwd=self.folder, env=self.variables, stdout=file, stderr=file, process_group=0
+                self._shell(script), cwd=self.directory, env=self.variables, stdout=file, stderr=file, process_group=0
             )
         try:
             yield prints
@@ -132,7 +132,7 @@ class User:
             if kind == "sh":
                 self.runs(text)
             else:
-                (self.folder / ("CMakeLists.txt" if kind == "cmake" else main)).write_text(text)
+                (self.directory / ("CMakeLists.txt" if kind == "cmake" else main)).write_text(text)
         return start
 
 
@@ -148,7 +148,7 @@ def test_program_of_the_guide_follows_changes(user, language):
 
 @pytest.mark.parametrize("language", LIBRARIES)
 def test_program_of_connect_follows_changes(user, language):
-    user.exports_the_access_key()
+    user.export_access_key()
     user.sees_changes(user.pastes(CONNECT, language))
 
 
@@ -156,7 +156,7 @@ def test_program_of_connect_follows_changes(user, language):
 def test_example_follows_changes_and_is_the_program_of_the_guide(user, language):
     heading, _, example = LANGUAGES[language]
     assert (ROOT / "examples" / example).read_text() in [text for _, text in blocks(GUIDE, heading)]
-    user.exports_the_access_key()
+    user.export_access_key()
     user.sees_changes(f'cd "$CLONE/examples/{language}" && {EXAMPLES[language]}')
 
 
@@ -164,7 +164,7 @@ def test_example_follows_changes_and_is_the_program_of_the_guide(user, language)
 def test_program_of_the_readme_reads_its_config(user, language):
     start = user.pastes(GUIDE, language)
     [(_, program)] = blocks("README.md", "Connect a program")
-    (user.folder / "main.py").write_text(program)
+    (user.directory / "main.py").write_text(program)
     assert user.runs(start) == "hello\n"
 
 
@@ -192,8 +192,8 @@ def test_walkthrough_stops_a_bad_change_shows_why_and_publishes_the_fix(user, la
 
 
 def test_request_of_the_protocol_gets_the_snapshot_that_the_page_shows(user):
-    (_, request), (_, shown) = blocks("docs/reference/client-protocol.md", "The request")
-    user.admin.publish(CONFIG, json.dumps((shown := json.loads(shown))["values"]))
-    user.exports_the_access_key()
+    (_, request), (_, displayed) = blocks("docs/reference/client-protocol.md", "The request")
+    user.admin.publish(CONFIG, json.dumps((displayed := json.loads(displayed))["values"]))
+    user.export_access_key()
     snapshot = json.loads(user.runs(request))
-    assert snapshot | {"cursor": shown["cursor"], "revision": shown["revision"]} == shown
+    assert snapshot | {"cursor": displayed["cursor"], "revision": displayed["revision"]} == displayed

@@ -1,7 +1,7 @@
 """Which values a program gets."""
 
 from harness.conformance.application import Application
-from harness.conformance.front import Front, response
+from harness.conformance.front import StubProxy, response
 from harness.conformance.subjects import values
 
 
@@ -124,12 +124,12 @@ def test_empty_variable_counts_as_not_set(start, shop):
 
 def test_url_of_a_server_can_have_a_path(start, shop, node, closing):
     shop.publish("hello")
-    front = closing(Front(node, "/config"))
-    for each in start(shop, servers=[front.url + "/"]).get("hello"):
-        assert " /config/v1/" in front.requests(each.name)[0].line
+    stub_proxy = closing(StubProxy(node, "/config"))
+    for program in start(shop, servers=[stub_proxy.url + "/"]).get("hello"):
+        assert " /config/v1/" in stub_proxy.requests(program.name)[0].line
 
 
-def test_unknown_members_of_a_snapshot_are_ignored(start, shop, front):
+def test_unknown_members_of_a_snapshot_are_ignored(start, shop, stub_proxy):
     snapshot = {"cursor": "?", "revision": 1, "secret": False, "sources": [], "values": values("hello"), "new": [{}]}
-    front.answer(response(200, snapshot), b"")
-    start(shop, servers=[front]).get("hello")
+    stub_proxy.respond_with(response(200, snapshot), b"")
+    start(shop, servers=[stub_proxy]).get("hello")

@@ -11,7 +11,7 @@ import pytest
 from harness import ROOT
 from harness.node import BINARY, wait_until
 
-KEY = "dev/shop/default/配置.yaml"
+ADDRESS = "dev/shop/default/配置.yaml"
 THREE_NODES = """
 name: shop
 hosts: {a: {address: 10.0.0.1}, b: {address: 10.0.0.2}, c: {address: 10.0.0.3}}
@@ -20,21 +20,21 @@ components: {app: {hosts: [a, b, c]}}
 
 
 class Installation:
-    def __init__(self, docker, folder, home, url):
-        self.docker, self.folder = docker, folder
+    def __init__(self, docker, directory, home, url):
+        self.docker, self.directory = docker, directory
         self.variables = {"HOME": str(home), "CONFIG_CENTER_SERVER": url, "CONFIG_CENTER_IMAGE": "config-center"}
         if url.startswith("https"):
-            self.variables["CONFIG_CENTER_CA_FILE"] = str(folder / "secrets/tls.pem")
+            self.variables["CONFIG_CENTER_CA_FILE"] = str(directory / "secrets/tls.pem")
 
-    def compose(self, *arguments, **more):
-        return self.docker.compose(self.folder, *arguments, variables=self.variables, **more)
+    def compose(self, *arguments, **kwargs):
+        return self.docker.compose(self.directory, *arguments, variables=self.variables, **kwargs)
 
     def up(self):
         self.compose("up", "--detach", "--wait", "--no-build")
 
-    def __call__(self, *arguments, **more):
+    def __call__(self, *arguments, **kwargs):
         """The command line, outside of the containers."""
-        return self.docker.run(BINARY, *arguments, variables=self.variables, **more).stdout
+        return self.docker.run(BINARY, *arguments, variables=self.variables, **kwargs).stdout
 
     def password(self, data="/var/lib/config-center"):
         """As the documentation says. Only the first leader has it."""
@@ -43,26 +43,26 @@ class Installation:
                 return tarfile.open(fileobj=io.BytesIO(packed)).extractfile("admin-password").read().decode()
         return None
 
-    def log_in_and_publish(self, content, **more):
-        password = wait_until(lambda: self.password(**more), "a node has the first password")
+    def log_in_and_publish(self, content, **kwargs):
+        password = wait_until(lambda: self.password(**kwargs), "a node has the first password")
         self("login", "--username", "admin", "--password-stdin", input=password)
         self("app", "add", "shop")
-        self("publish", KEY, "--file", "-", input=content)
+        self("publish", ADDRESS, "--file", "-", input=content)
 
 
 @pytest.fixture
 def start(docker, tmp_path):
     started = []
 
-    def start(folder, url):
-        started.append(Installation(docker, folder, tmp_path, url))
+    def start(directory, url):
+        started.append(Installation(docker, directory, tmp_path, url))
         started[-1].up()
         return started[-1]
 
     yield start
-    for each in started:
-        print(each.compose("logs", "--tail", "40"))
-        each.compose("down", "--volumes", "--timeout", "0")
+    for process in started:
+        print(process.compose("logs", "--tail", "40"))
+        process.compose("down", "--volumes", "--timeout", "0")
 
 
 @pytest.fixture
@@ -72,13 +72,13 @@ def example(start):
     return installation
 
 
-def written(folder, topology):
+def generated_files(directory, topology):
     """The files of `deploy container write`, and the secrets as its .env describes them."""
-    (folder / "topology.yaml").write_text(topology)
-    subprocess.run([BINARY, "deploy", "container", "write", folder, "-t", folder / "topology.yaml"], check=True)
-    commands = "".join(re.findall(r"^#   (.*\n)", (folder / ".env").read_text(), re.M))
-    subprocess.run(["bash", "-euc", commands], cwd=folder, check=True)
-    return folder
+    (directory / "topology.yaml").write_text(topology)
+    subprocess.run([BINARY, "deploy", "container", "write", directory, "-t", directory / "topology.yaml"], check=True)
+    commands = "".join(re.findall(r"^#   (.*\n)", (directory / ".env").read_text(), re.M))
+    subprocess.run(["bash", "-euc", commands], cwd=directory, check=True)
+    return directory
 
 
 def test_example_keeps_its_data_in_a_new_container(example):
@@ -87,7 +87,7 @@ def test_example_keeps_its_data_in_a_new_container(example):
     assert example.docker.inspect(container)["State"]["ExitCode"] == 0, "process 1 ends by SIGTERM"
     example.compose("down")
     example.up()
-    assert example("get", KEY) == "port: 1\n"
+    assert example("get", ADDRESS) == "port: 1\n"
 
 
 def test_example_publishes_the_port_of_nacos(example):
@@ -100,29 +100,29 @@ def test_node_has_time_zones_and_writes_zip_files_and_backups(example, tmp_path)
     example("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")
     example("export", "dev/shop", tmp_path / "shop.zip")
     example("apply", tmp_path / "shop.zip", "--to", "staging/shop")
-    assert example("get", KEY.replace("dev", "staging")) == "port: 1\n"
+    assert example("get", ADDRESS.replace("dev", "staging")) == "port: 1\n"
     example.compose("exec", "config-center", "config-center", "backup", "create")
 
 
 def test_agent_finds_the_server_of_its_file_by_name(example, tmp_path):
-    folder = tmp_path / "agent"
-    folder.mkdir()
-    folder.chmod(0o777)
-    (folder / "key").write_text(json.loads(example("key", "create", "shop", "-o", "json"))["key"])
-    (folder / "agent.yaml").write_text(
-        f"servers: [http://config-center:8848]\ntoken_file: /work/key\nfiles: [{{config: {KEY}, path: /work/shop.yaml}}]\n"
+    directory = tmp_path / "agent"
+    directory.mkdir()
+    directory.chmod(0o777)
+    (directory / "key").write_text(json.loads(example("key", "create", "shop", "-o", "json"))["key"])
+    (directory / "agent.yaml").write_text(
+        f"servers: [http://config-center:8848]\ntoken_file: /work/key\nfiles: [{{config: {ADDRESS}, path: /work/shop.yaml}}]\n"
     )
-    run = ["run", "--detach", "--read-only", "--network", "config-center_default", "--volume", f"{folder}:/work"]
+    run = ["run", "--detach", "--read-only", "--network", "config-center_default", "--volume", f"{directory}:/work"]
     agent, file = (
         example.docker(*run, "config-center-agent", "--config", "/work/agent.yaml").strip(),
-        folder / "shop.yaml",
+        directory / "shop.yaml",
     )
     try:
         wait_until(
             lambda: file.exists() or not example.docker.inspect(agent)["State"]["Running"], "the file is written"
         )
         assert file.read_text() == "port: 1\n"
-        example("publish", KEY, "--file", "-", input="port: 2\n")
+        example("publish", ADDRESS, "--file", "-", input="port: 2\n")
         wait_until(lambda: file.read_text() == "port: 2\n", "the file is replaced")
     finally:
         example.docker("stop", agent)
@@ -131,24 +131,24 @@ def test_agent_finds_the_server_of_its_file_by_name(example, tmp_path):
 
 
 def test_three_nodes_with_tls_go_on_without_one_and_come_back(start, tmp_path):
-    shop = start(written(tmp_path, THREE_NODES), "https://localhost:8848")
+    shop = start(generated_files(tmp_path, THREE_NODES), "https://localhost:8848")
     shop.log_in_and_publish("port: 1\n")
     shop.compose("stop", "config-center-b")
-    shop("publish", KEY, "--file", "-", input="port: 2\n")
+    shop("publish", ADDRESS, "--file", "-", input="port: 2\n")
     shop.compose("down")
     shop.up()
     for port in (8848, 8849, 8850):
-        read = ["get", KEY, "--server", f"https://localhost:{port}"]
+        read = ["get", ADDRESS, "--server", f"https://localhost:{port}"]
         shop("login", "--username", "admin", "--password-stdin", *read[2:], input=shop.password())
         wait_until(lambda read=read: shop(*read) == "port: 2\n", f"the node at {port} has the last change")
 
 
-def test_written_dockerfile_has_the_data_folder_of_the_topology(docker, package_directory, start, tmp_path):
-    folder = written(
+def test_written_dockerfile_has_the_data_directory_of_the_topology(docker, package_directory, start, tmp_path):
+    directory = generated_files(
         tmp_path, "name: one\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a], data_dir: /d}}"
     )
     [archive] = package_directory.glob("config-center-images-*.tgz")
-    subprocess.run(["tar", "-xf", archive, "--exclude=Dockerfile"], cwd=folder, check=True)
-    docker("build", "--build-arg", "FILES=package", "-t", "other-folder", folder)
-    (folder / "compose.override.yaml").write_text("services: {config-center: {image: other-folder}}")
-    start(folder, "https://localhost:8848").log_in_and_publish("port: 1\n", data="/d")
+    subprocess.run(["tar", "-xf", archive, "--exclude=Dockerfile"], cwd=directory, check=True)
+    docker("build", "--build-arg", "FILES=package", "-t", "other-folder", directory)
+    (directory / "compose.override.yaml").write_text("services: {config-center: {image: other-folder}}")
+    start(directory, "https://localhost:8848").log_in_and_publish("port: 1\n", data="/d")

@@ -18,7 +18,7 @@ VERSION = (ROOT / "VERSION").read_text().split()[0]
 IMAGES = {"server": "config-center", "agent": "config-center-agent"}
 
 
-def files_of(docker, image):
+def read_files(docker, image):
     container = docker("create", image).strip()
     with tarfile.open(fileobj=io.BytesIO(docker("export", container, text=False))) as archive:
         return {member.name: member for member in archive}
@@ -40,14 +40,14 @@ def test_is_small(docker, image, megabytes):
 )
 def test_has_no_shell_and_no_other_program(docker, image, programs):
     found = {
-        name for name, file in files_of(docker, image).items() if file.isfile() and file.mode & 0o111 and file.size
+        name for name, file in read_files(docker, image).items() if file.isfile() and file.mode & 0o111 and file.size
     }
     assert found == programs
     assert docker("run", "--rm", image, "--version") == f"config-center {VERSION}\n"
 
 
 def test_only_the_data_and_tmp_can_be_written(docker):
-    files = [file for file in files_of(docker, "config-center").values() if not file.issym()]
+    files = [file for file in read_files(docker, "config-center").values() if not file.issym()]
     writable = {file.name: (file.uid, file.mode & 0o7777) for file in files if file.uid != 0 or file.mode & 0o022}
     assert writable == {"tmp": (0, 0o1777), "var/lib/config-center": (10001, 0o700)}
 
@@ -55,25 +55,25 @@ def test_only_the_data_and_tmp_can_be_written(docker):
 @pytest.mark.parametrize("image", IMAGES.values())
 def test_names_no_server_and_knows_its_version(docker, image):
     config = docker.inspect(image)["Config"]
-    assert not [each for each in config["Env"] if each.startswith("CONFIG_CENTER_SERVER=")]
+    assert not [variable for variable in config["Env"] if variable.startswith("CONFIG_CENTER_SERVER=")]
     assert config["Labels"]["org.opencontainers.image.version"] == VERSION and config["User"] == "10001:10001"
 
 
 @pytest.mark.parametrize("target", IMAGES)
 def test_is_the_same_without_docker(docker, package_directory, target):
-    made = subprocess.run(
+    created = subprocess.run(
         [ROOT / "script/image", package_directory, target, f"{target}:made"], check=True, capture_output=True
     )
-    docker("load", input=made.stdout, text=False)
+    docker("load", input=created.stdout, text=False)
 
-    def described(image):
-        files = {name: (file.mode, file.uid, file.size) for name, file in files_of(docker, image).items()}
+    def describe(image):
+        files = {name: (file.mode, file.uid, file.size) for name, file in read_files(docker, image).items()}
         config = docker.inspect(image)["Config"]
         return files, {
             name: value for name, value in config.items() if value and name not in ("ArgsEscaped", "WorkingDir")
         }
 
-    assert described(f"{target}:made") == described(IMAGES[target])
+    assert describe(f"{target}:made") == describe(IMAGES[target])
 
 
 def test_lists_of_components_are_valid_cyclonedx(package_directory, tmp_path):
@@ -103,7 +103,7 @@ def test_is_built_from_the_source(make_disk_directory):
     subprocess.run(["debootstrap", "--variant=minbase", "bookworm", base, *mirror], check=True)
     if os.path.isdir(own := "/usr/local/share/ca-certificates"):
         shutil.copytree(own, base / own[1:])
-    with contextlib.closing(Docker(make_disk_directory(), own_network=False)) as docker:
+    with contextlib.closing(Docker(make_disk_directory(), private_network=False)) as docker:
         system = subprocess.check_output(["tar", "-c", "-C", base, "."])
         trust = "ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt"
         docker("import", "--change", trust, "-", "base", input=system, text=False)

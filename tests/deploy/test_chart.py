@@ -12,9 +12,9 @@ import pytest
 import yaml
 
 from harness import ROOT
-from harness.authority import Authority
-from harness.conda_packages import FOLDER
-from harness.errors import message_for
+from harness.authority import CertificateAuthority
+from harness.conda_packages import DIRECTORY
+from harness.errors import format_message
 from harness.node import BINARY, environment
 
 CHART = ROOT / "packaging/helm/config-center"
@@ -66,7 +66,7 @@ each_example = pytest.mark.parametrize("example", VALUES)
 
 
 def helm(*arguments, values=None):
-    program = shutil.which("helm") or max(FOLDER.glob("kubernetes-helm-*/bin/helm"), default=None)
+    program = shutil.which("helm") or max(DIRECTORY.glob("kubernetes-helm-*/bin/helm"), default=None)
     assert program, "Helm is not installed: install micromamba, and run script/bootstrap helm"
     command = [program, *arguments, "--namespace=space", "--kube-version=1.34.0", "--values=-"]
     return subprocess.run(command, input=json.dumps(values or {}), capture_output=True, text=True)
@@ -74,19 +74,19 @@ def helm(*arguments, values=None):
 
 def render(values, *options):
     """(kind, name) → object."""
-    done = helm("template", "cc", CHART, *options, values=values)
-    assert done.returncode == 0, done.stderr
-    objects = filter(None, yaml.load_all(done.stdout, yaml.CSafeLoader))
-    return {(each["kind"], each["metadata"]["name"].removeprefix("cc-config-center")): each for each in objects}
+    result = helm("template", "cc", CHART, *options, values=values)
+    assert result.returncode == 0, result.stderr
+    objects = filter(None, yaml.load_all(result.stdout, yaml.CSafeLoader))
+    return {(item["kind"], item["metadata"]["name"].removeprefix("cc-config-center")): item for item in objects}
 
 
 @functools.cache
-def rendered(example):
+def render_example(example):
     return render(VALUES[example])
 
 
 def pods(objects):
-    return [each["spec"]["template"] for (kind, _), each in objects.items() if kind in ("StatefulSet", "Job")]
+    return [value["spec"]["template"] for (kind, _), value in objects.items() if kind in ("StatefulSet", "Job")]
 
 
 def node_pod(objects):
@@ -98,31 +98,33 @@ def program(*arguments, home, **variables):
 
 
 def test_version_rules_and_dashboards_are_those_of_the_source():
-    done = subprocess.run([ROOT / "script/chart", "--check", BINARY], capture_output=True, text=True)
-    assert done.returncode == 0, done.stderr
+    result = subprocess.run([ROOT / "script/chart", "--check", BINARY], capture_output=True, text=True)
+    assert result.returncode == 0, result.stderr
 
 
 def test_lint():
-    done = helm("lint", "--strict", CHART, values=EVERYTHING)
-    assert done.returncode == 0, done.stdout + done.stderr
+    result = helm("lint", "--strict", CHART, values=EVERYTHING)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 class Cluster:
-    """Gives a container its variables and files as Kubernetes does, below a folder. All Secrets and ConfigMaps of the
+    """Gives a container its variables and files as Kubernetes does, below a directory. All Secrets and ConfigMaps of the
     user exist, except for those in `missing`."""
 
-    def __init__(self, objects, folder, missing=()):
-        self.objects, self.folder, self.missing = objects, folder, missing
-        authority = Authority(folder)
+    def __init__(self, objects, directory, missing=()):
+        self.objects, self.directory, self.missing = objects, directory, missing
+        authority = CertificateAuthority(directory)
         files = (authority.certificate, *authority.issue("node", days=30))
         self.certificates = {name: file.read_text() for name, file in zip(("ca.crt", "tls.crt", "tls.key"), files)}
 
-    def files_of(self, volume, pod):
+    def volume_files(self, volume, pod):
         if "downwardAPI" in volume:
             return {"config.yaml": pod["metadata"]["annotations"]["config-center/settings"]}
         if "projected" in volume:
             return {
-                path: text for each in volume["projected"]["sources"] for path, text in self.files_of(each, pod).items()
+                path: text
+                for item in volume["projected"]["sources"]
+                for path, text in self.volume_files(item, pod).items()
             }
         source = volume.get("secret") or volume.get("configMap")
         if not source:
@@ -132,41 +134,41 @@ class Cluster:
             assert source.get("optional"), f"the pod waits for {name}"
             return {}
         if "items" in source:
-            return {each["path"]: self.value_of(each["key"]) for each in source["items"]}
+            return {item["path"]: self.secret_value(item["key"]) for item in source["items"]}
         return self.objects["ConfigMap", ""]["data"] if volume["name"] == "settings" else self.certificates
 
     @staticmethod
-    def value_of(key):
+    def secret_value(key):
         return "KEY SECRET" if "credentials" in key else secrets.token_hex(32)
 
     def run(self, pod, *arguments):
         [container] = pod["spec"]["containers"]
-        mounts = {each["name"]: each["mountPath"] for each in container["volumeMounts"]}
+        mounts = {mount["name"]: mount["mountPath"] for mount in container["volumeMounts"]}
 
-        def here(text):
+        def local_path(text):
             text = text.replace("$(CONFIG_CENTER_RAFT_NODE_ID)", "cc-config-center-0")
-            folders = "|".join(path for name, path in mounts.items() if name != "tmp")
-            return re.sub(rf"(?<![\w/])({folders})/", rf"{self.folder}\1/", text)
+            directories = "|".join(path for name, path in mounts.items() if name != "tmp")
+            return re.sub(rf"(?<![\w/])({directories})/", rf"{self.directory}\1/", text)
 
         for volume in pod["spec"]["volumes"]:
-            for name, text in self.files_of(volume, pod).items():
+            for name, text in self.volume_files(volume, pod).items():
                 if name == "config.yaml":  # `workloads` needs the token of a real pod: tests/kubernetes/test_tokens.py
-                    text = here(yaml.safe_dump({**yaml.safe_load(text), "workloads": {}}))
-                file = pathlib.Path(here(f"{mounts[volume['name']]}/{name}"))
+                    text = local_path(yaml.safe_dump({**yaml.safe_load(text), "workloads": {}}))
+                file = pathlib.Path(local_path(f"{mounts[volume['name']]}/{name}"))
                 file.parent.mkdir(exist_ok=True)
                 file.touch(0o600)
                 file.write_text(text)
         variables = dict(self.objects["ConfigMap", "-start"]["data"]) if "envFrom" in container else {}
-        for each in container["env"]:
-            key = each.get("valueFrom", {}).get("secretKeyRef")
+        for variable in container["env"]:
+            key = variable.get("valueFrom", {}).get("secretKeyRef")
             if not key:
-                variables[each["name"]] = here(each.get("value", "cc-config-center-0"))
+                variables[variable["name"]] = local_path(variable.get("value", "cc-config-center-0"))
             elif key["name"] in self.missing:
                 assert key.get("optional"), f"the pod waits for {key['name']}"
             else:
-                variables[each["name"]] = self.value_of(key["key"])
-        arguments = map(here, arguments or container["args"])
-        return program(*arguments, home=self.folder, DATA_DIR=str(self.folder / "data"), **variables)
+                variables[variable["name"]] = self.secret_value(key["key"])
+        arguments = map(local_path, arguments or container["args"])
+        return program(*arguments, home=self.directory, DATA_DIR=str(self.directory / "data"), **variables)
 
     def run_job(self, name):
         return self.run(self.objects["Job", f"-{name}"]["spec"]["template"])
@@ -174,14 +176,16 @@ class Cluster:
 
 @each_example
 def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
-    done = Cluster(rendered(example), tmp_path).run(node_pod(rendered(example)), "node", "settings", "check")
-    assert done.returncode == 0, done.stderr
+    result = Cluster(render_example(example), tmp_path).run(
+        node_pod(render_example(example)), "node", "settings", "check"
+    )
+    assert result.returncode == 0, result.stderr
 
 
 @each_example
 def test_the_job_that_checks_the_settings_accepts_them(example, tmp_path):
-    done = Cluster(rendered(example), tmp_path).run_job("settings")
-    assert done.returncode == 0 and done.stdout.endswith(": valid\n"), done.stdout + done.stderr
+    result = Cluster(render_example(example), tmp_path).run_job("settings")
+    assert result.returncode == 0 and result.stdout.endswith(": valid\n"), result.stdout + result.stderr
 
 
 BUCKET = {"backup": {"storage": {"type": "s3", "path": "bucket"}}}
@@ -190,22 +194,22 @@ BUCKET = {"backup": {"storage": {"type": "s3", "path": "bucket"}}}
 @pytest.mark.parametrize(
     ("values", "words"),
     [
-        ({"settings": {"backup": {"storage": {"type": "s3"}}}}, message_for("store_bucket_missing")),
-        ({"settings": BUCKET}, message_for("s3_credentials_invalid")),
+        ({"settings": {"backup": {"storage": {"type": "s3"}}}}, format_message("store_bucket_missing")),
+        ({"settings": BUCKET}, format_message("s3_credentials_invalid")),
         (
             {"settings": BUCKET, "existingSecret": "own", "tls": {"existingSecret": "tls"}},
-            message_for("s3_credentials_invalid"),
+            format_message("s3_credentials_invalid"),
         ),
         ({"tls": {"existingSecret": "tls"}, "settings": {"server": {"tls": {"client_ca_file": "/etc/ca"}}}}, "/etc/ca"),
         ({"extraEnv": [{"name": "CONFIG_CENTER_LOG_LEVEL", "value": "loud"}]}, "loud"),
     ],
 )
-def test_the_job_refuses_what_a_node_would_refuse(values, words, tmp_path):
-    done = Cluster(render(values), tmp_path).run_job("settings")
-    assert done.returncode != 0 and words in done.stderr, done.stdout + done.stderr
+def test_the_job_rejects_what_a_node_would_reject(values, words, tmp_path):
+    result = Cluster(render(values), tmp_path).run_job("settings")
+    assert result.returncode != 0 and words in result.stderr, result.stdout + result.stderr
 
 
-def variable_of_secret(name):
+def secret_variable(name):
     return {"name": name, "valueFrom": {"secretKeyRef": {"name": "late", "key": name}}}
 
 
@@ -223,7 +227,7 @@ def with_client_ca(volume):
     [
         {"existingSecret": "late"},
         {"settings": BUCKET, "secrets": {"backup_storage_credentials": {"existingSecret": "late"}}},
-        {"settings": BUCKET, "extraEnv": [*map(variable_of_secret, ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"))]},
+        {"settings": BUCKET, "extraEnv": [*map(secret_variable, ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"))]},
         {"tls": {"certManager": {"issuerRef": {"name": "company"}}}},
         with_client_ca({"configMap": {"name": "late"}}),
         with_client_ca({"csi": {"driver": "secrets-store.csi.k8s.io"}}),
@@ -231,10 +235,10 @@ def with_client_ca(volume):
 )
 def test_without_the_files_that_come_after_the_hooks_the_job_checks_names_and_values(values, tmp_path):
     missing = {"late", "cc-config-center-tls"}
-    done = Cluster(render(values), tmp_path, missing).run_job("settings")
-    assert done.returncode == 0 and "is not mounted yet" in done.stdout, done.stdout + done.stderr
-    wrong = {**values, "settings": {**values.get("settings", {}), "log": {"levl": "debug"}}}
-    assert "log.level" in Cluster(render(wrong), tmp_path, missing).run_job("settings").stderr
+    result = Cluster(render(values), tmp_path, missing).run_job("settings")
+    assert result.returncode == 0 and "is not mounted yet" in result.stdout, result.stdout + result.stderr
+    invalid = {**values, "settings": {**values.get("settings", {}), "log": {"levl": "debug"}}}
+    assert "log.level" in Cluster(render(invalid), tmp_path, missing).run_job("settings").stderr
 
 
 def test_the_job_does_not_take_the_claim_for_backups_and_still_checks_everything(tmp_path):
@@ -256,7 +260,7 @@ def test_on_eks_the_job_accepts_a_bucket_without_credentials(tmp_path):
 
 def test_the_secret_is_generated_before_the_job_reads_it():
     def weight(kind, name):
-        return int(rendered("defaults")[kind, name]["metadata"]["annotations"]["helm.sh/hook-weight"])
+        return int(render_example("defaults")[kind, name]["metadata"]["annotations"]["helm.sh/hook-weight"])
 
     assert weight("RoleBinding", "-secrets") < weight("Job", "-secrets") < weight("Job", "-settings")
     assert weight("ServiceAccount", "-settings") < weight("Job", "-settings") < weight("Job", "-health")
@@ -266,17 +270,17 @@ def test_the_secret_is_generated_before_the_job_reads_it():
 def test_jobs_before_the_first_sync_of_argo_cd_need_no_secret(job, tmp_path):
     # No name server is asked for this name, because one of its labels is too long.
     objects = render({"existingSecret": "late", "tls": {"existingSecret": "late", "host": "a" * 64}})
-    done = Cluster(objects, tmp_path, missing={"late"}).run_job(job)
-    assert done.returncode == 0 and "nothing to do" in done.stdout, done.stderr
+    result = Cluster(objects, tmp_path, missing={"late"}).run_job(job)
+    assert result.returncode == 0 and "nothing to do" in result.stdout, result.stderr
 
 
 def test_resources_of_the_jobs_pass_each_ratio_of_a_limit_range_and_can_be_changed():
     def resources(objects):
         return [pod["spec"]["containers"][0]["resources"] for pod in pods(objects) if pod != node_pod(objects)]
 
-    assert {each["requests"] == each["limits"] for each in resources(rendered("defaults"))} == {True}
+    assert {resource["requests"] == resource["limits"] for resource in resources(render_example("defaults"))} == {True}
     changed = resources(render({"hooks": {"resources": {"limits": {"cpu": "2"}}}}))
-    assert {each["limits"]["cpu"] for each in changed} == {"2"}
+    assert {item["limits"]["cpu"] for item in changed} == {"2"}
 
 
 def test_all_pods_use_the_registry_of_a_parent_chart():
@@ -287,19 +291,19 @@ def test_all_pods_use_the_registry_of_a_parent_chart():
 
 
 def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
-    jobs = [pod["spec"]["containers"][0] for pod in pods(rendered("defaults"))]
+    jobs = [pod["spec"]["containers"][0] for pod in pods(render_example("defaults"))]
     for arguments in (job["args"] for job in jobs if "args" in job):
         path = arguments[: 3 if arguments[0] in ("deploy", "node") else 2]
         usage = program(*path, "--help", home=tmp_path).stdout
         assert f"Usage: config-center {' '.join(path)} " in usage
-        assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {
+        assert {argument.partition("=")[0] for argument in arguments if argument.startswith("--")} <= {
             *re.findall(r"--[\w-]+", usage)
         }
 
 
 @each_example
 def test_all_pods_are_restricted(example):
-    for pod in (each["spec"] for each in pods(rendered(example))):
+    for pod in (item["spec"] for item in pods(render_example(example))):
         context = pod["securityContext"]
         assert context["runAsNonRoot"] and context["seccompProfile"] == {"type": "RuntimeDefault"}
         assert ("runAsUser" in context) == ("fsGroup" in context) == (not VALUES[example].get("openshift"))
@@ -315,19 +319,19 @@ def test_all_pods_are_restricted(example):
 
 
 def test_rendering_is_repeatable_and_contains_no_secret():
-    assert render({}) == rendered("defaults")
-    assert "Secret" not in {kind for kind, _ in rendered("defaults")}
+    assert render({}) == render_example("defaults")
+    assert "Secret" not in {kind for kind, _ in render_example("defaults")}
 
 
 def test_only_secrets_that_the_user_does_not_bring_are_generated():
     objects = render({"secrets": {"admin_password": {"existingSecret": "own"}}})
     arguments = objects["Job", "-secrets"]["spec"]["template"]["spec"]["containers"][0]["args"]
     assert "--key=raft_secret" in arguments and "--key=admin_password" not in arguments
-    assert not {"Role", "RoleBinding"} & {kind for kind, _ in rendered("everything")}
+    assert not {"Role", "RoleBinding"} & {kind for kind, _ in render_example("everything")}
 
 
 def test_settings_restart_the_pods_and_the_number_of_nodes_does_not():
-    before = node_pod(rendered("defaults"))
+    before = node_pod(render_example("defaults"))
     assert node_pod(render({"replicas": 5, "recover": "a:1:2:3", "restoreFrom": "/file"})) == before
     assert node_pod(render({"settings": {"log": {"level": "debug"}}})) != before
 
@@ -338,23 +342,25 @@ def test_fields_that_kubernetes_cannot_change_depend_only_on_the_name():
         "app.kubernetes.io/instance": "cc",
         "app.kubernetes.io/component": "node",
     }
-    spec = rendered("everything")["StatefulSet", ""]["spec"]
+    spec = render_example("everything")["StatefulSet", ""]["spec"]
     assert spec["selector"] == {"matchLabels": labels}
     assert spec["volumeClaimTemplates"][0]["metadata"] == {"name": "data", "labels": labels}
     assert (spec["podManagementPolicy"], spec["serviceName"]) == ("Parallel", "cc-config-center-nodes")
-    assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(rendered("everything"))].count(
+    assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(render_example("everything"))].count(
         True
     ) == 1
 
 
 def test_settings_of_the_user_and_of_the_chart_are_merged():
-    given = {"security": EVERYTHING["settings"]["security"], "workloads": {"issuers": "github, gitlab"}}
-    settings = yaml.safe_load(render({"settings": given})["ConfigMap", ""]["data"]["config.yaml"])
+    provided = {"security": EVERYTHING["settings"]["security"], "workloads": {"issuers": "github, gitlab"}}
+    settings = yaml.safe_load(render({"settings": provided})["ConfigMap", ""]["data"]["config.yaml"])
     assert {"own.example.com", "cc-config-center.space"} <= {*settings["security"]["anonymous_hosts"].split(",")}
     assert settings["workloads"]["issuers"] == ["github", "gitlab", "kubernetes"]
-    given = {"workloads": {"issuers": ["github", {"name": "kubernetes", "issuer": "kubernetes", "max_lifetime": "1h"}]}}
-    settings = yaml.safe_load(render({"settings": given})["ConfigMap", ""]["data"]["config.yaml"])
-    assert settings["workloads"] == given["workloads"]
+    provided = {
+        "workloads": {"issuers": ["github", {"name": "kubernetes", "issuer": "kubernetes", "max_lifetime": "1h"}]}
+    }
+    settings = yaml.safe_load(render({"settings": provided})["ConfigMap", ""]["data"]["config.yaml"])
+    assert settings["workloads"] == provided["workloads"]
 
 
 def test_the_nodes_get_an_identity_for_backups_and_for_vault():
@@ -364,15 +370,15 @@ def test_the_nodes_get_an_identity_for_backups_and_for_vault():
     assert objects["ServiceAccount", ""]["metadata"]["annotations"] == role
     assert role.items() <= objects["ServiceAccount", "-settings"]["metadata"]["annotations"].items()
     assert {"name": "tokens", "mountPath": "/tokens"} in pod["containers"][0]["volumeMounts"]
-    [sources] = [each["projected"]["sources"] for each in pod["volumes"] if each["name"] == "tokens"]
-    tokens = [each["serviceAccountToken"] for each in sources]
-    assert {each["path"]: each["audience"] for each in tokens} == {
+    [sources] = [volume["projected"]["sources"] for volume in pod["volumes"] if volume["name"] == "tokens"]
+    tokens = [source["serviceAccountToken"] for source in sources]
+    assert {token["path"]: token["audience"] for token in tokens} == {
         name: name for name in ("vault", "sts.amazonaws.com")
     }
 
 
 def test_ports_of_nacos_differ_by_1000():
-    ports = rendered("everything")["Service", ""]["spec"]["ports"]
+    ports = render_example("everything")["Service", ""]["spec"]["ports"]
     assert {port["name"]: (port["port"], port.get("nodePort")) for port in ports} == {
         "http": (443, 30848),
         "nacos-grpc": (1443, 31848),
@@ -382,8 +388,8 @@ def test_ports_of_nacos_differ_by_1000():
 
 def test_a_mesh_is_told_the_protocol_of_each_port():
     def protocols(example):
-        services = [each for (kind, _), each in rendered(example).items() if kind == "Service"]
-        return {(port["name"], port["appProtocol"]) for each in services for port in each["spec"]["ports"]}
+        services = [value for (kind, _), value in render_example(example).items() if kind == "Service"]
+        return {(port["name"], port["appProtocol"]) for service in services for port in service["spec"]["ports"]}
 
     streams = {("nacos-grpc", "tcp"), ("raft", "tcp")}
     assert protocols("voters.yaml") == {("http", "http"), *streams}
@@ -408,13 +414,13 @@ def test_the_ingress_uses_https_if_the_nodes_require_it():
 
 
 def test_only_nodes_reach_the_port_of_raft():
-    policy = rendered("defaults")["NetworkPolicy", ""]["spec"]
-    [rule] = [each for each in policy["ingress"] if {"port": 7848} in each["ports"]]
+    policy = render_example("defaults")["NetworkPolicy", ""]["spec"]
+    [rule] = [item for item in policy["ingress"] if {"port": 7848} in item["ports"]]
     assert rule["from"] == [{"podSelector": policy["podSelector"]}]
 
 
 def test_rules_and_dashboards_use_the_labels_of_the_monitor(tmp_path):
-    objects = rendered("everything")
+    objects = render_example("everything")
     [endpoint] = objects["PodMonitor", ""]["spec"]["podMetricsEndpoints"]
     assert {"action": "replace", "targetLabel": "job", "replacement": "second"} in endpoint["relabelings"]
     groups = objects["PrometheusRule", ""]["spec"]["groups"]
@@ -432,20 +438,22 @@ def test_rules_and_dashboards_use_the_labels_of_the_monitor(tmp_path):
     subprocess.run(["promtool", "check", "rules", tmp_path / "rules.yaml"], check=True)
 
 
-def test_every_secret_setting_is_refused_in_the_config_map(tmp_path):
+def test_every_secret_setting_is_rejected_in_the_config_map(tmp_path):
     reference = program("node", "settings", "reference", home=tmp_path).stdout
     names = re.findall(r"^\| `([\w.]+)` .*; secret \|$", reference, re.M)
-    refusals = (CHART / "templates/validation.yaml").read_text()
-    assert names and [name for name in names if f'"{name}"' not in refusals] == []
+    rejections = (CHART / "templates/validation.yaml").read_text()
+    assert names and [name for name in names if f'"{name}"' not in rejections] == []
 
 
 OBSERVERS = EXAMPLES["observers.yaml"]
 
 
 def test_observers_get_only_the_raft_secret_of_the_voters():
-    volumes = node_pod(rendered("observers.yaml"))["spec"]["volumes"]
-    [sources] = [each["projected"]["sources"] for each in volumes if each["name"] == "secrets"]
-    assert {each["secret"]["items"][0]["key"]: each["secret"]["name"] for each in sources} == {"raft_secret": "voters"}
+    volumes = node_pod(render_example("observers.yaml"))["spec"]["volumes"]
+    [sources] = [volume["projected"]["sources"] for volume in volumes if volume["name"] == "secrets"]
+    assert {source["secret"]["items"][0]["key"]: source["secret"]["name"] for source in sources} == {
+        "raft_secret": "voters"
+    }
 
 
 @pytest.mark.parametrize(
@@ -480,6 +488,6 @@ def test_observers_get_only_the_raft_secret_of_the_voters():
         ({**OBSERVERS, "recover": "x"}, "in the release of the voters"),
     ],
 )
-def test_wrong_values_are_refused(values, words):
-    done = helm("template", "cc", CHART, values=values)
-    assert done.returncode != 0 and words in done.stderr, done.stderr
+def test_wrong_values_are_rejected(values, words):
+    result = helm("template", "cc", CHART, values=values)
+    assert result.returncode != 0 and words in result.stderr, result.stderr

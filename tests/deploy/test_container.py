@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from harness.deploy import golden
-from harness.machine import installed
+from harness.machine import require_program
 
 HERE = pathlib.Path(__file__).parent
 GOLDEN = HERE / "golden/container"
@@ -20,19 +20,19 @@ SCHEMA = json.loads((HERE / "compose-spec.json").read_text())
 INSTALLATIONS = sorted(path.name for path in GOLDEN.iterdir())
 
 
-def errors_of(compose):
+def schema_errors(compose):
     validator = jsonschema.Draft7Validator(SCHEMA)
     return [f"{'/'.join(map(str, error.absolute_path))}: {error.message}" for error in validator.iter_errors(compose)]
 
 
 @pytest.fixture(params=INSTALLATIONS)
-def folder(request):
+def directory(request):
     return GOLDEN / request.param
 
 
 @pytest.fixture
-def compose(folder):
-    return yaml.safe_load((folder / "compose.yaml").read_text())
+def compose(directory):
+    return yaml.safe_load((directory / "compose.yaml").read_text())
 
 
 @pytest.fixture
@@ -48,13 +48,13 @@ def test_has_a_single_node_and_a_full_installation():
 
 
 def test_compose_file_matches_the_specification(compose):
-    assert errors_of(compose) == []
+    assert schema_errors(compose) == []
 
 
 def test_specification_rejects_a_misspelt_key(compose, services):
     service = next(iter(services.values()))
     service["healthchek"] = service.pop("healthcheck")
-    assert any("healthchek" in error for error in errors_of(compose))
+    assert any("healthchek" in error for error in schema_errors(compose))
 
 
 def test_publishes_no_port_twice(services):
@@ -74,10 +74,10 @@ def test_exposes_only_the_api_and_ports_of_the_topology(services):
 
 def test_services_depend_only_on_existing_ones_with_health_checks(services):
     for name, service in services.items():
-        for other, how in service.get("depends_on", {}).items():
+        for other, mode in service.get("depends_on", {}).items():
             assert other in services and other != name
-            assert how["condition"] in ("service_started", "service_healthy")
-            if how["condition"] == "service_healthy":
+            assert mode["condition"] in ("service_started", "service_healthy")
+            if mode["condition"] == "service_healthy":
                 assert "healthcheck" in services[other]
 
 
@@ -90,11 +90,11 @@ def test_secrets_and_volumes_exist_and_are_used(compose, services):
     assert volumes == set(compose["volumes"])
 
 
-def test_mounted_files_exist_and_are_read_only(folder, services):
+def test_mounted_files_exist_and_are_read_only(directory, services):
     for service in services.values():
         for mount in service["volumes"]:
             if mount["type"] == "bind" and mount["source"].startswith("./"):
-                assert (folder / mount["source"]).exists(), mount
+                assert (directory / mount["source"]).exists(), mount
                 assert mount["read_only"], mount
 
 
@@ -111,24 +111,24 @@ def test_every_service_is_restricted_and_has_a_health_check(services):
 # --- the variables and secrets ---
 
 
-def test_every_variable_has_a_value_in_env_and_every_value_is_used(folder):
-    given = dict(re.findall(r"^([A-Z_]+)=(.+)$", (folder / ".env").read_text(), re.M))
+def test_every_variable_has_a_value_in_env_and_every_value_is_used(directory):
+    provided = dict(re.findall(r"^([A-Z_]+)=(.+)$", (directory / ".env").read_text(), re.M))
     # `$$` is a dollar.
-    used = set(re.findall(r"\$\{([A-Z_]+)", (folder / "compose.yaml").read_text().replace("$$", "")))
-    assert used == set(given)
+    used = set(re.findall(r"\$\{([A-Z_]+)", (directory / "compose.yaml").read_text().replace("$$", "")))
+    assert used == set(provided)
 
 
-def test_secrets_are_files_created_as_env_describes(folder, compose, tmp_path):
+def test_secrets_are_files_created_as_env_describes(directory, compose, tmp_path):
     for name, secret in compose["secrets"].items():
         assert secret == {"file": "${SECRETS_DIR:?}/" + name}
-    commands = "".join(re.findall(r"^#   (.*\n)", (folder / ".env").read_text(), re.M))
+    commands = "".join(re.findall(r"^#   (.*\n)", (directory / ".env").read_text(), re.M))
     subprocess.run(["bash", "-euc", commands], cwd=tmp_path, check=True)
-    made = {path.name: path.read_text() for path in (tmp_path / "secrets").iterdir()}
-    assert set(made) == set(compose["secrets"])
-    assert "BEGIN CERTIFICATE" in made["tls.pem"] and "PRIVATE KEY" in made["tls.pem.key"]
-    assert all(re.fullmatch(r"[0-9a-f]{64}\n", text) for name, text in made.items() if not name.startswith("tls."))
+    created = {path.name: path.read_text() for path in (tmp_path / "secrets").iterdir()}
+    assert set(created) == set(compose["secrets"])
+    assert "BEGIN CERTIFICATE" in created["tls.pem"] and "PRIVATE KEY" in created["tls.pem.key"]
+    assert all(re.fullmatch(r"[0-9a-f]{64}\n", text) for name, text in created.items() if not name.startswith("tls."))
     subprocess.run(["bash", "-euc", commands], cwd=tmp_path, check=True)
-    assert made == {path.name: path.read_text() for path in (tmp_path / "secrets").iterdir()}, "they are made once"
+    assert created == {path.name: path.read_text() for path in (tmp_path / "secrets").iterdir()}, "they are made once"
 
 
 # --- the image ---
@@ -140,7 +140,7 @@ def instructions():
     return [tuple(line.split(None, 1)) for line in text.splitlines() if line.strip()]
 
 
-def test_image_has_the_user_and_the_data_folder_of_the_compose_file(services):
+def test_image_has_the_user_and_the_data_directory_of_the_compose_file(services):
     last = dict(instructions())
     (data,) = json.loads(last["VOLUME"])
     node = next(service for name, service in services.items() if name.startswith("config-center"))
@@ -171,8 +171,8 @@ def test_haproxy_accepts_its_file(tmp_path):
             (GOLDEN / "full/config/haproxy/haproxy.cfg").read_text(), golden.certificate(tmp_path / "tls")
         )
     )
-    done = subprocess.run([installed("haproxy"), "-c", "-f", file], capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
+    result = subprocess.run([require_program("haproxy"), "-c", "-f", file], capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_prometheus_and_alertmanager_accept_their_files(tmp_path):
@@ -184,12 +184,12 @@ def test_prometheus_and_alertmanager_accept_their_files(tmp_path):
         ("promtool", "check", "config", settings),
         ("amtool", "check-config", GOLDEN / "full/config/alertmanager/alertmanager.yml"),
     ):
-        done = subprocess.run([installed(program), *arguments], capture_output=True, text=True)
-        assert done.returncode == 0, done.stdout + done.stderr
+        result = subprocess.run([require_program(program), *arguments], capture_output=True, text=True)
+        assert result.returncode == 0, result.stdout + result.stderr
     on_hosts = GOLDEN.parent / "monitor1/etc/prometheus/rules"
 
-    def without_addresses(folder):
-        return {path.name: re.sub(r"(?m)^ *runbook\w*_url: .*\n", "", path.read_text()) for path in folder.iterdir()}
+    def without_addresses(directory):
+        return {path.name: re.sub(r"(?m)^ *runbook\w*_url: .*\n", "", path.read_text()) for path in directory.iterdir()}
 
     assert without_addresses(tmp_path / "prometheus/rules") == without_addresses(on_hosts)
 

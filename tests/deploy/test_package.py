@@ -27,12 +27,14 @@ PROGRAM, UNIT = "usr/bin/config-center", "lib/systemd/system/config-center.servi
 pytestmark = pytest.mark.unsanitized  # a program with sanitizers is not what is packed
 
 
-def run(*arguments, **more):
-    done = subprocess.run(
-        [str(argument) for argument in arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, **more
+def run(*arguments, **kwargs):
+    result = subprocess.run(
+        [str(argument) for argument in arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, **kwargs
     )
-    assert done.returncode == 0, f"{' '.join(map(str, arguments))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
-    return done.stdout
+    assert result.returncode == 0, (
+        f"{' '.join(map(str, arguments))}: {result.returncode}\n{result.stdout}\n{result.stderr}"
+    )
+    return result.stdout
 
 
 @pytest.fixture(scope="module")
@@ -57,25 +59,25 @@ def architecture():
 
 
 @pytest.fixture(scope="module")
-def unpacked(outputs, architecture, tmp_path_factory):
+def tarball_root(outputs, architecture, tmp_path_factory):
     """The .tar.gz, unpacked."""
-    folder = tmp_path_factory.mktemp("unpacked")
-    run("tar", "-xzf", outputs[0] / f"config-center-{VERSION}-{architecture}.tar.gz", "-C", folder)
-    assert [path.name for path in folder.iterdir()] == [f"config-center-{VERSION}"]
-    return folder / f"config-center-{VERSION}"
+    directory = tmp_path_factory.mktemp("unpacked")
+    run("tar", "-xzf", outputs[0] / f"config-center-{VERSION}-{architecture}.tar.gz", "-C", directory)
+    assert [path.name for path in directory.iterdir()] == [f"config-center-{VERSION}"]
+    return directory / f"config-center-{VERSION}"
 
 
 @pytest.fixture(scope="module")
-def debian(outputs, architecture):
+def deb_package(outputs, architecture):
     return outputs[0] / f"config-center_{VERSION}_{architecture}.deb"
 
 
 @pytest.fixture(scope="module")
-def installed(debian, tmp_path_factory):
+def deb_root(deb_package, tmp_path_factory):
     """The .deb, unpacked."""
-    folder = tmp_path_factory.mktemp("installed")
-    run("dpkg-deb", "-x", debian, folder)
-    return folder
+    directory = tmp_path_factory.mktemp("installed")
+    run("dpkg-deb", "-x", deb_package, directory)
+    return directory
 
 
 def test_builds_are_reproducible(outputs, architecture):
@@ -88,18 +90,18 @@ def test_builds_are_reproducible(outputs, architecture):
         f"config-center-images-{VERSION}-{architecture}.tgz",
         f"config-center_{VERSION}_{architecture}.deb",
     ]
-    for folder in outputs:
-        assert sorted(path.name for path in folder.iterdir()) == names
-        run("sha256sum", "--check", "--strict", "SHA256SUMS", cwd=folder)
+    for directory in outputs:
+        assert sorted(path.name for path in directory.iterdir()) == names
+        run("sha256sum", "--check", "--strict", "SHA256SUMS", cwd=directory)
     for name in names:
         assert (outputs[0] / name).read_bytes() == (outputs[1] / name).read_bytes(), name
 
 
-def test_program_contains_no_path_of_the_build_folder(unpacked):
-    # A path would make the program differ between folders. Its build ID also depends on the symbols, which are not
+def test_program_contains_no_path_of_the_build_directory(tarball_root):
+    # A path would make the program differ between directories. Its build ID also depends on the symbols, which are not
     # packaged.
     absolute = re.compile(rb"(?<![\w.-])" + re.escape(bytes(ROOT)) + b"/")  # in a clone at /src, not "../src/"
-    assert not absolute.search((unpacked / "libexec/config-center").read_bytes())
+    assert not absolute.search((tarball_root / "libexec/config-center").read_bytes())
     assert not absolute.search(AGENT.read_bytes())
     if pathlib.Path(BINARY).parent.name in ("release", "package"):  # see cmake/Paths.cmake
         assert not absolute.search(pathlib.Path(BINARY).read_bytes())
@@ -111,13 +113,13 @@ def test_small_program_is_beside_the_packages(outputs, architecture):
     assert run(program, "--version") == f"config-center {VERSION}\n"
 
 
-def test_manifest_lists_every_file(unpacked, architecture):
-    manifest = json.loads((unpacked / "manifest.json").read_text())
+def test_manifest_lists_every_file(tarball_root, architecture):
+    manifest = json.loads((tarball_root / "manifest.json").read_text())
     assert (manifest["version"], manifest["architecture"]) == (VERSION, architecture)
     assert re.fullmatch(r"[0-9a-f]{40}(-modified)?", manifest["commit"])
     found = {
-        str(path.relative_to(unpacked)): {"sha256": hashlib.sha256(path.read_bytes()).hexdigest()}
-        for path in unpacked.rglob("*")
+        str(path.relative_to(tarball_root)): {"sha256": hashlib.sha256(path.read_bytes()).hexdigest()}
+        for path in tarball_root.rglob("*")
         if path.is_file() and path.name != "manifest.json"
     }
     assert manifest["files"] == found
@@ -142,24 +144,24 @@ def test_archive_members_belong_to_root_and_have_the_time_of_the_commit(outputs,
     assert {oct(member.mode) for member in members} == {"0o755", "0o644"}
 
 
-def test_both_packages_contain_the_same_working_program(unpacked, installed):
-    assert (unpacked / "libexec/config-center").read_bytes() == (installed / PROGRAM).read_bytes()
-    assert run(installed / PROGRAM, "--version") == f"config-center {VERSION}\n"
-    assert ".debug_info" not in run("readelf", "-S", installed / PROGRAM)
+def test_both_packages_contain_the_same_working_program(tarball_root, deb_root):
+    assert (tarball_root / "libexec/config-center").read_bytes() == (deb_root / PROGRAM).read_bytes()
+    assert run(deb_root / PROGRAM, "--version") == f"config-center {VERSION}\n"
+    assert ".debug_info" not in run("readelf", "-S", deb_root / PROGRAM)
 
 
-def components_in(file):
-    return {each["name"]: each for each in json.loads(file.read_text())["components"]}
+def read_components(file):
+    return {component["name"]: component for component in json.loads(file.read_text())["components"]}
 
 
-def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(installed, debian):
+def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(deb_root, deb_package):
     """tests/hosts runs it on both."""
-    loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", installed / PROGRAM)))
-    packed = {name for name, file in loaded.items() if file.startswith(str(installed))}
+    loaded = dict(re.findall(r"(\S+?)[-.0-9]*\.so\S* => (\S+)", run("ldd", deb_root / PROGRAM)))
+    packed = {name for name, file in loaded.items() if file.startswith(str(deb_root))}
     assert {"libyaml-cpp", "libfmt", "libpqxx"} <= packed and "libicudata" not in packed
     assert not {"libc", "libssl", "libcurl", "libpq"} & packed, "they get the security updates of the host"
-    required = set(re.findall(r"lib[^ ,]+", run("dpkg-deb", "--field", debian, "Depends")))
-    listed = components_in(installed / "usr/share/doc/config-center/sbom.cdx.json")
+    required = set(re.findall(r"lib[^ ,]+", run("dpkg-deb", "--field", deb_package, "Depends")))
+    listed = read_components(deb_root / "usr/share/doc/config-center/sbom.cdx.json")
     assert "libpq5" in required and not required & listed.keys()
 
 
@@ -167,10 +169,10 @@ def test_debian_package_needs_only_libraries_that_debian_12_and_13_both_have(ins
 
 
 @pytest.fixture
-def empty_root(unpacked, tmp_path):
+def empty_root(tarball_root, tmp_path):
     """The words that run the program in a root file system with nothing but the package, and a link to it."""
     root = tmp_path / "root"
-    shutil.copytree(unpacked, root / "a folder", ignore=shutil.ignore_patterns("share"), copy_function=os.link)
+    shutil.copytree(tarball_root, root / "a folder", ignore=shutil.ignore_patterns("share"), copy_function=os.link)
     (root / "links").mkdir()
     (root / "links/cc").symlink_to("../a folder/bin/config-center")
     unshare = [shutil.which("unshare"), *([] if os.geteuid() == 0 else ["--map-root-user"])]
@@ -208,18 +210,18 @@ def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
         node.close()
 
 
-def test_programs_that_it_starts_get_nothing_of_its_libraries(unpacked, cli):
+def test_programs_that_it_starts_get_nothing_of_its_libraries(tarball_root, cli):
     cli("app", "add", "shop")
     cli("publish", key := "dev/shop/default/a.properties", "--file", "-", input="a=1")
-    shown = run(unpacked / "bin/config-center", "run", "--from", key, "--", "env", env=cli.environment())
-    assert "A=1" in shown and str(unpacked) not in shown
+    displayed = run(tarball_root / "bin/config-center", "run", "--from", key, "--", "env", env=cli.environment())
+    assert "A=1" in displayed and str(tarball_root) not in displayed
 
 
-def test_has_the_public_certificate_authorities_and_none_of_this_machine(unpacked):
+def test_has_the_public_certificate_authorities_and_none_of_this_machine(tarball_root):
     def certificates(*files):
-        return {each for file in files for each in re.findall(r"(?s)BEGIN.*?END", file.read_text())}
+        return {match for file in files for match in re.findall(r"(?s)BEGIN.*?END", file.read_text())}
 
-    packed = certificates(unpacked / "lib/config-center/ca-certificates.crt")
+    packed = certificates(tarball_root / "lib/config-center/ca-certificates.crt")
     assert len(packed) > 100 and packed == certificates(*pathlib.Path("/usr/share/ca-certificates/mozilla").iterdir())
 
 
@@ -231,36 +233,36 @@ def test_function_that_the_program_calls_gets_no_stand_in(tmp_path):
         bundle["main"](BINARY, tmp_path / "lib")
 
 
-def test_launcher_says_what_is_missing(unpacked, tmp_path):
-    done = subprocess.run([shutil.copy(unpacked / "bin/config-center", tmp_path)], capture_output=True, text=True)
-    assert done.returncode == 127 and "Unpack the whole package" in done.stderr
+def test_launcher_reports_what_is_missing(tarball_root, tmp_path):
+    result = subprocess.run([shutil.copy(tarball_root / "bin/config-center", tmp_path)], capture_output=True, text=True)
+    assert result.returncode == 127 and "Unpack the whole package" in result.stderr
 
 
-def test_components_are_listed_with_their_licenses(outputs, unpacked, architecture):
+def test_components_are_listed_with_their_licenses(outputs, tarball_root, architecture):
     """tests/containers validates the format."""
-    server = components_in(outputs[0] / f"config-center-{VERSION}-{architecture}.cdx.json")
+    server = read_components(outputs[0] / f"config-center-{VERSION}-{architecture}.cdx.json")
     assert {"libc6", "libpq5", "libsasl2-2", "libicu-dev", "tzdata", "raft", "rust-std", "react"} <= server.keys()
     assert not [name for name in server if re.search("krb5|libxml2|vitest", name)]
     # A library that is added to the build must be found, or added to packaging/components.py.
     building = (ROOT / "script/bootstrap").read_text().partition("\nlibraries=(")[2].partition("\n)")[0]
     headers = re.findall(r" ([a-z][\w+.-]*-dev)\b", building)
     sources = set(run("dpkg-query", "--show", "--showformat=${source:Package}\n", *headers).split())
-    listed = {urllib.parse.unquote(each.get("purl", "")).partition("upstream=")[2] for each in server.values()}
+    listed = {urllib.parse.unquote(item.get("purl", "")).partition("upstream=")[2] for item in server.values()}
     assert len(sources) > 20 and sources <= listed
-    agent = components_in(outputs[0] / f"config-center-agent-{VERSION}-{architecture}.cdx.json")
+    agent = read_components(outputs[0] / f"config-center-agent-{VERSION}-{architecture}.cdx.json")
     assert {"libc6-dev", "libssl-dev"} <= agent.keys() and "react" not in agent
-    notices = gzip.decompress((unpacked / "share/doc/config-center/third-party.txt.gz").read_bytes()).decode()
-    assert all(each["purl"] in notices for each in server.values() if "purl" in each)
+    notices = gzip.decompress((tarball_root / "share/doc/config-center/third-party.txt.gz").read_bytes()).decode()
+    assert all(item["purl"] in notices for item in server.values() if "purl" in item)
     assert "GNU LESSER GENERAL PUBLIC LICENSE" in notices
 
 
 # --- the Debian package ---
 
 
-def test_installed_settings_are_valid(installed, tmp_path):
-    settings = installed / "etc/config-center/config.yaml"
+def test_installed_settings_are_valid(deb_root, tmp_path):
+    settings = deb_root / "etc/config-center/config.yaml"
     variables = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "DATA_DIR": str(tmp_path / "data")}
-    assert run(installed / PROGRAM, "node", "settings", "check", settings, env=variables).endswith("valid\n")
+    assert run(deb_root / PROGRAM, "node", "settings", "check", settings, env=variables).endswith("valid\n")
     # Includes the commented-out settings, except those that name files.
     example = re.sub(r"^# ?(?=( *[a-z_]+:| *- )|$)", "", settings.read_text(), flags=re.M)
     (tmp_path / "config.yaml").write_text(re.sub(r"/etc/config-center", str(tmp_path), example))
@@ -282,24 +284,24 @@ def test_installed_settings_are_valid(installed, tmp_path):
         "-out",
         tmp_path / "server.pem",
     )
-    shown = run(installed / PROGRAM, "node", "settings", "show", tmp_path / "config.yaml", env=variables)
-    assert "production" in shown and "2@10.0.0.2:7848" in shown and "server.pem" in shown
+    displayed = run(deb_root / PROGRAM, "node", "settings", "show", tmp_path / "config.yaml", env=variables)
+    assert "production" in displayed and "2@10.0.0.2:7848" in displayed and "server.pem" in displayed
 
 
-def test_debian_package_declares_dependencies_and_configuration_files(debian, installed):
-    fields = run("dpkg-deb", "--field", debian)
+def test_debian_package_declares_dependencies_and_configuration_files(deb_package, deb_root):
+    fields = run("dpkg-deb", "--field", deb_package)
     assert f"Version: {VERSION}\n" in fields and "Package: config-center\n" in fields
     assert re.search(r"^Depends: adduser, .*\blibc6 \(>= ", fields, re.M) and "libsqlite3" in fields
-    control = installed.parent / "control"
-    run("dpkg-deb", "--control", debian, control)
+    control = deb_root.parent / "control"
+    run("dpkg-deb", "--control", deb_package, control)
     assert (control / "conffiles").read_text() == "/etc/config-center/config.yaml\n"
     for script in ("postinst", "prerm", "postrm"):
         run("sh", "-n", control / script)
         assert not re.search(r"systemctl.*\b(re)?start\b|systemctl.*\benable\b", (control / script).read_text())
-    run("md5sum", "--check", "--strict", "--quiet", control / "md5sums", cwd=installed)
-    listed = run("dpkg-deb", "--contents", debian).splitlines()
+    run("md5sum", "--check", "--strict", "--quiet", control / "md5sums", cwd=deb_root)
+    listed = run("dpkg-deb", "--contents", deb_package).splitlines()
     assert {line.split()[1] for line in listed} == {"root/root"}
-    assert (installed / "usr/share/doc/config-center/copyright").exists()
+    assert (deb_root / "usr/share/doc/config-center/copyright").exists()
 
 
 @pytest.mark.parametrize(
@@ -309,41 +311,41 @@ def test_debian_package_declares_dependencies_and_configuration_files(debian, in
         ("zsh", "usr/share/zsh/vendor-completions/_config-center"),
     ],
 )
-def test_completions_match_the_program(installed, shell, file):
-    assert (installed / file).read_text() == run(installed / PROGRAM, "completion", shell)
-    run(shell, "-n", installed / file)
+def test_completions_match_the_program(deb_root, shell, file):
+    assert (deb_root / file).read_text() == run(deb_root / PROGRAM, "completion", shell)
+    run(shell, "-n", deb_root / file)
 
 
-def test_unit_is_valid_and_restricted(installed, unpacked, tmp_path):
+def test_unit_is_valid_and_restricted(deb_root, tarball_root, tmp_path):
     unit = ROOT / "packaging/config-center.service"
     assert (
-        (installed / UNIT).read_bytes()
-        == (unpacked / "share/config-center/config-center.service").read_bytes()
+        (deb_root / UNIT).read_bytes()
+        == (tarball_root / "share/config-center/config-center.service").read_bytes()
         == unit.read_bytes()
     )
-    machine.installed("systemd-analyze")
+    machine.require_program("systemd-analyze")
     copy = tmp_path / "config-center.service"  # with the program where it is here
-    copy.write_text(unit.read_text().replace("/usr/bin/config-center", str(installed / PROGRAM)))
-    done = subprocess.run(
+    copy.write_text(unit.read_text().replace("/usr/bin/config-center", str(deb_root / PROGRAM)))
+    result = subprocess.run(
         ["systemd-analyze", "verify", "--man=no", "--recursive-errors=no", copy], capture_output=True, text=True
     )
-    assert (done.returncode, done.stdout + done.stderr) == (0, "")
+    assert (result.returncode, result.stdout + result.stderr) == (0, "")
     run("systemd-analyze", "security", "--offline=true", "--no-pager", "--threshold=20", unit)
 
 
 def test_rejects_invalid_arguments(tmp_path):
-    for arguments, said in (
+    for arguments, output in (
         (["--outptu", "x"], "--outptu"),
         (["--output"], "needs a value"),
         (["--architecture", "riscv64"], "only arm64 has a cross build"),
         (["--binary", "/bin/true"], "VERSION says"),
     ):
-        done = subprocess.run(
+        result = subprocess.run(
             [ROOT / "script/package", *arguments],
             capture_output=True,
             text=True,
             cwd=tmp_path,
             env=packaging_environment(),
         )
-        assert done.returncode != 0 and said in done.stderr
+        assert result.returncode != 0 and output in result.stderr
     assert list(tmp_path.iterdir()) == []

@@ -13,23 +13,23 @@ import pytest
 import redis
 
 from harness import ROOT, postgres, redis_servers
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.deploy import golden
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import TIMEOUT_FACTOR, environment, wait_until
-from harness.scratch import Scratch
+from harness.scratch import ScratchDirectory
 
 SETTINGS = "/etc/postgresql/VERSION/main/conf.d/config-center.conf"
 ACCESS = "/etc/postgresql/VERSION/main/pg_hba.conf"
 PASSWORDS = "/var/lib/postgresql/config-center.pgpass"
 
 
-def file_of(host, path):
+def read_golden(host, path):
     return (golden.GOLDEN / host / path.lstrip("/")).read_text()
 
 
-def output_of(*command, cwd="/"):
-    done = subprocess.run(
+def check_output(*command, cwd="/"):
+    result = subprocess.run(
         list(map(str, command)),
         cwd=cwd,
         env=environment(cwd),
@@ -39,48 +39,48 @@ def output_of(*command, cwd="/"):
         text=True,
         timeout=60 * TIMEOUT_FACTOR,
     )
-    assert done.returncode == 0, f"{command} ends with status {done.returncode}:\n{done.stdout}"
-    return done.stdout
+    assert result.returncode == 0, f"{command} ends with status {result.returncode}:\n{result.stdout}"
+    return result.stdout
 
 
-def need(program):
+def require(program):
     if program.startswith("/usr/lib/postgresql/"):
         return postgres.program(os.path.basename(program))  # of this machine's release of Debian
-    return installed(program)
+    return require_program(program)
 
 
-def checked(component):
+def validated_files(component):
     return [file for file in golden.files(component) if file.validator]
 
 
 # --- each file by its program's own check ---
 
 
-@pytest.mark.parametrize("file", checked("database") + checked("monitoring"), ids=str)
+@pytest.mark.parametrize("file", validated_files("database") + validated_files("monitoring"), ids=str)
 def test_files_pass_their_own_check(file, tmp_path):
-    there = tmp_path / file.here.name
-    there.write_text(golden.with_certificate(file.here.read_text(), golden.certificate(tmp_path / "tls")))
+    existing = tmp_path / file.local_path.name
+    existing.write_text(golden.with_certificate(file.local_path.read_text(), golden.certificate(tmp_path / "tls")))
     program, *arguments = file.validator.split()
-    output_of(need(program), *(argument.replace("{}", str(there)) for argument in arguments))
+    check_output(require(program), *(argument.replace("{}", str(existing)) for argument in arguments))
 
 
 @pytest.mark.parametrize(
     "line", ["wal_levle = 'replica'", "max_wal_senders = 'many'", "synchronous_standby_names = 'ANY 1 (a'"]
 )
 def test_check_of_postgresql_settings_detects_errors(line, tmp_path):
-    [file] = [file for file in checked("database") if file.host == "db1"]
-    wrong = tmp_path / "config-center.conf"
-    wrong.write_text(file.here.read_text() + line + "\n")
-    program, *arguments = file.validator.replace("{}", str(wrong)).split()
-    done = subprocess.run([need(program), *arguments], capture_output=True, text=True)
-    assert done.returncode != 0 and line.split()[0] in done.stderr
+    [file] = [file for file in validated_files("database") if file.host == "db1"]
+    invalid = tmp_path / "config-center.conf"
+    invalid.write_text(file.local_path.read_text() + line + "\n")
+    program, *arguments = file.validator.replace("{}", str(invalid)).split()
+    result = subprocess.run([require(program), *arguments], capture_output=True, text=True)
+    assert result.returncode != 0 and line.split()[0] in result.stderr
 
 
 # --- Prometheus and Alertmanager ---
 
 
 @pytest.fixture
-def prometheus_folder(tmp_path):
+def prometheus_directory(tmp_path):
     """/etc/prometheus of the host with Prometheus, with paths that lead there."""
     shutil.copytree(golden.GOLDEN / "monitor1/etc/prometheus", tmp_path / "prometheus")
     settings = tmp_path / "prometheus/prometheus.yml"
@@ -88,9 +88,9 @@ def prometheus_folder(tmp_path):
     return tmp_path / "prometheus"
 
 
-def test_prometheus_finds_its_rules_and_targets(prometheus_folder):
-    output = output_of(
-        need("promtool"), "check", "config", "--lint=all", "--lint-fatal", prometheus_folder / "prometheus.yml"
+def test_prometheus_finds_its_rules_and_targets(prometheus_directory):
+    output = check_output(
+        require("promtool"), "check", "config", "--lint=all", "--lint-fatal", prometheus_directory / "prometheus.yml"
     )
     rules = sorted([*(path.name for path in (ROOT / "monitoring/rules").iterdir()), "topology.rules.yml"])
     assert sorted(re.findall(r"Checking .*/(\S+\.rules\.yml)", output)) == rules and output.count("rules found") == len(
@@ -101,12 +101,12 @@ def test_prometheus_finds_its_rules_and_targets(prometheus_folder):
     )  # files of the operator, which do not exist here
 
 
-def test_prometheus_accepts_rules_and_targets_of_the_operator(prometheus_folder):
-    (prometheus_folder / "custom.d/own.rules.yml").write_text(
+def test_prometheus_accepts_rules_and_targets_of_the_operator(prometheus_directory):
+    (prometheus_directory / "custom.d/own.rules.yml").write_text(
         "groups: [{name: own, rules: [{record: 'own:up:sum', expr: sum(up)}]}]\n"
     )
-    (prometheus_folder / "custom.d/own.targets.json").write_text('[{"targets": ["10.0.0.99:80"]}]\n')
-    output = output_of(need("promtool"), "check", "config", prometheus_folder / "prometheus.yml")
+    (prometheus_directory / "custom.d/own.targets.json").write_text('[{"targets": ["10.0.0.99:80"]}]\n')
+    output = check_output(require("promtool"), "check", "config", prometheus_directory / "prometheus.yml")
     assert "own.rules.yml" in output and "WARNING" not in output
 
 
@@ -124,8 +124,8 @@ def test_all_alerts_reach_the_operators():
     settings = golden.GOLDEN / "monitor1/etc/prometheus/alertmanager.yml"
     for severity in ("warning", "critical"):
         assert (
-            output_of(
-                need("amtool"), "config", "routes", "test", f"--config.file={settings}", f"severity={severity}"
+            check_output(
+                require("amtool"), "config", "routes", "test", f"--config.file={settings}", f"severity={severity}"
             ).splitlines()[-1]
             == "operators"
         )
@@ -135,61 +135,61 @@ def test_all_alerts_reach_the_operators():
 
 
 class RenderedPostgres(postgres.Server):
-    """With the files of a host, adapted to a folder and to ports of a test's own."""
+    """With the files of a host, adapted to a directory and to ports of a test's own."""
 
-    def __init__(self, host, folder, certificate, authority):
-        super().__init__(host, folder)
+    def __init__(self, host, directory, certificate, authority):
+        super().__init__(host, directory)
         self.disk.mkdir()
-        self.settings_file = folder / "postgresql.conf"
-        self.passwords = folder / "pgpass"
-        key = folder / "server.key"
+        self.settings_file = directory / "postgresql.conf"
+        self.passwords = directory / "pgpass"
+        key = directory / "server.key"
         shutil.copy(certificate[1], key)
         key.chmod(0o600)
         for path in (self.disk, key):
-            postgres.give_to_owner(path)
-        shutil.copy(certificate[0], folder / "server.pem")
-        shutil.copy(authority, folder / "ca.pem")
+            postgres.chown_to_owner(path)
+        shutil.copy(certificate[0], directory / "server.pem")
+        shutil.copy(authority, directory / "ca.pem")
 
     def configure(self, ports):
         """`ports`: of the other servers, by their address in the files."""
-        settings = file_of(self.name, SETTINGS)
+        settings = read_golden(self.name, SETTINGS)
         settings = self._adapt(settings, "listen_addresses = '*'", "listen_addresses = '127.0.0.1'")
-        settings = self._adapt(settings, "port = '5432'", f"port = '{self.own_port}'")
+        settings = self._adapt(settings, "port = '5432'", f"port = '{self.listen_port}'")
         settings = settings.replace(PASSWORDS, str(self.passwords)).replace(
-            "/etc/ssl/config-center/ca.pem", f"{self.folder}/ca.pem"
+            "/etc/ssl/config-center/ca.pem", f"{self.directory}/ca.pem"
         )
-        settings = self._adapt(settings, "/etc/postgresql/config-center.", f"{self.folder}/server.")
+        settings = self._adapt(settings, "/etc/postgresql/config-center.", f"{self.directory}/server.")
         for address, port in ports.items():
             settings = settings.replace(f"host={address} port=5432", f"host=127.0.0.1 port={port}")
-        (self.folder / "config-center.conf").write_text(settings)
+        (self.directory / "config-center.conf").write_text(settings)
         # Only the user postgres can connect to the socket, and the test runs as another user.
         access = re.sub(
-            r"\b10\.0\.0\.\d+/32", "127.0.0.1/32", self._adapt(file_of(self.name, ACCESS), "peer ", "trust")
+            r"\b10\.0\.0\.\d+/32", "127.0.0.1/32", self._adapt(read_golden(self.name, ACCESS), "peer ", "trust")
         )
-        (self.folder / "pg_hba.conf").write_text(access)
-        passwords = file_of(self.name, PASSWORDS)
+        (self.directory / "pg_hba.conf").write_text(access)
+        passwords = read_golden(self.name, PASSWORDS)
         for address, port in ports.items():
             passwords = passwords.replace(f"{address}:5432", f"127.0.0.1:{port}")
         self.passwords.write_text(passwords)
         self.passwords.chmod(0o600)
-        postgres.give_to_owner(self.passwords)
-        (self.folder / "pg_ident.conf").touch()
+        postgres.chown_to_owner(self.passwords)
+        (self.directory / "pg_ident.conf").touch()
         # Settings of Debian's own file, or of the test.
         self.settings_file.write_text(f"""
 data_directory = '{self.data}'
-hba_file = '{self.folder}/pg_hba.conf'
-ident_file = '{self.folder}/pg_ident.conf'
-unix_socket_directories = '{self.folder}'
+hba_file = '{self.directory}/pg_hba.conf'
+ident_file = '{self.directory}/pg_ident.conf'
+unix_socket_directories = '{self.directory}'
 fsync = off
 shared_buffers = 32MB
 dynamic_shared_memory_type = mmap
-include '{self.folder}/config-center.conf'
+include '{self.directory}/config-center.conf'
 """)
 
     @staticmethod
-    def _adapt(text, what, to):
-        assert what in text
-        return text.replace(what, to)
+    def _adapt(text, description, to):
+        assert description in text
+        return text.replace(description, to)
 
     def copy_from(self, primary):
         """As a deployment does it: pg_basebackup without -R, since the files name the primary."""
@@ -205,14 +205,14 @@ include '{self.folder}/config-center.conf'
             "-S",
             self.name,
             "-d",
-            f"host=127.0.0.1 port={primary.own_port} user=replicator passfile={self.passwords} sslmode=require",
-            cwd=self.folder,
+            f"host=127.0.0.1 port={primary.listen_port} user=replicator passfile={self.passwords} sslmode=require",
+            cwd=self.directory,
         )
         (self.data / "standby.signal").touch()
 
     def connect(self, user, password, database, sslmode="prefer"):
         """Connects over the network, and returns the output of psql."""
-        done = subprocess.run(
+        result = subprocess.run(
             [
                 postgres.program("psql"),
                 "-X",
@@ -221,14 +221,14 @@ include '{self.folder}/config-center.conf'
                 "-c",
                 "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()",
                 "-d",
-                f"host=127.0.0.1 port={self.own_port} user={user} dbname={database} sslmode={sslmode}",
+                f"host=127.0.0.1 port={self.listen_port} user={user} dbname={database} sslmode={sslmode}",
             ],
-            env=environment(self.folder, PGPASSWORD=password),
+            env=environment(self.directory, PGPASSWORD=password),
             capture_output=True,
             text=True,
             timeout=60 * TIMEOUT_FACTOR,
         )
-        return done.stdout.strip() or done.stderr
+        return result.stdout.strip() or result.stderr
 
     def _command(self):
         return [postgres.program("postgres"), "-c", f"config_file={self.settings_file}"]
@@ -239,15 +239,15 @@ def databases(tmp_path):
     """The primary with its roles and one of two replicas, both stopped."""
     postgres.program("postgres")
     scratch = postgres.scratch()
-    authority = Authority(tmp_path)
+    authority = CertificateAuthority(tmp_path)
     certificate = authority.issue("postgres")
     servers = [
         RenderedPostgres(host, scratch.path / host, certificate, authority.certificate) for host in ("db1", "db2")
     ]
-    ports = {"10.0.0.31": servers[0].own_port, "10.0.0.32": servers[1].own_port}
+    ports = {"10.0.0.31": servers[0].listen_port, "10.0.0.32": servers[1].listen_port}
     for server in servers:
         server.configure(ports)
-    servers[0].take_template()
+    servers[0].copy_template()
     yield servers
     with contextlib.ExitStack() as closing:
         closing.callback(scratch.close)
@@ -329,50 +329,54 @@ def test_database_accepts_only_hosts_of_the_installation_with_tls(databases):
 
 
 class RenderedRedis(redis_servers._Program):
-    """With the file of a host, adapted to a folder and to ports of a test's own."""
+    """With the file of a host, adapted to a directory and to ports of a test's own."""
 
-    def __init__(self, host, folder, authority, path="/etc/redis/redis.conf"):
-        super().__init__(host, folder)
-        self.authority, self.certificate = authority.certificate, authority.issue(folder.name)
-        self.text = file_of(host, path)
+    def __init__(self, host, directory, authority, path="/etc/redis/redis.conf"):
+        super().__init__(host, directory)
+        self.authority, self.certificate = authority.certificate, authority.issue(directory.name)
+        self.text = read_golden(host, path)
         self.password = re.search(r"^requirepass (\S+)$", self.text, re.M)[1]
         self.sentinel = path.endswith("sentinel.conf")
-        self.file = folder / "redis.conf"
+        self.file = directory / "redis.conf"
 
     def configure(self, ports):
         """`ports`: of the servers of Redis, by their address in the files."""
         text = re.sub(r"^bind .*$", "bind 127.0.0.1", self.text, flags=re.M)
         assert "port 0\n" in text, "nothing is in clear"
-        text = re.sub(r"^tls-port \d+$", f"tls-port {self.own_port}", text, flags=re.M)
+        text = re.sub(r"^tls-port \d+$", f"tls-port {self.listen_port}", text, flags=re.M)
         text = text.replace("/etc/ssl/config-center/ca.pem", str(self.authority))
-        for what, file in zip(("pem", "key"), self.certificate):
-            text = re.sub(rf"/etc/redis/tls/\w+\.{what}", str(file), text)
-        text = text.replace("dir /var/lib/redis", f"dir {self.folder}").replace("/var/log/redis/", f"{self.folder}/")
-        text = re.sub(r"^(replica-announce|sentinel announce)-port \d+$", rf"\1-port {self.own_port}", text, flags=re.M)
+        for description, file in zip(("pem", "key"), self.certificate):
+            text = re.sub(rf"/etc/redis/tls/\w+\.{description}", str(file), text)
+        text = text.replace("dir /var/lib/redis", f"dir {self.directory}").replace(
+            "/var/log/redis/", f"{self.directory}/"
+        )
+        text = re.sub(
+            r"^(replica-announce|sentinel announce)-port \d+$", rf"\1-port {self.listen_port}", text, flags=re.M
+        )
         for address, port in ports.items():
             text = text.replace(f"{address} 6379", f"127.0.0.1 {port}")
         text = re.sub(r"\b10\.0\.0\.\d+\b", "127.0.0.1", text)
         self.file.write_text(text)
 
-    def client(self, **more):
-        return super().client(ssl=True, ssl_ca_certs=str(self.authority), **more)
+    def client(self, **kwargs):
+        return super().client(ssl=True, ssl_ca_certs=str(self.authority), **kwargs)
 
     def _command(self):
-        return [installed("redis-server"), str(self.file), *(["--sentinel"] if self.sentinel else [])]
+        return [require_program("redis-server"), str(self.file), *(["--sentinel"] if self.sentinel else [])]
 
 
 @pytest.fixture
 def caches(tmp_path):
     """The primary, its replica and the Sentinels by host; none is started."""
-    installed("redis-server")
-    scratch = Scratch("rendered-redis")
-    authority = Authority(tmp_path / "authority")
+    require_program("redis-server")
+    scratch = ScratchDirectory("rendered-redis")
+    authority = CertificateAuthority(tmp_path / "authority")
     servers = {host: RenderedRedis(host, scratch.path / host, authority) for host in ("cache1", "cache2")}
     for host in ("cache1", "cache2", "monitor1"):
         servers[f"sentinel on {host}"] = RenderedRedis(
             host, scratch.path / f"sentinel-{host}", authority, "/etc/redis/sentinel.conf"
         )
-    ports = {"10.0.0.41": servers["cache1"].own_port, "10.0.0.42": servers["cache2"].own_port}
+    ports = {"10.0.0.41": servers["cache1"].listen_port, "10.0.0.42": servers["cache2"].listen_port}
     for server in servers.values():
         server.configure(ports)
     yield servers
@@ -418,18 +422,18 @@ def test_sentinels_promote_the_replica(caches):
 
     def agree():
         seen = [sentinel.sentinel_master("config-center") for sentinel in sentinels]
-        return all(each["num-other-sentinels"] == 2 and each["num-slaves"] == 1 for each in seen)
+        return all(item["num-other-sentinels"] == 2 and item["num-slaves"] == 1 for item in seen)
 
     wait_until(agree, "the Sentinels know of each other", 60)
     assert sentinels[0].execute_command("SENTINEL", "CKQUORUM", "config-center")
 
-    def moved():
+    def has_failed_over():
         with contextlib.suppress(redis.exceptions.ResponseError):  # not yet, or already
             sentinels[0].execute_command("SENTINEL", "FAILOVER", "config-center")
         time.sleep(0.2)
-        return sentinels[0].sentinel_get_master_addr_by_name("config-center")[1] == caches["cache2"].own_port
+        return sentinels[0].sentinel_get_master_addr_by_name("config-center")[1] == caches["cache2"].listen_port
 
-    wait_until(moved, "the replica is the primary", 60)
+    wait_until(has_failed_over, "the replica is the primary", 60)
     wait_until(
         lambda: "replicaof" not in caches["cache2"].file.read_text(),
         "Sentinel has written it into the server's own file",

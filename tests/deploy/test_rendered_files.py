@@ -12,31 +12,31 @@ from harness import ROOT, pasted
 from harness.command import Command
 from harness.deploy import golden
 from harness.errors import has_reason
-from harness.machine import installed, needs_namespaces
+from harness.machine import needs_namespaces, require_program
 from harness.node import BINARY, environment
 
 UNIT = "/etc/systemd/system/config-center.service"
 INSTALLED = "/opt/config-center/current/bin/config-center"
 
 
-def output_of(*command, **more):
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60, **more)
-    assert done.returncode == 0, f"{command} ends with status {done.returncode}:\n{done.stdout}"
-    return done.stdout
+def check_output(*command, **kwargs):
+    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60, **kwargs)
+    assert result.returncode == 0, f"{command} ends with status {result.returncode}:\n{result.stdout}"
+    return result.stdout
 
 
-def node_files(host, folder, certificate):
-    """The settings of a node and its secrets in a folder, with paths that lead there. Returns the settings file."""
+def node_files(host, directory, certificate):
+    """The settings of a node and its secrets in a directory, with paths that lead there. Returns the settings file."""
     for file in golden.files("app", host):
-        at = folder / file.path.lstrip("/")
+        at = directory / file.path.lstrip("/")
         at.parent.mkdir(parents=True, exist_ok=True)
         if "/tls/" in file.path:
             continue  # not the input of a program
-        text = golden.with_certificate(file.here.read_text(), certificate)
-        text = text.replace("/etc/config-center", f"{folder}/etc/config-center")
-        at.write_text(text.replace("data_dir: /var/lib/config-center", f"data_dir: {folder}/data"))
+        text = golden.with_certificate(file.local_path.read_text(), certificate)
+        text = text.replace("/etc/config-center", f"{directory}/etc/config-center")
+        at.write_text(text.replace("data_dir: /var/lib/config-center", f"data_dir: {directory}/data"))
         at.chmod(file.mode)
-    return folder / "etc/config-center/config.yaml"
+    return directory / "etc/config-center/config.yaml"
 
 
 @pytest.fixture(scope="module")
@@ -47,36 +47,36 @@ def certificate(tmp_path_factory):
 @pytest.mark.parametrize("file", golden.files(), ids=str)
 def test_files_with_secrets_are_readable_by_one_user(file):
     # As the secrets of tests are called, in src/operations/deploy/test_util.cc.
-    if "secrets/" in file.path or re.search(r"\w+OfTests|vrrpPass", file.here.read_text()):
+    if "secrets/" in file.path or re.search(r"\w+OfTests|vrrpPass", file.local_path.read_text()):
         assert file.mode & 0o007 == 0, "everybody may read it"
 
 
 # --- load balancers ---
 
 
-@pytest.mark.parametrize("file", golden.named("/etc/haproxy/haproxy.cfg"), ids=str)
+@pytest.mark.parametrize("file", golden.find_files("/etc/haproxy/haproxy.cfg"), ids=str)
 def test_haproxy_accepts_its_configuration_without_warnings(file, certificate, tmp_path):
-    there = tmp_path / "haproxy.cfg"
-    there.write_text(golden.with_certificate(file.here.read_text(), certificate))
-    output = output_of(installed("haproxy"), *file.validator.replace("{}", str(there)).split()[1:])
+    existing = tmp_path / "haproxy.cfg"
+    existing.write_text(golden.with_certificate(file.local_path.read_text(), certificate))
+    output = check_output(require_program("haproxy"), *file.validator.replace("{}", str(existing)).split()[1:])
     assert "WARNING" not in output, output
 
 
-@pytest.mark.parametrize("file", golden.named("/etc/keepalived/keepalived.conf"), ids=str)
+@pytest.mark.parametrize("file", golden.find_files("/etc/keepalived/keepalived.conf"), ids=str)
 @pytest.mark.root
 def test_keepalived_accepts_its_configuration(file, tmp_path):
-    """With the interface that it names, and the check script at its place, which it accepts only in folders of root."""
-    installed("keepalived")
-    script = next(each for each in golden.files("load_balancer", file.host) if each.path.endswith("/check_haproxy"))
+    """With the interface that it names, and the check script at its place, which it accepts only in directories of root."""
+    require_program("keepalived")
+    script = next(item for item in golden.files("load_balancer", file.host) if item.path.endswith("/check_haproxy"))
     status, output = pasted.run(
         tmp_path,
         f"""
 unshare -m bash -e <<'END'
 mount --make-rprivate /
 mount -t tmpfs -o mode=755 none /usr/libexec
-install -D -m {script.mode:o} {script.here} {script.path}
+install -D -m {script.mode:o} {script.local_path} {script.path}
 ip link add eth0 type veth peer name other
-install -m {file.mode:o} {file.here} {tmp_path}/keepalived.conf
+install -m {file.mode:o} {file.local_path} {tmp_path}/keepalived.conf
 {file.validator.replace("{}", f"{tmp_path}/keepalived.conf")}
 END
 """,
@@ -88,12 +88,12 @@ END
 
 @pytest.mark.parametrize("name", ["haproxy", "keepalived"])
 def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
-    installed(name), installed("systemd-analyze")
+    require_program(name), require_program("systemd-analyze")
     shutil.copy(f"/lib/systemd/system/{name}.service", tmp_path)
-    for file in golden.named(f"/etc/systemd/system/{name}.service.d/config-center.conf")[:1]:
+    for file in golden.find_files(f"/etc/systemd/system/{name}.service.d/config-center.conf")[:1]:
         (tmp_path / f"{name}.service.d").mkdir()
-        shutil.copy(file.here, tmp_path / f"{name}.service.d")
-    output = output_of(
+        shutil.copy(file.local_path, tmp_path / f"{name}.service.d")
+    output = check_output(
         "systemd-analyze",
         "verify",
         "--man=no",
@@ -109,30 +109,30 @@ def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
 @pytest.fixture
 def unit(tmp_path):
     """The unit, with a binary that is there."""
-    installed("systemd-analyze")
-    file = golden.named(UNIT)[0]
+    require_program("systemd-analyze")
+    file = golden.find_files(UNIT)[0]
     unit = tmp_path / pathlib.Path(file.path).name
-    assert INSTALLED in file.here.read_text()
-    unit.write_text(file.here.read_text().replace(INSTALLED, BINARY))
+    assert INSTALLED in file.local_path.read_text()
+    unit.write_text(file.local_path.read_text().replace(INSTALLED, BINARY))
     return unit
 
 
 def test_systemd_accepts_the_unit_of_a_node(unit):
-    assert output_of("systemd-analyze", "verify", unit) == ""
+    assert check_output("systemd-analyze", "verify", unit) == ""
 
 
 def test_node_is_restricted_to_what_it_needs(unit):
-    output_of("systemd-analyze", "security", "--offline=true", "--threshold=20", "--no-pager", unit)
+    check_output("systemd-analyze", "security", "--offline=true", "--threshold=20", "--no-pager", unit)
 
 
-@pytest.mark.parametrize("file", golden.named("/etc/config-center/config.yaml"), ids=str)
+@pytest.mark.parametrize("file", golden.find_files("/etc/config-center/config.yaml"), ids=str)
 def test_node_accepts_its_settings(file, tmp_path, certificate):
     settings = node_files(file.host, tmp_path, certificate)
     command = file.validator.replace("{}", str(settings)).split()
     assert command[0] == INSTALLED
     warnings = [
         line
-        for line in output_of(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
+        for line in check_output(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
         if line.startswith("warning:") and not has_reason(line, "warning_certificate_other_names")
     ]  # this machine is not the host
     assert not warnings
@@ -143,9 +143,9 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
     import json
 
     secret = {
-        each["name"]
-        for each in json.loads(output_of(BINARY, "node", "settings", "reference", "-o", "json"))
-        if each["secret"]
+        item["name"]
+        for item in json.loads(check_output(BINARY, "node", "settings", "reference", "-o", "json"))
+        if item["secret"]
     }
     source = (ROOT / "src/operations/deploy/files/node_files.cc").read_text()
     known = set(re.findall(r'"([\w.]+)"', re.search(r"kSecretSettings = \{(.*?)\};", source, re.S)[1]))
@@ -157,10 +157,10 @@ def test_installation_runs_maintenance_by_a_systemd_timer(tmp_path):
     file = tmp_path / "topology.yaml"
     file.write_text("name: shop\nhosts: {a: {address: 127.0.0.1, local: true}}\ncomponents: {app: {hosts: [a]}}\n")
     written = tmp_path / "units"
-    told = cli("deploy", "maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
-    assert "config-center-maintenance-shop.timer" in told
+    output = cli("deploy", "maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
+    assert "config-center-maintenance-shop.timer" in output
     verified = subprocess.run(
-        [installed("systemd-analyze"), "verify", *written.iterdir()], capture_output=True, text=True
+        [require_program("systemd-analyze"), "verify", *written.iterdir()], capture_output=True, text=True
     )
     assert verified.returncode == 0, verified.stderr
     assert "OnCalendar=Mon 02:30" in (written / "config-center-maintenance-shop.timer").read_text()
@@ -179,16 +179,16 @@ def test_installation_runs_maintenance_by_a_systemd_timer(tmp_path):
 @needs_namespaces
 def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certificate):
     """Runs all of them on one machine, which has all addresses. The nodes also work without database and cache."""
-    haproxy_cfg = golden.named("/etc/haproxy/haproxy.cfg")[0]
-    installed("haproxy")
-    text = golden.with_certificate(haproxy_cfg.here.read_text(), certificate).replace(
+    haproxy_cfg = golden.find_files("/etc/haproxy/haproxy.cfg")[0]
+    require_program("haproxy")
+    text = golden.with_certificate(haproxy_cfg.local_path.read_text(), certificate).replace(
         "/run/haproxy/admin.sock", f"{tmp_path}/admin.sock"
     )
     # On a separate host this address would be the only one.
     text = text.replace("    option httpchk\n", "    source 10.0.0.11\n    option httpchk\n")
     (tmp_path / "haproxy.cfg").write_text(re.sub(r"^    (user|group) haproxy\n", "", text, flags=re.M))
     check = next(
-        file.here for file in golden.files("load_balancer", "lb1") if file.path.endswith("/check_haproxy")
+        file.local_path for file in golden.files("load_balancer", "lb1") if file.path.endswith("/check_haproxy")
     ).read_text()
     assert "/var/lib/prometheus/node-exporter" in check
     (tmp_path / "exported").mkdir()

@@ -27,7 +27,7 @@ components:
 
 pytestmark = [pytest.mark.long, pytest.mark.unsanitized]  # a program with sanitizers is not what is packed
 
-# A private view of the file system in which a deployment can write: a copy of /etc, and empty folders.
+# A private view of the file system in which a deployment can write: a copy of /etc, and empty directories.
 PRIVATE = """set -e
 mount --make-rprivate /
 new=$1; shift
@@ -54,7 +54,7 @@ def test_small_topology(package_directory, tmp_path):
     [package] = package_directory.glob("*.deb")
     private = tmp_path / "private"
     private.mkdir()
-    done = subprocess.run(
+    result = subprocess.run(
         [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path, package],
         env={
             **os.environ,
@@ -68,60 +68,60 @@ def test_small_topology(package_directory, tmp_path):
         text=True,
         timeout=1800,
     )  # only ends a hang
-    assert done.returncode == 0, f"{done.stdout[-6000:]}\n{done.stderr[-6000:]}"
+    assert result.returncode == 0, f"{result.stdout[-6000:]}\n{result.stderr[-6000:]}"
 
 
-class Small:
-    def __init__(self, folder):
-        self.folder = folder
-        self.file = folder / "topology.yaml"
+class SmallInstallation:
+    def __init__(self, directory):
+        self.directory = directory
+        self.file = directory / "topology.yaml"
         self.file.write_text(TOPOLOGY)
 
-    def __call__(self, *words, expect=0):
-        done = subprocess.run(
-            [BINARY, *map(str, words), "-t", self.file],
-            cwd=self.folder,
+    def __call__(self, *args, expect=0):
+        result = subprocess.run(
+            [BINARY, *map(str, args), "-t", self.file],
+            cwd=self.directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
             timeout=200,
         )
-        assert done.returncode == expect, f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}"
-        return done.stdout
+        assert result.returncode == expect, f"{' '.join(map(str, args))}: {result.returncode}\n{result.stdout}"
+        return result.stdout
 
-    def json(self, *words):
-        output = self(*words, "-o", "json")  # there is other output before and after it
-        told, _ = json.JSONDecoder().raw_decode(output[output.index("{") :])
-        return told
+    def json(self, *args):
+        output = self(*args, "-o", "json")  # there is other output before and after it
+        reported, _ = json.JSONDecoder().raw_decode(output[output.index("{") :])
+        return reported
 
-    def to_do(self):
+    def pending_steps(self):
         return self.json("deploy", "plan")["changes"]
 
     def request(self, method, path, body=None):
         """Through the load balancer, once that sees that the node is back; (status, body)."""
         wait_until(lambda: self.once("GET", "/readyz")[0] == 200, "the load balancer has a node")
-        login = {"username": "admin", "password": (self.folder / "secrets" / "admin").read_text().strip()}
-        _, answer = self.once("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
-        return self.once(method, path, body, {"Authorization": f"Bearer {json.loads(answer)['token']}"})
+        login = {"username": "admin", "password": (self.directory / "secrets" / "admin").read_text().strip()}
+        _, response = self.once("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
+        return self.once(method, path, body, {"Authorization": f"Bearer {json.loads(response)['token']}"})
 
     @staticmethod
     def once(method, path, body=None, headers=None):
         context = ssl.create_default_context(cafile="/etc/ssl/config-center/ca.pem")
         connection = http.client.HTTPSConnection("127.0.0.1", 8443, timeout=30, context=context)
         connection.request(method, path, body, headers or {})
-        answer = connection.getresponse()
-        return answer.status, answer.read()
+        response = connection.getresponse()
+        return response.status, response.read()
 
 
-def data_of_another(small, folder, binary):
-    """The data folder of a node that was started once, alone, with the same password and encryption key."""
-    data = folder / "another"
-    password = (small.folder / "secrets" / "admin").read_text().strip()
+def make_foreign_data(small, directory, binary):
+    """The data directory of a node that was started once, alone, with the same password and encryption key."""
+    data = directory / "another"
+    password = (small.directory / "secrets" / "admin").read_text().strip()
     environment = {
         **os.environ,
         "CONFIG_CENTER_ADMIN_PASSWORD": password,
-        "CONFIG_CENTER_SECURITY_ENCRYPTION_KEY": (small.folder / "secrets" / "encryption").read_text().strip(),
+        "CONFIG_CENTER_SECURITY_ENCRYPTION_KEY": (small.directory / "secrets" / "encryption").read_text().strip(),
         "CONFIG_CENTER_MONITORING_ENABLED": "false",
         "CONFIG_CENTER_RAFT_ADDRESS": "127.0.0.1:7999",
     }
@@ -146,31 +146,31 @@ def ready_at(port):
         return False
 
 
-def restore_a_backup(small, folder, key):
+def restore_backup(small, directory, key):
     """Restores a backup from a file of the operator: one of this installation, a damaged one, and one of another
     installation."""
     binary = "/opt/config-center/current/bin/config-center"
-    taken = small.json("deploy", "backup", folder)
+    taken = small.json("deploy", "backup", directory)
     backup = pathlib.Path(taken["file"])
-    assert backup.parent == folder and backup.stat().st_size == taken["bytes"]
-    (folder / "more").mkdir()
-    assert "created and verified on" in small("deploy", "backup", folder / "more")
+    assert backup.parent == directory and backup.stat().st_size == taken["bytes"]
+    (directory / "more").mkdir()
+    assert "created and verified on" in small("deploy", "backup", directory / "more")
     assert list(pathlib.Path("/var/lib/config-center/before-deployments").glob("taken-*")) == []
-    assert "is not a folder" in small("deploy", "backup", folder / "nowhere", expect=1)
+    assert "is not a folder" in small("deploy", "backup", directory / "nowhere", expect=1)
     assert small.request("PUT", key, b"a: 3\n")[0] == 200
 
-    damaged = folder / "damaged.ccbackup"
-    damaged.write_bytes(backup.read_bytes()[:-100])
-    assert "damaged.ccbackup" in small("deploy", "restore", damaged, "--yes", expect=1)
+    corrupt = directory / "damaged.ccbackup"
+    corrupt.write_bytes(backup.read_bytes()[:-100])
+    assert "damaged.ccbackup" in small("deploy", "restore", corrupt, "--yes", expect=1)
     assert small.request("GET", key) == (200, b"a: 3\n")
 
-    told = small("deploy", "restore", backup, "--yes")
-    assert "dev/shop/default/a.yaml" in told and has_reason(told, "step_make_backup")
-    assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 1\n")
+    output = small("deploy", "restore", backup, "--yes")
+    assert "dev/shop/default/a.yaml" in output and has_reason(output, "step_make_backup")
+    assert small.pending_steps() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
-    other = folder / "other.ccbackup"
+    other = directory / "other.ccbackup"
     subprocess.run(
-        [binary, "backup", "create", other, "--data-dir", data_of_another(small, folder, binary), "--unencrypted"],
+        [binary, "backup", "create", other, "--data-dir", make_foreign_data(small, directory, binary), "--unencrypted"],
         check=True,
         capture_output=True,
     )
@@ -188,16 +188,16 @@ def maintain(small):
     left = pathlib.Path("/var/lib/config-center/tmp/config-center-backup-1")  # of a backup that was cut off
     left.mkdir(parents=True)
     owner = left.parents[1].stat()
-    for made in (left, left.parent):
-        os.chown(made, owner.st_uid, owner.st_gid)
+    for created in (left, left.parent):
+        os.chown(created, owner.st_uid, owner.st_gid)
     os.utime(left, (1, 1))
-    told = small("deploy", "maintenance", "run", "--dry-run")
-    assert "0.0.0-old" in told and str(left) in told and left.exists()
+    output = small("deploy", "maintenance", "run", "--dry-run")
+    assert "0.0.0-old" in output and str(left) in output and left.exists()
     small("deploy", "maintenance", "run", "--yes")
     assert not left.exists() and not (releases / "0.0.0-old").exists() and len(list(releases.iterdir())) == 3
-    told = small("deploy", "maintenance", "status")
-    assert "no maintenance is needed" in told and "good" in told
-    assert small.to_do() == []
+    output = small("deploy", "maintenance", "status")
+    assert "no maintenance is needed" in output and "good" in output
+    assert small.pending_steps() == []
 
 
 def undo_failures(small, broken, first_release, key):
@@ -206,13 +206,13 @@ def undo_failures(small, broken, first_release, key):
     slow = pathlib.Path(os.environ["STAND_IN"], "slow")
     slow.touch()
 
-    def assert_undone(*words, topology=TOPOLOGY):
+    def assert_undone(*args, topology=TOPOLOGY):
         small.file.write_text(topology)
-        told = small(*words, expect=1)
+        output = small(*args, expect=1)
         small.file.write_text(TOPOLOGY)
-        assert "all steps were undone" in told, told
-        changes = small.to_do()
-        assert changes == [], f"{told}\n{changes}"
+        assert "all steps were undone" in output, output
+        changes = small.pending_steps()
+        assert changes == [], f"{output}\n{changes}"
         assert small.request("GET", key) == content
 
     upgrade, rollback = ("deploy", "apply", "--package", broken), ("deploy", "rollback", "--restore-data", "--yes")
@@ -237,14 +237,14 @@ def undo_failures(small, broken, first_release, key):
     slow.unlink()
 
 
-def deploy_and_go_back(folder, good):
-    (folder / "packages").mkdir()
-    other, broken = build_variants(good, folder / "packages")
-    small = Small(folder)
+def deploy_and_roll_back(directory, good):
+    (directory / "packages").mkdir()
+    other, broken = build_variants(good, directory / "packages")
+    small = SmallInstallation(directory)
     key = "/v1/configs/dev/shop/default/a.yaml"
 
     small("deploy", "apply", "--package", good, "--no-check")
-    assert small.to_do() == []
+    assert small.pending_steps() == []
     assert "nothing to do" in small("deploy", "apply")
     first_release = pathlib.Path("/opt/config-center/current").resolve()
     assert small.request("PUT", key, b"a: 1\n")[0] == 201
@@ -254,11 +254,11 @@ def deploy_and_go_back(folder, good):
     assert small.request("PUT", key, b"a: 2\n")[0] == 200
     undo_failures(small, broken, first_release, key)
 
-    told = small("deploy", "rollback", "--restore-data", "--yes")
-    assert "dev/shop/default/a.yaml" in told
-    assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 1\n")
+    output = small("deploy", "rollback", "--restore-data", "--yes")
+    assert "dev/shop/default/a.yaml" in output
+    assert small.pending_steps() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
-    restore_a_backup(small, folder, key)
+    restore_backup(small, directory, key)
     maintain(small)
     small("deploy", "stop", "--yes")
     small("deploy", "destroy", "--name", "small")
@@ -266,4 +266,4 @@ def deploy_and_go_back(folder, good):
 
 
 if __name__ == "__main__":
-    deploy_and_go_back(*map(pathlib.Path, sys.argv[1:]))
+    deploy_and_roll_back(*map(pathlib.Path, sys.argv[1:]))

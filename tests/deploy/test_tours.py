@@ -8,14 +8,14 @@ from harness import ROOT, pasted
 from harness.deploy.tour import FIRST, first_tour
 from harness.machine import needs_namespaces
 
-WITH_THE_NODE_OF_THE_FIRST = [
+SHARED_NODE_TOURS = [
     "docs/users/rollback.md",
     "docs/users/users-and-roles.md",
     "docs/users/shared-configs.md",
     "docs/users/secrets.md",
     "docs/operators/production.md",
 ]
-WITH_THEIR_OWN_NODES = [
+STANDALONE_TOURS = [
     "docs/operators/three-nodes.md",
     "docs/users/playground.md",
     "docs/reference/cli.md",
@@ -39,9 +39,9 @@ AFTER_EACH = 'diff <(echo "$at_first") <(exported); kill -0 $other\n'
 def test_all_tours_work_in_one_shell(home):
     tours = [
         (FIRST, first_tour()),
-        *((page, "".join(pasted.blocks(page, "tour"))) for page in WITH_THE_NODE_OF_THE_FIRST),
+        *((page, "".join(pasted.blocks(page, "tour"))) for page in SHARED_NODE_TOURS),
         ("the end of the first", "".join(pasted.blocks(FIRST, "end of the tour"))),
-        *((page, "".join(pasted.blocks(page, "tour"))) for page in WITH_THEIR_OWN_NODES),
+        *((page, "".join(pasted.blocks(page, "tour"))) for page in STANDALONE_TOURS),
     ]
     script = "".join(f"echo '=== {name}'\n{commands}{AFTER_EACH}" for name, commands in tours)
     status, _ = pasted.run(home, script, at=ROOT, before=BEFORE, own="$other")
@@ -60,5 +60,5 @@ def test_all_tours_work_in_one_shell(home):
 
 
 def test_pages_by_task_have_no_command_that_is_not_run():
-    for page in WITH_THE_NODE_OF_THE_FIRST:
+    for page in SHARED_NODE_TOURS:
         assert len(pasted.blocks(page, "tour")) == (ROOT / page).read_text().count("```sh\n"), page

@@ -14,9 +14,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 
 @pytest.fixture
-def make_center(closing, folders):
+def make_center(closing, directories):
     """make_center(**settings) → a Center of this test alone."""
-    return lambda **settings: closing(Center(next(folders), **settings)).start()
+    return lambda **settings: closing(Center(next(directories), **settings)).start()
 
 
 @pytest.fixture
@@ -25,17 +25,17 @@ def center(make_center):
 
 
 @pytest.fixture
-def start(closing, folders):
+def start(closing, directories):
     """start(*command, **variables) → a running Program."""
-    return lambda *command, **variables: closing(Program(next(folders), command, variables))
+    return lambda *command, **variables: closing(Program(next(directories), command, variables))
 
 
 @pytest.fixture(scope="session")
 def java(tmp_path_factory):
-    """java("dubbo") → the command line for the classes of this folder of jvm/."""
+    """java("dubbo") → the command line for the classes of this directory of jvm/."""
 
     @functools.cache
-    def compiled(name):
+    def compile_sources(name):
         source, classes = HERE / "jvm" / name, tmp_path_factory.mktemp(name)
         if (source / "META-INF").is_dir():
             shutil.copytree(source / "META-INF", classes / "META-INF")
@@ -43,16 +43,16 @@ def java(tmp_path_factory):
             classes, source / "pom.xml", [HERE / "jvm/Probe.java", source / "Main.java"]
         )
 
-    return compiled
+    return compile_sources
 
 
 @pytest.fixture
-def start_jvm(java, closing, folders):
+def start_jvm(java, closing, directories):
     """start_jvm("dubbo", system_properties, *arguments) → a Jvm whose application has started, unless must_start is
     off."""
 
     def start(name, properties, *arguments, must_start=True):
-        jvm = closing(Jvm(next(folders), java(name), properties, arguments))
+        jvm = closing(Jvm(next(directories), java(name), properties, arguments))
         jvm.outcome = jvm.line()
         assert jvm.outcome == "started" or not must_start
         return jvm
@@ -62,13 +62,13 @@ def start_jvm(java, closing, folders):
 
 @pytest.fixture(scope="session")
 def npm(tmp_path_factory):
-    """A copy of the folder node/, with the packages that its programs need."""
-    folder = tmp_path_factory.mktemp("npm") / "node"
-    shutil.copytree(HERE / "node", folder)
+    """A copy of the directory node/, with the packages that its programs need."""
+    directory = tmp_path_factory.mktemp("npm") / "node"
+    shutil.copytree(HERE / "node", directory)
     public_clients.run(
-        "npm", "install", "--silent", "--no-audit", "--no-fund", "--prefer-offline", "--maxsockets=4", cwd=folder
+        "npm", "install", "--silent", "--no-audit", "--no-fund", "--prefer-offline", "--maxsockets=4", cwd=directory
     )
-    return folder
+    return directory
 
 
 @pytest.fixture(scope="session")

@@ -14,6 +14,6 @@ def test_pyapollo_follows_a_change(make_center, start, python):
     center = make_center(protocols_apollo_port=port, protocols_apollo_environment="prod")
     center.publish(CONFIG, "greeting=你好\n")
     client = start(python, HERE / "python/apollo.py", f"http://127.0.0.1:{port}", center.key(), "copies")
-    client.shows("你好")
+    client.wait_for_value("你好")
     center.publish(CONFIG, "greeting=hi\n")
-    client.shows("hi")
+    client.wait_for_value("hi")

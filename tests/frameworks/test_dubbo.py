@@ -13,8 +13,8 @@ TIMEOUT = "dubbo.provider.timeout=1234\n"
 def provider(start_jvm):
     """provider(properties) → a provider of one service."""
 
-    def start(properties, **more):
-        usual = {
+    def start(properties, **kwargs):
+        defaults = {
             "dubbo.application.name": "shop",
             "dubbo.application.qos-enable": "false",
             "dubbo.application.logger": "slf4j",
@@ -23,7 +23,7 @@ def provider(start_jvm):
             "dubbo.protocol.port": free_port(),
             "dubbo.registry.address": "memory://127.0.0.1:1?registry-type=service",
         }
-        return start_jvm("dubbo", usual | properties, "1.0.0", **more)
+        return start_jvm("dubbo", defaults | properties, "1.0.0", **kwargs)
 
     return start
 
@@ -38,18 +38,18 @@ def test_reads_common_and_own_properties_and_follows_a_rule(center, provider, cr
     center.publish(SHOP + "dubbo.properties", "dubbo.provider.weight=7\n")
     login = center.user("viewer") if credential == "user" else ("key", center.key(None))
     jvm = provider({"dubbo.config-center.address": nacos(center, *login)})
-    assert [jvm.ask("exported timeout"), jvm.ask("exported weight")] == ["1234", "7"]
-    jvm.ask("follow shop.tag-router")
+    assert [jvm.send_query("exported timeout"), jvm.send_query("exported weight")] == ["1234", "7"]
+    jvm.send_query("follow shop.tag-router")
     center.publish("prod/dubbo/default/shop.tag-router", "enabled: true")
-    jvm.sees("rule", "ADDED enabled: true")
+    jvm.wait_for_response("rule", "ADDED enabled: true")
     center.delete("prod/dubbo/default/shop.tag-router")
-    jvm.sees("rule", "DELETED null")
+    jvm.wait_for_response("rule", "DELETED null")
 
 
 def test_reads_anonymously(make_center, provider):
     center = make_center(security_anonymous_read="true")
     center.publish("prod/dubbo/default/dubbo.properties", TIMEOUT)
-    assert provider({"dubbo.config-center.address": nacos(center)}).ask("exported timeout") == "1234"
+    assert provider({"dubbo.config-center.address": nacos(center)}).send_query("exported timeout") == "1234"
 
 
 def test_starts_with_the_key_of_its_application(center, provider):
@@ -57,7 +57,7 @@ def test_starts_with_the_key_of_its_application(center, provider):
     jvm = provider(
         {"dubbo.config-center.address": nacos(center, "key", center.key()), "dubbo.config-center.group": "shop"}
     )
-    assert jvm.ask("exported timeout") == "1234"
+    assert jvm.send_query("exported timeout") == "1234"
 
 
 def test_two_applications_report_the_metadata_of_one_interface(center, provider):
@@ -89,14 +89,14 @@ def test_reads_from_the_port_for_apollo_and_follows_a_rule(make_center, provider
     center.publish("prod/application/default/dubbo.properties", TIMEOUT)
     apollo = {"app.id": "shop", "apollo.access-key.secret": center.key()}
     jvm = provider({"dubbo.config-center.address": f"apollo://127.0.0.1:{port}"} | apollo)
-    assert jvm.ask("exported timeout") == "1234"
-    jvm.ask("follow shop.tag-router")
+    assert jvm.send_query("exported timeout") == "1234"
+    jvm.send_query("follow shop.tag-router")
     center.publish("prod/application/default/dubbo.properties", TIMEOUT + "shop.tag-router=enabled: true\n")
-    jvm.sees("rule", "MODIFIED enabled: true")
+    jvm.wait_for_response("rule", "MODIFIED enabled: true")
 
 
 def test_reads_from_the_path_in_apollo_meta(center, provider):
     center.publish(SHOP + "dubbo.properties", TIMEOUT)
     apollo = {"app.id": "shop", "apollo.access-key.secret": center.key(), "apollo.meta": f"{center.url}/apollo/prod"}
     jvm = provider({"dubbo.config-center.address": f"apollo://{center.address}"} | apollo)
-    assert jvm.ask("exported timeout") == "1234"
+    assert jvm.send_query("exported timeout") == "1234"

@@ -35,19 +35,19 @@ CONTENTS = {
 
 @pytest.fixture(scope="module")
 def description(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("description")
-    with contextlib.closing(Center(folder / "node")) as center:
-        (folder / "openapi.json").write_text(center.start().unchecked.get("/openapi.json", expect=200).text)
-    return folder / "openapi.json"
+    directory = tmp_path_factory.mktemp("description")
+    with contextlib.closing(Center(directory / "node")) as center:
+        (directory / "openapi.json").write_text(center.start().unchecked.get("/openapi.json", expect=200).text)
+    return directory / "openapi.json"
 
 
 @pytest.fixture(scope="module")
 def in_python(description, python, tmp_path_factory):
-    folder = tmp_path_factory.mktemp("in_python")
-    (folder / "settings.yaml").write_text("post_hooks: []\n")
+    directory = tmp_path_factory.mktemp("in_python")
+    (directory / "settings.yaml").write_text("post_hooks: []\n")
     options = "--meta none --output-path center_api --config settings.yaml --fail-on-warning".split()
-    run(python, "-m", "openapi_python_client", "generate", "--path", description, *options, cwd=folder)
-    return [python, shutil.copy(HERE / "python/generated.py", folder)]
+    run(python, "-m", "openapi_python_client", "generate", "--path", description, *options, cwd=directory)
+    return [python, shutil.copy(HERE / "python/generated.py", directory)]
 
 
 @pytest.fixture(scope="module")
@@ -61,19 +61,24 @@ def in_typescript(description, npm):
 
 @pytest.fixture(scope="module")
 def in_go(description, tmp_path_factory):
-    folder = shutil.copytree(HERE / "go_generated", tmp_path_factory.mktemp("in_go") / "client")
-    public_clients.go(folder, folder / "generator", "github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen")
-    (folder / "api").mkdir()
-    run(folder / "generator", *"-generate types,client -package api -o api/api.go".split(), description, cwd=folder)
-    public_clients.go(folder, folder / "client")
-    return [folder / "client"]
+    directory = shutil.copytree(HERE / "go_generated", tmp_path_factory.mktemp("in_go") / "client")
+    public_clients.go(directory, directory / "generator", "github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen")
+    (directory / "api").mkdir()
+    run(
+        directory / "generator",
+        *"-generate types,client -package api -o api/api.go".split(),
+        description,
+        cwd=directory,
+    )
+    public_clients.go(directory, directory / "client")
+    return [directory / "client"]
 
 
 @pytest.fixture(params=["in_python", "in_typescript", "in_go"])
 def client(request, center):
     """client(command, name, input) → its output."""
     program = [*request.getfixturevalue(request.param), center.url, center.key(role="publisher")]
-    return lambda command, name, given=b"": subprocess.check_output([*program, command, name], input=given)
+    return lambda command, name, provided=b"": subprocess.check_output([*program, command, name], input=provided)
 
 
 def sha256(content):

@@ -43,17 +43,17 @@ def test_reads_the_files_of_its_environment(center, start_jvm, protocol):
     center.publish(SHOP + "application.yml", "greeting: hello\nport: 8080\nhosts: [a, b]\n")
     center.publish(SHOP + "application-eu.yml", "greeting: salut\n")
     jvm = start_jvm("micronaut", protocol(center), "eu")
-    assert [jvm.ask(question) for question in ("greeting", "int port", "list hosts")] == ["salut", "8080", "[a, b]"]
+    assert [jvm.send_query(query) for query in ("greeting", "int port", "list hosts")] == ["salut", "8080", "[a, b]"]
 
 
 def test_watches_single_keys(center, start_jvm):
     center.publish(SHOP + "application/size", "1")
     center.publish(SHOP + "shop/greeting", "hello")
     jvm = start_jvm("micronaut", consul(center, "native") | WATCH)
-    assert [jvm.ask("size"), jvm.ask("greeting")] == ["1", "hello"]
+    assert [jvm.send_query("size"), jvm.send_query("greeting")] == ["1", "hello"]
     wait_for_watches(center)
     center.publish(SHOP + "shop/greeting", "hi")
-    jvm.sees("greeting", "hi")
+    jvm.wait_for_response("greeting", "hi")
 
 
 def test_watch_is_quiet_after_a_change_of_another_application(center, start_jvm):
@@ -66,4 +66,4 @@ def test_watch_is_quiet_after_a_change_of_another_application(center, start_jvm)
     time.sleep(5)  # no event shows that requests stay away; a query that does not wait is repeated 15 times a second
     assert 0 < before <= center.requests("/v1/kv", 200) <= before + 6
     center.publish(SHOP + "shop", "greeting: hi\n")
-    jvm.sees("greeting", "hi")
+    jvm.wait_for_response("greeting", "hi")

@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from harness.frameworks.center import SHOP
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import free_port, wait_until
 from harness.public_clients import run
 
@@ -18,11 +18,11 @@ TEXT = "greeting=你好 & 100% + more\n"
 @pytest.fixture(scope="session")
 def rust():
     """It is built in build/, since that takes minutes."""
-    installed("cargo")
-    folder = HERE.parent.parent / "build/frameworks/rust"
-    shutil.copytree(HERE / "rust", folder, dirs_exist_ok=True)
-    run("cargo", "build", "--quiet", cwd=folder)
-    return folder / "target/debug/nacos-rust-client"
+    require_program("cargo")
+    directory = HERE.parent.parent / "build/frameworks/rust"
+    shutil.copytree(HERE / "rust", directory, dirs_exist_ok=True)
+    run("cargo", "build", "--quiet", cwd=directory)
+    return directory / "target/debug/nacos-rust-client"
 
 
 @pytest.fixture(params=["node", "rust"])
@@ -53,15 +53,15 @@ def test_reads_publishes_and_removes(center, client):
 def test_follows_a_change_a_deletion_and_a_new_config(center, client, language):
     center.publish(SHOP + "shop.properties", TEXT)
     follower = client(("key", center.key()), "follow", "shop.properties")
-    follower.shows(TEXT)
+    follower.wait_for_value(TEXT)
     wait_until(center.watchers, "the client listens")
     center.publish(SHOP + "shop.properties", "greeting=hi\n")
-    follower.shows("greeting=hi\n")
+    follower.wait_for_value("greeting=hi\n")
     center.delete(SHOP + "shop.properties")
     if language != "rust":  # it does not tell its listeners
-        follower.shows(None)
+        follower.wait_for_value(None)
     center.publish(SHOP + "shop.properties", "greeting=again\n")
-    follower.shows("greeting=again\n")
+    follower.wait_for_value("greeting=again\n")
 
 
 @pytest.mark.parametrize("language", ["rust"])
@@ -76,4 +76,4 @@ def test_publishes_only_over_the_text_that_it_has_read(center, client):
 def test_client_with_an_encryption_plugin_reads_a_secret_config(center, start_jvm):
     center.publish(SHOP + "cipher-test-db.properties", "password=x1", secret="true")
     jvm = start_jvm("nacos3", {}, center.address, "key", center.key())
-    assert jvm.ask("get cipher-test-db.properties") == "password=x1"
+    assert jvm.send_query("get cipher-test-db.properties") == "password=x1"

@@ -60,7 +60,7 @@ def test_page(center, start, flagd, python, npm, tmp_path):
     def run(words, user=center.admin, expect=0, in_terminal=False):
         """Runs an example, and returns its output. In a terminal, the answer to its question is yes."""
         variables = environment(tmp_path, PATH=path, CONFIG_CENTER_SERVER=center.url, CONFIG_CENTER_TOKEN=user.token)
-        done = subprocess.run(
+        result = subprocess.run(
             ["script", "-qec", example(words), "/dev/null"] if in_terminal else ["bash", "-ec", example(words)],
             input="y\n",
             capture_output=True,
@@ -69,33 +69,34 @@ def test_page(center, start, flagd, python, npm, tmp_path):
             text=True,
             timeout=60 * TIMEOUT_FACTOR,
         )
-        assert done.returncode == expect, done.stdout + done.stderr
-        return done.stdout
+        assert result.returncode == expect, result.stdout + result.stderr
+        return result.stdout
 
     def start_readers(labels):
         """flagd, and both providers with one agent."""
         variables = {"PATH": path, "SERVER": center.url, "ACCESS_KEY": key, "LABELS": labels}
-        folder = tmp_path / f"host-{labels}"
-        folder.mkdir()
-        (folder / "node_modules").symlink_to(npm / "node_modules")
-        (folder / "main.py").write_text(example("import api") + PYTHON_LOOP)
-        (folder / "main.mjs").write_text(example("import { OpenFeature }") + NODE_LOOP)
+        directory = tmp_path / f"host-{labels}"
+        directory.mkdir()
+        (directory / "node_modules").symlink_to(npm / "node_modules")
+        (directory / "main.py").write_text(example("import api") + PYTHON_LOOP)
+        (directory / "main.mjs").write_text(example("import { OpenFeature }") + NODE_LOOP)
 
-        def in_folder(script):
+        def start_in_directory(script):
             # With exec, the program ends with the test.
             script = re.sub(r"^(?=config-center |flagd )", "exec ", script, flags=re.M)
-            return start("bash", "-ec", f"cd '{folder}'\n{script}", **variables)
+            return start("bash", "-ec", f"cd '{directory}'\n{script}", **variables)
 
-        in_folder(example("config-center agent"))
-        wait_until((folder / "flags.json").exists, "the agent has written the file")
+        start_in_directory(example("config-center agent"))
+        wait_until((directory / "flags.json").exists, "the agent has written the file")
         return [
-            in_folder(script) for script in (example("flagd start"), f"exec {python} main.py", "exec node main.mjs")
+            start_in_directory(script)
+            for script in (example("flagd start"), f"exec {python} main.py", "exec node main.mjs")
         ]
 
-    def change_to(readers, wanted):
+    def change_to(readers, expected):
         """The next value of each reader is this one: it has not seen another one in between."""
         for reader in readers:
-            assert reader.value() == wanted
+            assert reader.value() == expected
 
     key = re.search(r"ck_\w+_\S+", run("cat > flags.json"))[0]
     others, canaries = start_readers(""), start_readers("canary")

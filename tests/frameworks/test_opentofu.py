@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from harness.conda_packages import programs_of
+from harness.conda_packages import package_bin_directory
 from harness.frameworks.center import SHOP
 from harness.node import environment
 from harness.public_clients import run
@@ -16,8 +16,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 
 @pytest.fixture
 def module(center, tmp_path):
-    """module("keys") → a function that runs tofu in a copy of this folder of tofu/."""
-    [plugin] = programs_of("terraform-provider-consul", "plugins").rglob("terraform-provider-consul*")
+    """module("keys") → a function that runs tofu in a copy of this directory of tofu/."""
+    [plugin] = package_bin_directory("terraform-provider-consul", "plugins").rglob("terraform-provider-consul*")
     settings = tmp_path / "tofurc"
     settings.write_text(f'provider_installation {{\n  dev_overrides {{ "hashicorp/consul" = "{plugin.parent}" }}\n}}\n')
     variables = environment(
@@ -29,8 +29,10 @@ def module(center, tmp_path):
     )
 
     def copy(name):
-        folder = shutil.copytree(HERE / "tofu" / name, tmp_path / name)
-        return lambda arguments: run(programs_of("opentofu") / "tofu", *arguments.split(), cwd=folder, env=variables)
+        directory = shutil.copytree(HERE / "tofu" / name, tmp_path / name)
+        return lambda arguments: run(
+            package_bin_directory("opentofu") / "tofu", *arguments.split(), cwd=directory, env=variables
+        )
 
     return copy
 

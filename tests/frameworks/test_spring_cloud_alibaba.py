@@ -9,7 +9,7 @@ from harness.frameworks.center import SHOP
 def application(center, start_jvm):
     """application(password, imports, settings of spring.cloud.nacos) → the application shop. None omits a setting."""
 
-    def start(password, imports, settings=None, annotated=False, **more):
+    def start(password, imports, settings=None, annotated=False, **kwargs):
         nacos = {
             "server-addr": center.address,
             "username": "key",
@@ -25,7 +25,7 @@ def application(center, start_jvm):
             "server.port": 0,
             "test.annotated": annotated,
         } | {f"spring.cloud.nacos.{name}": value for name, value in nacos.items() if value is not None}
-        return start_jvm("alibaba", properties, **more)
+        return start_jvm("alibaba", properties, **kwargs)
 
     return start
 
@@ -41,14 +41,14 @@ def test_follows_shared_configs_annotated_fields_and_routes(center, application)
     center.publish("prod/application/default/common.yaml", "shared: 1\n")
     imports = ["nacos:common.yaml?group=application", "nacos:shop.yaml?group=shop", "optional:nacos:eu.yaml?group=shop"]
     jvm = application(center.key(), imports, annotated=True)
-    assert [jvm.ask(question) for question in ("shared", "@field", "health", "routes")] == ["1", "1", "UP", "[a]"]
+    assert [jvm.send_query(query) for query in ("shared", "@field", "health", "routes")] == ["1", "1", "UP", "[a]"]
     center.publish(SHOP + "limits.properties", "most=2\n")
-    jvm.sees("@field", "2")
-    jvm.sees("@listener", "2")
+    jvm.wait_for_response("@field", "2")
+    jvm.wait_for_response("@listener", "2")
     center.publish("prod/application/default/common.yaml", "shared: 2\n")
-    jvm.sees("shared", "2")
+    jvm.wait_for_response("shared", "2")
     center.publish(SHOP + "shop.yaml", routes("b", "c"))
-    jvm.sees("routes", "[b, c]")
+    jvm.wait_for_response("routes", "[b, c]")
 
 
 def test_reads_without_namespace_and_group(center, application):
@@ -57,14 +57,14 @@ def test_reads_without_namespace_and_group(center, application):
         center.publish(f"dev/DEFAULT_GROUP/default/{name}", content)
     imports = [f"nacos:{name}" for name in configs]
     jvm = application(center.key("DEFAULT_GROUP", "dev"), imports, {"config.namespace": None})
-    assert [jvm.ask(key) for key in "abc"] == ["1", "2", "3"]
+    assert [jvm.send_query(key) for key in "abc"] == ["1", "2", "3"]
 
 
 def test_reads_two_groups_and_a_secret_config_with_one_key(center, application):
     center.publish("prod/DEFAULT_GROUP/default/shop.yaml", "a: 1\n")
     center.publish("prod/DATABASE_GROUP/default/mysql.yaml", "b: 2\n", secret="true")
     jvm = application(center.key(None), ["nacos:shop.yaml", "nacos:mysql.yaml?group=DATABASE_GROUP"])
-    assert [jvm.ask(key) for key in "ab"] == ["1", "2"]
+    assert [jvm.send_query(key) for key in "ab"] == ["1", "2"]
 
 
 def test_is_told_that_there_is_no_service_discovery(center, application):
@@ -83,6 +83,6 @@ def test_uses_a_second_address_for_configs(center, application):
         "config.password": center.key(),
     }
     jvm = application("of the other server", ["nacos:shop.yaml?group=shop"], settings)
-    assert jvm.ask("a") == "1"
+    assert jvm.send_query("a") == "1"
     center.publish(SHOP + "shop.yaml", "a: 2\n")
-    jvm.sees("a", "2")
+    jvm.wait_for_response("a", "2")

@@ -35,7 +35,7 @@ def test_spring_boot_binds_typed_values_to_a_map(center, address, start_jvm):
         "spring.config.import": f"configserver:{address}",
         "spring.cloud.config.token": center.key(),
     }
-    types = start_jvm("spring", properties).ask("payments")
+    types = start_jvm("spring", properties).send_query("payments")
     assert types == "{enabled=Boolean, name=String, rate=Double, retries=Integer}"
 
 

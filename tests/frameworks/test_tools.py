@@ -8,10 +8,10 @@ import urllib.request
 import pytest
 
 from harness import public_clients
-from harness.conda_packages import programs_of
+from harness.conda_packages import package_bin_directory
 from harness.frameworks.center import SHOP
 from harness.frameworks.programs import eventually
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import free_port
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -31,7 +31,7 @@ def traefik(start):
     def start_traefik(*options):
         port = free_port()
         start(
-            programs_of("traefik") / "traefik",
+            package_bin_directory("traefik") / "traefik",
             "--global.checkNewVersion=false",
             "--global.sendAnonymousUsage=false",
             "--api.insecure",
@@ -44,7 +44,9 @@ def traefik(start):
         def rules():
             routers = fetch(port, "/api/http/routers")
             return routers and [
-                each["rule"] for each in routers if each["provider"] != "internal" and each["status"] == "enabled"
+                router["rule"]
+                for router in routers
+                if router["provider"] != "internal" and router["status"] == "enabled"
             ]
 
         return rules
@@ -81,7 +83,7 @@ def test_traefik_follows_a_document_by_url(center, traefik):
 
 
 def test_prometheus_follows_targets_by_url(center, start, tmp_path):
-    installed("prometheus")
+    require_program("prometheus")
     discovery = {
         "url": f"{center.url}/v1/configs/{SHOP}targets.json",
         "refresh_interval": "1s",
@@ -95,7 +97,7 @@ def test_prometheus_follows_targets_by_url(center, start, tmp_path):
 
     def targets():
         response = fetch(port, "/api/v1/targets")
-        return response and [each["labels"]["instance"] for each in response["data"]["activeTargets"]]
+        return response and [item["labels"]["instance"] for item in response["data"]["activeTargets"]]
 
     for target in "127.0.0.1:1", "127.0.0.1:2":
         center.publish(SHOP + "targets.json", json.dumps([{"targets": [target]}]))
@@ -111,12 +113,12 @@ def viper(tmp_path_factory):
 
 @pytest.mark.parametrize("mode", [[], ["channel"]], ids=["polling", "blocking queries"])
 def test_viper_follows_a_document_of_consul(center, start, viper, mode):
-    key = SHOP + "shop.yaml"
-    center.publish(key, "pool: {size: 5}")
-    client = start(viper, center.address, f"/{key}", *mode, CONSUL_HTTP_TOKEN=center.key())
-    client.shows(5)
-    center.publish(key, "pool: {size: 6}")
-    client.shows(6)
-    center.delete_for_consul_client(key)
-    center.publish(key, "pool: {size: 7}")
-    client.shows(7)
+    address = SHOP + "shop.yaml"
+    center.publish(address, "pool: {size: 5}")
+    client = start(viper, center.address, f"/{address}", *mode, CONSUL_HTTP_TOKEN=center.key())
+    client.wait_for_value(5)
+    center.publish(address, "pool: {size: 6}")
+    client.wait_for_value(6)
+    center.delete_for_consul_client(address)
+    center.publish(address, "pool: {size: 7}")
+    client.wait_for_value(7)

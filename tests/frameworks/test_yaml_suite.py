@@ -20,7 +20,7 @@ NOT_READ = {
 }
 
 
-def readers_of(text):
+def count_accepting_parsers(text):
     """How many of the two accept the syntax."""
     count = 0
     for loader in yaml.SafeLoader, yaml.CSafeLoader:
@@ -35,22 +35,22 @@ def readers_of(text):
 @pytest.fixture(scope="module")
 def cases(npm, tmp_path_factory):
     """By name: whether it is valid, its readers, and whether `lint` refuses it, as a publish would."""
-    cases, folder = json.loads(run("node", npm / "yaml_cases.mjs")), tmp_path_factory.mktemp("yaml")
+    cases, directory = json.loads(run("node", npm / "yaml_cases.mjs")), tmp_path_factory.mktemp("yaml")
     for name, case in cases.items():
-        (folder / name).write_bytes(case["yaml"].encode())
+        (directory / name).write_bytes(case["yaml"].encode())
     command = [BINARY, "lint", "--format", "yaml", "-o", "json", *cases]
-    linted = subprocess.run(command, cwd=folder, env=environment(folder), stdout=subprocess.PIPE)
+    linted = subprocess.run(command, cwd=directory, env=environment(directory), stdout=subprocess.PIPE)
     for case, line in zip(cases.values(), linted.stdout.splitlines(), strict=True):
-        case.update(readers=readers_of(case["yaml"]), refused=json.loads(line)["verdict"] == "refuse")
+        case.update(readers=count_accepting_parsers(case["yaml"]), refused=json.loads(line)["verdict"] == "refuse")
     assert len(cases) == 402
     return cases
 
 
-def names(cases, **wanted):
-    return {name for name, case in cases.items() if wanted.items() <= case.items()}
+def names(cases, **expected):
+    return {name for name, case in cases.items() if expected.items() <= case.items()}
 
 
-def test_refuses_what_the_specification_and_both_parsers_refuse(cases):
+def test_rejects_what_the_specification_and_both_parsers_reject(cases):
     assert len(names(cases, valid=False, readers=0)) > 70
     assert names(cases, valid=False, readers=0, refused=False) == set()
 

@@ -13,10 +13,10 @@ HERE = pathlib.Path(__file__).resolve().parent
 CORPUS = HERE / "corpus" / "fuzz_api"
 DOCUMENT = json.loads((HERE.parents[1] / "src/contract/openapi.json").read_text())
 METHODS = ("get", "head", "put", "post", "delete")
-BETWEEN = b"\x1e"
+SEPARATOR = b"\x1e"
 
 
-def resolved(node):
+def resolve_ref(node):
     while "$ref" in node:
         at = DOCUMENT
         for part in node["$ref"].removeprefix("#/").split("/"):
@@ -25,7 +25,7 @@ def resolved(node):
     return node
 
 
-def zipped():
+def make_zip():
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:
         archive.writestr(zipfile.ZipInfo("default/a.yaml"), "a: 1\n")
@@ -33,18 +33,18 @@ def zipped():
     return out.getvalue()
 
 
-def body_of(operation):
+def example_body(operation):
     """Its media type and its example."""
     for media, content in operation.get("requestBody", {}).get("content", {}).items():
         example = content.get("example")
         if operation["operationId"].startswith("import"):
-            return "application/zip", zipped()
+            return "application/zip", make_zip()
         text = example if isinstance(example, str) else json.dumps(example)
         return media.replace("application/octet-stream", "text/plain"), text.encode()
     return None, b""
 
 
-def text_of(example):
+def format_example(example):
     return str(example).lower() if isinstance(example, bool) else str(example)
 
 
@@ -59,7 +59,7 @@ def request(method, path, who="admin", query=None, header=None, media=None, body
 
 
 # The protocols that openapi.json does not describe.
-OTHERS = {
+PROTOCOL_PATHS = {
     "apollo": [
         "/apollo/prod/services/config",
         "/apollo/prod/configs/order-service/default/application?ip=10.0.0.1&dataCenter=north",
@@ -98,62 +98,72 @@ APOLLO_PIPELINE = [
 def seeds():
     yield (
         "apollo_open_api",
-        BETWEEN.join(
+        SEPARATOR.join(
             request(method, OPEN_API + path, body=json.dumps(body).encode() if body else b"")
             for method, path, body in APOLLO_PIPELINE
         ),
     )
-    for name, paths in OTHERS.items():
+    for name, paths in PROTOCOL_PATHS.items():
         yield (
             name,
-            BETWEEN.join(request("get", path, who=who) for path in paths for who in ("admin", "zhang", "nobody")),
+            SEPARATOR.join(request("get", path, who=who) for path in paths for who in ("admin", "zhang", "nobody")),
         )
     for template, item in DOCUMENT["paths"].items():
         for method in METHODS:
             if method not in item:
                 continue
             operation = item[method]
-            parameters = [resolved(each) for each in item.get("parameters", []) + operation.get("parameters", [])]
+            parameters = [
+                resolve_ref(parameter) for parameter in item.get("parameters", []) + operation.get("parameters", [])
+            ]
             path = template
-            for each in parameters:
-                if each["in"] == "path":
-                    path = path.replace("{" + each["name"] + "}", urllib.parse.quote(text_of(each["example"])))
-            media, body = body_of(operation)
+            for parameter in parameters:
+                if parameter["in"] == "path":
+                    path = path.replace(
+                        "{" + parameter["name"] + "}", urllib.parse.quote(format_example(parameter["example"]))
+                    )
+            media, body = example_body(operation)
             requests = [request(method, path, media=media, body=body)]
-            for each in parameters:
-                if each["in"] == "query":
+            for parameter in parameters:
+                if parameter["in"] == "query":
                     requests.append(
                         request(
                             method,
                             path,
-                            query={each["name"]: text_of(each.get("example", "x"))},
+                            query={parameter["name"]: format_example(parameter.get("example", "x"))},
                             media=media,
                             body=body,
                         )
                     )
-                elif each["in"] == "header":
+                elif parameter["in"] == "header":
                     requests.append(
-                        request(method, path, header=(each["name"], text_of(each["example"])), media=media, body=body)
+                        request(
+                            method,
+                            path,
+                            header=(parameter["name"], format_example(parameter["example"])),
+                            media=media,
+                            body=body,
+                        )
                     )
             requests += [request(method, path, who=who, media=media, body=body) for who in ("zhang", "nobody")]
             if template == "/v1/watch":
                 requests.append(request(method, path, header=("Accept", "text/event-stream"), media=media, body=body))
-            yield operation["operationId"], BETWEEN.join(requests)
+            yield operation["operationId"], SEPARATOR.join(requests)
 
 
 def main():
-    wanted = dict(seeds())
+    expected = dict(seeds())
     if "--check" in sys.argv:
-        wrong = [
+        invalid = [
             name
-            for name, seed in wanted.items()
+            for name, seed in expected.items()
             if not (CORPUS / name).is_file() or (CORPUS / name).read_bytes() != seed
         ]
-        if wrong:
-            sys.exit(f"not what the examples of openapi.json make: {', '.join(wrong)}; run {__file__}")
+        if invalid:
+            sys.exit(f"not what the examples of openapi.json make: {', '.join(invalid)}; run {__file__}")
         return
     CORPUS.mkdir(parents=True, exist_ok=True)
-    for name, seed in wanted.items():
+    for name, seed in expected.items():
         (CORPUS / name).write_bytes(seed)
 
 

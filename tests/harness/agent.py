@@ -7,26 +7,26 @@ import subprocess
 import pytest
 
 from harness.errors import has_reason
-from harness.node import BINARY, DIES_WITH_THE_TEST, TIMEOUT_FACTOR, wait_until
+from harness.node import BINARY, KILL_WITH_PARENT, TIMEOUT_FACTOR, wait_until
 
 
-class Running:
+class BackgroundCommand:
     """A running command, with its output in files."""
 
     def __init__(self, command, *arguments, **variables):
-        self.folder = command.home
-        self.output_file, self.log_file = self.folder / "output", self.folder / "log"
+        self.directory = command.home
+        self.output_file, self.log_file = self.directory / "output", self.directory / "log"
         self.arguments, self.environment = arguments, {**command.environment(), **variables}
         self.start()
 
     def start(self):
         with open(self.output_file, "ab") as output, open(self.log_file, "ab") as log:
             self.process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, BINARY, *map(str, self.arguments)],
+                [*KILL_WITH_PARENT, BINARY, *map(str, self.arguments)],
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=log,
-                cwd=self.folder,
+                cwd=self.directory,
                 env=self.environment,
             )
 
@@ -39,19 +39,19 @@ class Running:
     def messages(self):
         return [json.loads(line)["message"] for line in self.log().splitlines() if line.startswith("{")]
 
-    def wait_for(self, true, what):
-        def look():
-            assert self.process.poll() is None or true(), (
+    def wait_for(self, predicate, description):
+        def poll():
+            assert self.process.poll() is None or predicate(), (
                 f"it has ended with {self.process.poll()}:\n{self.log()}\n{self.output()}"
             )
-            return true()
+            return predicate()
 
-        return wait_until(look, f"{what}\n{self.log()}")
+        return wait_until(poll, f"{description}\n{self.log()}")
 
-    def says(self, text):
+    def wait_for_log(self, text):
         return self.wait_for(lambda: text in self.log(), text)
 
-    def logs_error(self, reason, **values):
+    def wait_for_error(self, reason, **values):
         return self.wait_for(lambda: has_reason(self.log(), reason, **values), reason)
 
     def end(self, number=signal.SIGTERM):
@@ -77,21 +77,21 @@ def reader(command, admin, app):
 def start(reader):
     started = []
 
-    def begin(*arguments, **variables):
-        started.append(Running(reader, *arguments, **variables))
+    def launch(*arguments, **variables):
+        started.append(BackgroundCommand(reader, *arguments, **variables))
         return started[-1]
 
-    yield begin
-    for one in started:
-        one.close()
+    yield launch
+    for process in started:
+        process.close()
 
 
-def wait_for_state(running, admin, key, state, revision=None):
+def wait_for_state(running, admin, address, state, revision=None):
     """The only instance of the config, when it has this state, and runs this revision."""
 
-    def found():
-        items = admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"]
+    def find_instance():
+        items = admin.get("/v1/instances", query={"address": address}, expect=200).json()["items"]
         assert len(items) <= 1
         return items and items[0]["state"] == state and revision in (None, items[0]["revision"]) and items[0]
 
-    return running.wait_for(found, f"the instance of {key} is {state}")
+    return running.wait_for(find_instance, f"the instance of {address} is {state}")

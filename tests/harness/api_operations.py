@@ -6,7 +6,7 @@ from harness import ROOT
 from harness.change_requests import review
 from harness.contract import METHODS
 from harness.node import ADMIN_PASSWORD
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 DOCUMENT = json.loads((ROOT / "src/contract/openapi.json").read_text())
 OPERATIONS = [
@@ -33,9 +33,9 @@ class Operation:
             if isinstance(value, str):
                 return value.replace("{n}", str(n)).replace("{prepared}", str(prepared))
             if isinstance(value, list):
-                return [fill(each) for each in value]
+                return [fill(item) for item in value]
             if isinstance(value, dict):
-                return {name: fill(each) for name, each in value.items()}
+                return {name: fill(entry) for name, entry in value.items()}
             return value
 
         return {
@@ -57,29 +57,29 @@ def publish(admin, n):
     admin.publish(fill(CONFIG, n), b"a: 1\n")
 
 
-def publish_in_a_revision(admin, n):
+def publish_revision(admin, n):
     return admin.publish(fill(CONFIG, n), b"a: 1\n")["revision"]
 
 
-def start_and_abandon_a_rollout(admin, n):
-    key = fill(CONFIG, n)
+def make_abandoned_rollout(admin, n):
+    address = fill(CONFIG, n)
     publish(admin, n)
-    admin.get("/v1/configs/" + key, headers={"X-Config-Instance": "reader"}, expect=200)
+    admin.get("/v1/configs/" + address, headers={"X-Config-Instance": "reader"}, expect=200)
     admin.put("/v1/environments/dev", {"steps": {}}, expect=200)
-    name = admin.publish(key, b"a: 2\n", expect=202)["rollout"]["name"]
+    name = admin.publish(address, b"a: 2\n", expect=202)["rollout"]["name"]
     admin.put("/v1/environments/dev", {"steps": None}, expect=200)
-    admin.delete("/v1/gray/" + key, query={"gray": name}, expect=200)
+    admin.delete("/v1/gray/" + address, query={"gray": name}, expect=200)
     return name
 
 
-BACK_TO_THE_START = {
+FULL_ROLLBACK = {
     "query": {"scope": "dev/app{n}", "to": "1"},
     "prepare": publish,
     "absent": {"query": {"scope": "dev/absent", "to": "1"}},
 }
 
 
-def seal(admin, n):
+def encrypt(admin, n):
     return admin.post(f"/v1/encrypt/dev/app{n}", b"correct horse", expect=200).json()["encrypted"]
 
 
@@ -91,7 +91,7 @@ def make_user(admin, n):
     admin.put(f"/v1/users/user{n}", {"password": "a good password"}, expect=201)
 
 
-def make_granted(admin, n):
+def make_user_with_grant(admin, n):
     make_user(admin, n)
     admin.post(f"/v1/users/user{n}/grants", {"role": "viewer"}, expect=200)
 
@@ -159,9 +159,9 @@ def put_mapping(admin, n):
 
 NAME = "{env}/{app}/{cluster}/{name}"
 SUBSCRIPTION = "/v1/notifications/subscriptions/{subscription}"
-USED = "an-idempotency-key-of-another-request"
+USED_IDEMPOTENCY_KEY = "an-idempotency-key-of-another-request"
 ABSENT = "dev/absent/default/none"
-DOES = {
+SAMPLE_REQUESTS = {
     ("GET", "/v1/configs"): Operation("/v1/configs"),
     ("POST", "/v1/configs"): Operation(
         "/v1/configs", {"configs": [{"address": CONFIG, "content": "a: 1\n"}]}, prepare=publish
@@ -268,7 +268,7 @@ DOES = {
     ),
     ("GET", "/v1/gray"): Operation("/v1/gray"),
     ("GET", "/v1/rollouts/{rollout}"): Operation(
-        "/v1/rollouts/{prepared}", prepare=start_and_abandon_a_rollout, absent="/v1/rollouts/rollout-1"
+        "/v1/rollouts/{prepared}", prepare=make_abandoned_rollout, absent="/v1/rollouts/rollout-1"
     ),
     ("POST", "/v1/gray/preview"): Operation("/v1/gray/preview", {"configs": [CONFIG], "percent": 20}),
     ("PUT", f"/v1/gray/{NAME}"): Operation(
@@ -286,16 +286,16 @@ DOES = {
     ),
     ("GET", "/v1/revisions"): Operation("/v1/revisions"),
     ("GET", "/v1/revisions/{revision}"): Operation(
-        "/v1/revisions/{prepared}", prepare=publish_in_a_revision, absent="/v1/revisions/1000000"
+        "/v1/revisions/{prepared}", prepare=publish_revision, absent="/v1/revisions/1000000"
     ),
     ("POST", "/v1/revisions/{revision}/rollback"): Operation(
-        "/v1/revisions/{prepared}/rollback", b"", prepare=publish_in_a_revision, absent="/v1/revisions/1000000/rollback"
+        "/v1/revisions/{prepared}/rollback", b"", prepare=publish_revision, absent="/v1/revisions/1000000/rollback"
     ),
     ("GET", "/v1/changes"): Operation("/v1/changes", prepare=publish),
-    ("GET", "/v1/rollback"): Operation("/v1/rollback", **BACK_TO_THE_START),
-    ("POST", "/v1/rollback"): Operation("/v1/rollback", b"", **BACK_TO_THE_START),
+    ("GET", "/v1/rollback"): Operation("/v1/rollback", **FULL_ROLLBACK),
+    ("POST", "/v1/rollback"): Operation("/v1/rollback", b"", **FULL_ROLLBACK),
     ("POST", "/v1/rollback/change-request"): Operation(
-        "/v1/rollback/change-request", {"title": "Back"}, **BACK_TO_THE_START
+        "/v1/rollback/change-request", {"title": "Back"}, **FULL_ROLLBACK
     ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"address": "dev/shop/default/a.yaml"}),
@@ -308,10 +308,10 @@ DOES = {
         "/v1/export/dev/app{n}", prepare=publish, absent="/v1/export/nowhere/none"
     ),
     ("POST", "/v1/import/{env}"): Operation(
-        "/v1/import/dev", zipped({"imported/default/a.txt": b"x"}), absent="/v1/import/nowhere"
+        "/v1/import/dev", make_zip({"imported/default/a.txt": b"x"}), absent="/v1/import/nowhere"
     ),
     ("POST", "/v1/import/{env}/{app}"): Operation(
-        "/v1/import/dev/app{n}", zipped({"default/a.txt": b"x"}), absent="/v1/import/nowhere/a"
+        "/v1/import/dev/app{n}", make_zip({"default/a.txt": b"x"}), absent="/v1/import/nowhere/a"
     ),
     ("GET", "/v1/migration/configs/{env}"): Operation("/v1/migration/configs/dev"),
     ("GET", "/v1/migration/marks"): Operation("/v1/migration/marks"),
@@ -341,7 +341,7 @@ DOES = {
         "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_user, absent="/v1/users/none/grants"
     ),
     ("DELETE", "/v1/users/{name}/grants"): Operation(
-        "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_granted, absent="/v1/users/none/grants"
+        "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_user_with_grant, absent="/v1/users/none/grants"
     ),
     ("GET", "/v1/teams"): Operation("/v1/teams"),
     ("GET", "/v1/teams/{name}"): Operation("/v1/teams/team{n}", prepare=make_team, absent="/v1/teams/none"),
@@ -433,7 +433,9 @@ DOES = {
     ("GET", "/v1/encryption"): Operation("/v1/encryption"),
     ("POST", "/v1/encryption/rotate"): Operation("/v1/encryption/rotate", b""),
     ("POST", "/v1/encrypt/{env}/{app}"): Operation("/v1/encrypt/dev/app{n}", b"correct horse"),
-    ("POST", "/v1/decrypt/{env}/{app}"): Operation("/v1/decrypt/dev/app{n}", {"encrypted": "{prepared}"}, prepare=seal),
+    ("POST", "/v1/decrypt/{env}/{app}"): Operation(
+        "/v1/decrypt/dev/app{n}", {"encrypted": "{prepared}"}, prepare=encrypt
+    ),
     ("GET", "/v1/edge"): Operation("/v1/edge", absent="/v1/edge"),
     ("POST", "/v1/cluster/members"): Operation("/v1/cluster/members", {"node": 9, "address": "127.0.0.1:1"}),
     ("PUT", "/v1/cluster/members/{node}"): Operation("/v1/cluster/members/9", {"membership": "observer"}),
@@ -450,10 +452,10 @@ DOES = {
 
 
 # They change the members of the cluster. Tests with several nodes cover them.
-CHANGES_THE_GROUP = {at for at in DOES if at[1].startswith("/v1/cluster/")}
-ENDS_THE_LOGIN = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
+MEMBERSHIP_OPERATIONS = {route for route in SAMPLE_REQUESTS if route[1].startswith("/v1/cluster/")}
+LOGOUT_OPERATIONS = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
 # These change nothing in the log.
-ONLY_ANSWERS = (
+READ_ONLY_PATHS = (
     "/v1/watch",
     "/v1/merged/{env}/{app}/{cluster}",
     "/v1/instances/reports",
@@ -466,6 +468,6 @@ ONLY_ANSWERS = (
     "/v1/login/proof",
     SUBSCRIPTION + "/test",
 )
-ONLY_A_COOKIE = {("POST", "/v1/session"), ("PUT", "/v1/session")}
+COOKIE_OPERATIONS = {("POST", "/v1/session"), ("PUT", "/v1/session")}
 # Without a database or Redis they return 404. test_archive.py and test_edge.py cover them.
-NEED_A_DATABASE = {at for at in DOES if at[1].startswith(("/v1/archive", "/v1/edge"))}
+DATABASE_OPERATIONS = {route for route in SAMPLE_REQUESTS if route[1].startswith(("/v1/archive", "/v1/edge"))}

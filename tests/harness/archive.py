@@ -1,16 +1,16 @@
 """Publishes releases, and waits until they are archived or purged from the node."""
 
-from harness.client import config
+from harness.client import config_path
 from harness.node import wait_until
 
-KEY = "dev/shop/default/application.yaml"
-FORGETFUL = {"history_releases": 2, "history_audit": "1s"}
+ADDRESS = "dev/shop/default/application.yaml"
+SHORT_RETENTION = {"history_releases": 2, "history_audit": "1s"}
 
 
-def archived(admin):
+def wait_until_archived(admin):
     """Waits until the archive has everything; its status."""
 
-    def there():
+    def is_caught_up():
         status = admin.get("/v1/archive", expect=200).json()
         revision = admin.get("/v1/cluster", expect=200).json()["revision"]
         return (
@@ -19,17 +19,20 @@ def archived(admin):
             else None
         )
 
-    return wait_until(there, "the archive has everything", 60)
+    return wait_until(is_caught_up, "the archive has everything", 60)
 
 
-def wait_until_forgotten(admin, version):
+def wait_until_purged(admin, version):
     """Waits until the node has deleted all releases up to this version."""
-    for each in range(1, version + 1):
+    for index in range(1, version + 1):
         wait_until(
-            lambda: admin.get(config(KEY), query={"release": each}, expect=200).headers["X-Config-Source"] != "node",
-            f"the node has forgotten version {each}",
+            lambda: (
+                admin.get(config_path(ADDRESS), query={"release": index}, expect=200).headers["X-Config-Source"]
+                != "node"
+            ),
+            f"the node has forgotten version {index}",
         )
 
 
-def publish(admin, *contents, key=KEY):
+def publish(admin, *contents, key=ADDRESS):
     return [admin.publish(key, f"a: {content}\n") for content in contents]

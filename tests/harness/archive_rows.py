@@ -8,11 +8,11 @@ RELEASES = f"""SELECT id, key, version, revision, deleted, format, secret, size,
                FROM config_center.release ORDER BY id"""
 AUDIT = f"""SELECT id, {TIME}, actor, address, request_id, action, target, outcome, message, before::text, after::text, revision, count, node
             FROM config_center.audit ORDER BY id"""
-NEWEST = "SELECT key, version, revision, deleted, release FROM config_center.config ORDER BY key"
+LATEST = "SELECT key, version, revision, deleted, release FROM config_center.config ORDER BY key"
 
 
 @dataclasses.dataclass
-class Rows:
+class ArchiveRows:
     """The rows at one moment. Releases and audit records are in order of their IDs."""
 
     position: dict
@@ -21,11 +21,11 @@ class Rows:
     configs: list  # the latest of each config
 
     @classmethod
-    def of(cls, postgres):
+    def load(cls, postgres):
         """`postgres` is a database, or one of its servers."""
         columns = [
             f"COALESCE((SELECT json_agg(q) FROM ({query}) q), '[]') AS {name}"
-            for name, query in (("releases", RELEASES), ("audit", AUDIT), ("configs", NEWEST))
+            for name, query in (("releases", RELEASES), ("audit", AUDIT), ("configs", LATEST))
         ]
         [row] = postgres.rows(
             f"SELECT (SELECT row_to_json(p) FROM config_center.position p) AS position, {', '.join(columns)}"
@@ -34,28 +34,28 @@ class Rows:
             release["content"] = bytes.fromhex(release["content"].removeprefix("\\x"))
         return cls(**row)
 
-    def of_key(self, key):
+    def config_releases(self, key):
         return [release for release in self.releases if release["key"] == key]
 
-    def assert_whole(self):
+    def assert_complete(self):
         """Checks that every release and every audit record up to the position is there once, in order and unchanged."""
-        assert_in_a_row(self.releases, self.position["release"], "release")
-        assert_in_a_row(self.audit, self.position["audit"], "audit record")
+        assert_consecutive(self.releases, self.position["release"], "release")
+        assert_consecutive(self.audit, self.position["audit"], "audit record")
         revisions = [release["revision"] for release in self.releases]
         assert revisions == sorted(revisions), "releases are not in the order in which they were made"
         revisions = [record["revision"] for record in self.audit if record["revision"]]
         assert revisions == sorted(revisions), "audit records are not in the order of their changes"
         assert self.position["revision"] >= max([0, *revisions])
-        newest = {}
+        latest = {}
         for release in self.releases:
-            self._assert_follows(release, newest.get(release["key"]))
-            newest[release["key"]] = release
+            self._assert_follows(release, latest.get(release["key"]))
+            latest[release["key"]] = release
         assert self.configs == [
             {
-                **{name: newest[key][name] for name in ("key", "version", "revision", "deleted")},
-                "release": newest[key]["id"],
+                **{name: latest[key][name] for name in ("key", "version", "revision", "deleted")},
+                "release": latest[key]["id"],
             }
-            for key in sorted(newest)
+            for key in sorted(latest)
         ]
 
     @staticmethod
@@ -69,38 +69,38 @@ class Rows:
             assert hashlib.sha256(release["content"]).hexdigest() == release["sha256"]
             assert hashlib.md5(release["content"]).hexdigest() == release["md5"]
 
-    def assert_has(self, made):
+    def assert_contains(self, created):
         """Each of these (key, version, revision) is there, once."""
-        there = [
+        existing = [
             (release["key"], release["version"], release["revision"])
             for release in self.releases
             if not release["deleted"]
         ]
-        assert len(there) == len(set(there))
-        missing = set(made) - set(there)
+        assert len(existing) == len(set(existing))
+        missing = set(created) - set(existing)
         assert not missing, (
-            f"{len(missing)} of {len(made)} releases are missing: {sorted(missing, key=lambda each: each[2])[:10]}"
+            f"{len(missing)} of {len(created)} releases are missing: {sorted(missing, key=lambda item: item[2])[:10]}"
         )
 
     # --- API responses, latest first ---
 
-    def assert_tells_history(self, key, items):
+    def assert_matches_history(self, key, items):
         """`items` is all of /v1/releases/KEY."""
-        there = [
+        existing = [
             {
                 MEMBER_BY_COLUMN.get(name, name): value
                 for name, value in release.items()
                 if name not in ("id", "content") and value is not None
             }
-            for release in reversed(self.of_key(key))
+            for release in reversed(self.config_releases(key))
         ]
-        assert there == items
+        assert existing == items
 
-    def assert_tells_audit(self, items):
+    def assert_matches_audit(self, items):
         """`items` is all of /v1/audit; records after the position are not compared."""
-        told = [item for item in items if item["id"] <= self.position["audit"]]
-        assert [record["id"] for record in reversed(self.audit)] == [item["id"] for item in told]
-        for record, item in zip(reversed(self.audit), told):
+        reported = [item for item in items if item["id"] <= self.position["audit"]]
+        assert [record["id"] for record in reversed(self.audit)] == [item["id"] for item in reported]
+        for record, item in zip(reversed(self.audit), reported):
             assert {name: record[name] for name in AUDIT_FIELDS} == {name: item[name] for name in AUDIT_FIELDS}
             assert record["node"] == item.get("node", "")
             assert record["message"] == item.get("message", "") and record["count"] == item.get("count", 1)
@@ -110,13 +110,13 @@ MEMBER_BY_COLUMN = {"key": "address", "version": "release"}
 AUDIT_FIELDS = ("id", "time", "actor", "address", "request_id", "action", "target", "outcome", "revision")
 
 
-def assert_in_a_row(rows, until, what):
+def assert_consecutive(rows, until, description):
     """Their ids are 1, 2, 3 and so on up to that."""
     ids = [row["id"] for row in rows]
     twice = sorted({id for id, next in zip(ids, ids[1:]) if id == next})
     missing = sorted(set(range(1, until + 1)) - set(ids))
     beyond = [id for id in ids if id > until]
     assert ids == list(range(1, until + 1)), (
-        f"of {what}s up to {until}, {len(missing)} are missing: {missing[:10]}, {len(twice)} are there "
+        f"of {description}s up to {until}, {len(missing)} are missing: {missing[:10]}, {len(twice)} are there "
         f"twice: {twice[:10]}, {len(beyond)} are beyond: {beyond[:10]}"
     )

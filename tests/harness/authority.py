@@ -8,10 +8,10 @@ def openssl(*arguments):
     subprocess.run(["openssl", *arguments], check=True, capture_output=True)
 
 
-class Authority:
-    def __init__(self, folder):
-        folder.mkdir(exist_ok=True)
-        self.folder, self.key, self.certificate = folder, folder / "ca.key", folder / "ca.pem"
+class CertificateAuthority:
+    def __init__(self, directory):
+        directory.mkdir(exist_ok=True)
+        self.directory, self.key, self.certificate = directory, directory / "ca.key", directory / "ca.pem"
         openssl(
             "req",
             "-x509",
@@ -32,9 +32,9 @@ class Authority:
             self.certificate,
         )
 
-    def issue(self, name, into=None, days=2, names="DNS:localhost,IP:127.0.0.1"):
-        """(certificate, key) for `name`, in files named after `into`."""
-        base = self.folder / (into or name)
+    def issue(self, name, file_stem=None, days=2, names="DNS:localhost,IP:127.0.0.1"):
+        """(certificate, key) for `name`, in files named after `file_stem`."""
+        base = self.directory / (file_stem or name)
         key, request_file, certificate = base.with_suffix(".key"), base.with_suffix(".csr"), base.with_suffix(".pem")
         extensions = base.with_suffix(".ext")
         extensions.write_text(f"subjectAltName={names}\n")
@@ -78,11 +78,11 @@ class Authority:
         return context
 
 
-def name_of(raw):
+def peer_common_name(raw):
     return dict(pair for part in raw.socket.getpeercert()["subject"] for pair in part)["commonName"]
 
 
-def certified(authority, number, unit=None):
+def peer_tls_settings(authority, number, unit=None):
     """Settings of a node with a certificate of this authority, which it also requires from others."""
     certificate, key = authority.issue(
         f"node{number}" + (f"/OU={unit}" if unit else ""), f"node{number}", names=f"DNS:{number}"

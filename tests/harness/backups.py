@@ -1,15 +1,15 @@
 """Fills a node and backs it up."""
 
 
-def publish_some(admin, count, start=0, folder="dev/shop/default"):
+def publish_configs(admin, count, start=0, prefix="dev/shop/default"):
     """{key: (revision, content)}"""
-    made = {}
+    created = {}
     for number in range(start, start + count):
-        key, content = f"{folder}/{number % 20}", f"content {number} {'x' * (number % 300)}".encode()
-        made[key] = admin.publish(key, content)["revision"], content
-    return made
+        address, content = f"{prefix}/{number % 20}", f"content {number} {'x' * (number % 300)}".encode()
+        created[address] = admin.publish(address, content)["revision"], content
+    return created
 
 
-def back_up(cli, node, folder):
-    folder.mkdir(exist_ok=True)
-    return cli.json("backup", "create", folder, "--data-dir", node.data)
+def back_up(cli, node, prefix):
+    prefix.mkdir(exist_ok=True)
+    return cli.json("backup", "create", prefix, "--data-dir", node.data)

@@ -28,37 +28,37 @@ def node(tmp_path_factory, clock):
 
 
 @pytest.fixture
-def key(app):
+def address(app):
     return f"{ENVIRONMENT}/{app}/default/application.yaml"
 
 
 @pytest.fixture
-def guarded(admin, key, clock):
+def protected_config(admin, address, clock):
     """A published config in an environment that requires one approval."""
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 0, "freezes": []}, expect=(200, 201))
-    admin.publish(key, b"a: 0\n")
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 0\n")
+    admin.publish(address, b"a: 1\n")
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 1}, expect=200)
-    yield key
+    yield address
     clock.set(0)
 
 
-def open_request(client, key, content="a: 2\n", **more):
-    body = {"title": "Raise a", "configs": [{"address": key, "content": content, **more}]}
+def open_request(client, address, content="a: 2\n", **kwargs):
+    body = {"title": "Raise a", "configs": [{"address": address, "content": content, **kwargs}]}
     return client.post(REQUESTS, body, expect=201).json()
 
 
-def review(client, request, verdict="approve", expect=200, **more):
+def review(client, request, verdict="approve", expect=200, **kwargs):
     return client.post(
         f"{REQUESTS}/{request['number']}/reviews",
-        {"verdict": verdict, **more},
+        {"verdict": verdict, **kwargs},
         headers={"If-Match": f'"{request["revision"]}"'},
         expect=expect,
     )
 
 
-def publish(client, request, expect=200, **more):
-    return client.post(f"{REQUESTS}/{request['number']}/publish", {}, expect=expect, **more)
+def publish(client, request, expect=200, **kwargs):
+    return client.post(f"{REQUESTS}/{request['number']}/publish", {}, expect=expect, **kwargs)
 
 
 def read(client, request):

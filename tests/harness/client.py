@@ -10,33 +10,33 @@ import threading
 import urllib.parse
 
 from harness.contract import Contract
-from harness.node import ADMIN_PASSWORD, SLOWNESS, TIMEOUT_FACTOR
+from harness.node import ADMIN_PASSWORD, TIME_SCALE, TIMEOUT_FACTOR
 from harness.raw import unzstd
 
 _contracts = {}  # by node: the document is fetched once
 
 
 @functools.cache
-def _parsed(document):
+def _parse_contract(document):
     return Contract(json.loads(document))
 
 
-def contract_of(node):
+def load_contract(node):
     if id(node) not in _contracts:
         connection = http.client.HTTPConnection(node.host, node.port, timeout=30)
         connection.request("GET", "/openapi.json")
-        _contracts[id(node)] = node, _parsed(connection.getresponse().read()).unused_copy()
+        _contracts[id(node)] = node, _parse_contract(connection.getresponse().read()).fresh_copy()
         connection.close()
     return _contracts[id(node)][1]
 
 
-class Answer:
+class Response:
     def __init__(self, status, headers, body):
         self.status, self.headers, self.body = status, headers, body
 
     @classmethod
-    def of(cls, status, headers, body):
-        """Converts the result of raw.Raw.answer()."""
+    def load(cls, status, headers, body):
+        """Converts the result of RawConnection.read_response()."""
         message = http.client.HTTPMessage()
         for name, value in headers.items():
             message[name] = value
@@ -45,8 +45,8 @@ class Answer:
     @property
     def content(self):
         """The body without its compression."""
-        how = self.headers.get("Content-Encoding")
-        return {None: bytes, "gzip": gzip.decompress, "zstd": unzstd}[how](self.body)
+        mode = self.headers.get("Content-Encoding")
+        return {None: bytes, "gzip": gzip.decompress, "zstd": unzstd}[mode](self.body)
 
     def json(self):
         return json.loads(self.content)
@@ -60,7 +60,7 @@ class Answer:
         return int(self.headers["X-Config-Revision"])
 
     @property
-    def version(self):
+    def release_number(self):
         return int(self.headers["X-Config-Release"])
 
     @property
@@ -78,12 +78,12 @@ class Answer:
 
 
 class Client:
-    """Connections are persistent, one per thread. Every response is checked against the document unless `checked` is
+    """Connections are persistent, one per thread. Every response is checked against the document unless `validate` is
     off."""
 
-    def __init__(self, node, token=None, checked=True, timeout=60):
-        self.node, self.token, self.timeout = node, token, timeout * SLOWNESS
-        self.contract = contract_of(node) if checked else None
+    def __init__(self, node, token=None, validate=True, timeout=60):
+        self.node, self.token, self.timeout = node, token, timeout * TIME_SCALE
+        self.contract = load_contract(node) if validate else None
         self._local = threading.local()
         self.source_address = None  # (host, port) of the next connection
 
@@ -122,42 +122,42 @@ class Client:
         connection = self._connection()
         try:
             connection.request(method, target, body=body, headers=headers)
-            response = connection.getresponse()
-            answer = Answer(response.status, response.headers, response.read())
+            raw_response = connection.getresponse()
+            response = Response(raw_response.status, raw_response.headers, raw_response.read())
         except BaseException:
             self.close()
             raise
         if self.contract is not None:
-            self.contract.check(method, path, query, answer)
+            self.contract.check(method, path, query, response)
         if expect is not None:
             expected = expect if isinstance(expect, tuple) else (expect,)
-            assert answer.status in expected, (
-                f"{method} {target}: expected {expect}, got {answer.status}: {answer.body[:1000]!r}"
+            assert response.status in expected, (
+                f"{method} {target}: expected {expect}, got {response.status}: {response.body[:1000]!r}"
             )
-        return answer
+        return response
 
-    def get(self, path, **more):
-        return self.send("GET", path, **more)
+    def get(self, path, **kwargs):
+        return self.send("GET", path, **kwargs)
 
-    def head(self, path, **more):
-        return self.send("HEAD", path, **more)
+    def head(self, path, **kwargs):
+        return self.send("HEAD", path, **kwargs)
 
-    def put(self, path, body=b"", **more):
-        return self.send("PUT", path, body, **more)
+    def put(self, path, body=b"", **kwargs):
+        return self.send("PUT", path, body, **kwargs)
 
-    def post(self, path, body=b"", **more):
-        return self.send("POST", path, body, **more)
+    def post(self, path, body=b"", **kwargs):
+        return self.send("POST", path, body, **kwargs)
 
-    def delete(self, path, **more):
-        return self.send("DELETE", path, **more)
+    def delete(self, path, **kwargs):
+        return self.send("DELETE", path, **kwargs)
 
     # --- common operations ---
 
-    def publish(self, key, content, expect=(200, 201), headers=None, **query):
-        return self.put(config(key), content, query=query, headers=headers, expect=expect).json()
+    def publish(self, address, content, expect=(200, 201), headers=None, **query):
+        return self.put(config_path(address), content, query=query, headers=headers, expect=expect).json()
 
-    def read(self, key, **query):
-        return self.get(config(key), query=query, expect=200)
+    def read(self, address, **query):
+        return self.get(config_path(address), query=query, expect=200)
 
     def items(self, path, **query):
         """All pages of a list."""
@@ -173,8 +173,8 @@ class Client:
         return EventStream(self, method, path, body, query, headers)
 
 
-def log_in(node, name="admin", password=ADMIN_PASSWORD, checked=True):
-    client = Client(node, checked=checked)
+def log_in(node, name="admin", password=ADMIN_PASSWORD, validate=True):
+    client = Client(node, validate=validate)
     client.token = client.post("/v1/login", {"username": name, "password": password}, expect=200).json()["token"]
     return client
 
@@ -223,17 +223,17 @@ class EventStream:
         self.close()
 
 
-def quote(key):
-    return urllib.parse.quote(key, safe="/")
+def quote(address):
+    return urllib.parse.quote(address, safe="/")
 
 
-def config(key):
-    return "/v1/configs/" + quote(key)
+def config_path(address):
+    return "/v1/configs/" + quote(address)
 
 
-def draft(key):
-    return "/v1/drafts/" + quote(key)
+def draft_path(address):
+    return "/v1/drafts/" + quote(address)
 
 
-def releases(key):
-    return "/v1/releases/" + quote(key)
+def releases_path(address):
+    return "/v1/releases/" + quote(address)

@@ -27,7 +27,7 @@ class Command:
         return environment(self.home, **server, **self.variables)
 
     def __call__(self, *arguments, expect=0, input=None, binary=False, cwd=None, timeout=60):
-        done = subprocess.run(
+        result = subprocess.run(
             [self.program, *map(str, arguments)],
             input=input.encode() if isinstance(input, str) else input,
             stdin=subprocess.DEVNULL if input is None else None,
@@ -36,19 +36,19 @@ class Command:
             env=self.environment(),
             timeout=timeout * TIMEOUT_FACTOR,
         )
-        assert done.returncode == expect, (
+        assert result.returncode == expect, (
             f"config-center {' '.join(map(str, arguments))}: exit status "
-            f"{done.returncode}, not {expect}\n{done.stdout.decode(errors='replace')}\n"
-            f"{done.stderr.decode(errors='replace')}"
+            f"{result.returncode}, not {expect}\n{result.stdout.decode(errors='replace')}\n"
+            f"{result.stderr.decode(errors='replace')}"
         )
         if not binary:
-            done.stdout, done.stderr = done.stdout.decode(), done.stderr.decode()
-        return done
+            result.stdout, result.stderr = result.stdout.decode(), result.stderr.decode()
+        return result
 
-    def json(self, *arguments, **more):
-        return json.loads(self(*arguments, "-o", "json", **more).stdout)
+    def json(self, *arguments, **kwargs):
+        return json.loads(self(*arguments, "-o", "json", **kwargs).stdout)
 
-    def start(self, *arguments, **more):
+    def start(self, *arguments, **kwargs):
         """Runs on; the caller waits for it or ends it."""
         return subprocess.Popen(
             [self.program, *map(str, arguments)],
@@ -58,21 +58,21 @@ class Command:
             cwd=self.home,
             env=self.environment(),
             text=True,
-            **more,
+            **kwargs,
         )
 
 
-def subcommands_in(text):
+def parse_subcommands(text):
     """The commands that a --help lists. That of the program has two in a line, between its start and its end."""
     if "\nStart here:\n" in text:
         return re.findall(r"  ([a-z]+)  +[A-Z]", text.split("\n\n")[2])
     return re.findall(r"^  (\S+)", "".join(re.findall(r"^Subcommands:\n((?:  .*\n)+)", text, re.M)), re.M)
 
 
-def commands_below(command, *path):
+def collect_help(command, *path):
     """{path: help} of all commands, found as a person would: by --help."""
     text = command(*path, "--help").stdout
-    names = subcommands_in(text)
+    names = parse_subcommands(text)
     if not names:
         return {path: text}
-    return {below: text for name in names for below, text in commands_below(command, *path, name).items()}
+    return {below: text for name in names for below, text in collect_help(command, *path, name).items()}

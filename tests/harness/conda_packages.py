@@ -6,11 +6,11 @@ import pytest
 
 from harness import TESTS
 
-FOLDER = pathlib.Path("/usr/local/lib/config-center-stack")
+DIRECTORY = pathlib.Path("/usr/local/lib/config-center-stack")
 
 
-def programs_of(package, subfolder="bin"):
-    """The folder with the programs of a package in a file tests/*/packages.txt."""
+def package_bin_directory(package, subdirectory="bin"):
+    """The directory with the programs of a package in a file tests/*/packages.txt."""
     suites = {
         line: file.parent.name
         for file in TESTS.glob("*/packages.txt")
@@ -18,7 +18,7 @@ def programs_of(package, subfolder="bin"):
         if line.startswith(f"{package}=")
     }
     [(pinned, suite)] = suites.items()  # suites that share a package use the same version
-    folder = FOLDER / pinned.replace("=", "-") / subfolder
-    if not folder.is_dir():
+    directory = DIRECTORY / pinned.replace("=", "-") / subdirectory
+    if not directory.is_dir():
         pytest.fail(f"{pinned} is not installed: script/bootstrap {suite}")
-    return folder
+    return directory

@@ -9,7 +9,7 @@ class CountingProxy:
     """Can be used in place of its node by Client and Command. `change` gets each piece that the node sends."""
 
     def __init__(self, node):
-        self.node, self.change = node, lambda piece: piece
+        self.node, self.change = node, lambda chunk: chunk
         self._bytes, self._lock = 0, threading.Lock()
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.host, self.port = self._listener.getsockname()
@@ -36,16 +36,16 @@ class CountingProxy:
 
     def _serve(self, client):
         with client, contextlib.suppress(OSError), socket.create_connection((self.node.host, self.node.port)) as node:
-            requests = threading.Thread(target=self._forward, args=[client, node, lambda piece: piece], daemon=True)
+            requests = threading.Thread(target=self._forward, args=[client, node, lambda chunk: chunk], daemon=True)
             requests.start()
-            self._forward(node, client, lambda piece: self.change(piece))
+            self._forward(node, client, lambda chunk: self.change(chunk))
             requests.join()
 
     def _forward(self, source, target, change):
         with contextlib.suppress(OSError):
-            while piece := source.recv(1 << 16):
+            while chunk := source.recv(1 << 16):
                 with self._lock:
-                    self._bytes += len(piece)
-                target.sendall(change(piece))
+                    self._bytes += len(chunk)
+                target.sendall(change(chunk))
         with contextlib.suppress(OSError):
             target.shutdown(socket.SHUT_RDWR)

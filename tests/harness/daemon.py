@@ -1,31 +1,31 @@
-"""A server started by a test, such as PostgreSQL or Redis: in the foreground, with its own folder and reserved ports."""
+"""A server started by a test, such as PostgreSQL or Redis: in the foreground, with its own directory and reserved ports."""
 
 import contextlib
 import os
 import signal
 import subprocess
 
-from harness.node import DIES_WITH_THE_TEST, TIMEOUT_FACTOR, environment, wait_until
+from harness.node import KILL_WITH_PARENT, TIMEOUT_FACTOR, environment, wait_until
 from harness.ports import Ports
 from harness.proxy import Proxy
 
 
 class Daemon:
-    """Subclasses define _command(), the command line, and _ready(), whether it accepts requests. With `proxied`, all
+    """Subclasses define _command(), the command line, and _is_ready(), whether it accepts requests. With `proxied`, all
     clients connect through a proxy, so its network can be interrupted."""
 
     running = []  # all of them, so that a failing test can show their logs
     as_user = ()  # prefix of its command to run it as another user
 
-    def __init__(self, name, folder, proxied=False, host="127.0.0.1"):
-        self.name, self.folder, self.host = name, folder, host
-        self.log_file = folder / "log"
+    def __init__(self, name, directory, proxied=False, host="127.0.0.1"):
+        self.name, self.directory, self.host = name, directory, host
+        self.log_file = directory / "log"
         self._ports = Ports()
-        self.own_port = self._ports.take()
-        self.port = self._ports.take() if proxied else self.own_port  # where it is reached
+        self.listen_port = self._ports.take()
+        self.port = self._ports.take() if proxied else self.listen_port  # where it is reached
         self.process = None
-        folder.mkdir()
-        self.proxy = Proxy(f"{self.host}:{self.port}", f"{self.host}:{self.own_port}") if proxied else None
+        directory.mkdir()
+        self.proxy = Proxy(f"{self.host}:{self.port}", f"{self.host}:{self.listen_port}") if proxied else None
 
     @property
     def address(self):
@@ -39,9 +39,9 @@ class Daemon:
             self._reap()
         with open(self.log_file, "ab") as log:
             self.process = subprocess.Popen(
-                [*self.as_user, *DIES_WITH_THE_TEST, *self._command()],
-                cwd=self.folder,
-                env=environment(self.folder),
+                [*self.as_user, *KILL_WITH_PARENT, *self._command()],
+                cwd=self.directory,
+                env=environment(self.directory),
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -52,7 +52,7 @@ class Daemon:
         return self
 
     def wait_ready(self):
-        wait_until(lambda: self._ready() or self._check_running(), f"{self.name} serves", 60)
+        wait_until(lambda: self._is_ready() or self._check_running(), f"{self.name} serves", 60)
         return self
 
     @property
@@ -62,10 +62,10 @@ class Daemon:
     def _check_running(self):
         assert self.alive, f"{self.name} has ended by itself:\n{self.log()[-4000:]}"
 
-    def stop(self, how=signal.SIGTERM):
+    def stop(self, signal_number=signal.SIGTERM):
         """Stops it. It must exit with status 0."""
         self._check_running()
-        self.process.send_signal(how)
+        self.process.send_signal(signal_number)
         try:
             self.process.wait(60 * TIMEOUT_FACTOR)
         except subprocess.TimeoutExpired:
@@ -83,9 +83,9 @@ class Daemon:
         for process in processes:
             _send(process, signal.SIGKILL)
         self._reap()
-        wait_until(lambda: not any(map(lives, processes)), f"nothing is left of {self.name}")
+        wait_until(lambda: not any(map(is_alive, processes)), f"nothing is left of {self.name}")
 
-    def wait_end(self):
+    def wait_for_exit(self):
         """Waits until it has exited, and returns its status."""
         self.process.wait(60 * TIMEOUT_FACTOR)
         return self._reap()
@@ -152,7 +152,7 @@ class Daemon:
     def _command(self):
         raise NotImplementedError
 
-    def _ready(self):
+    def _is_ready(self):
         raise NotImplementedError
 
 
@@ -173,5 +173,5 @@ def _state(process):
     return stat[0] if stat else None
 
 
-def lives(process):
+def is_alive(process):
     return _state(process) not in (None, "Z")

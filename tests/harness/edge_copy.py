@@ -7,7 +7,7 @@ from harness.node import wait_until
 PREFIX = "config-center:"
 
 
-class Copy:
+class EdgeCopy:
     def __init__(self, redis, prefix=PREFIX):
         self.redis, self.prefix = redis, prefix
 
@@ -33,19 +33,19 @@ class Copy:
             if ":content:" in key or ":meta:" in key
         }
 
-    def is_what_is_published(self, admin):
+    def matches_published(self, admin):
         """Content and metadata of every config, and nothing else."""
         expected = {}
         for item in admin.items("/v1/configs"):
-            key = item["address"]
+            address = item["address"]
             meta = {name: str(item[name]) for name in ("revision", "format", "time", "author", "comment")}
             meta["version"] = str(item["release"])
             if item["secret"]:
                 meta["secret"] = "true"
             else:
-                expected[f"{self.prefix}content:{key}"] = admin.read(key).text
+                expected[f"{self.prefix}content:{address}"] = admin.read(address).text
                 meta |= {name: str(item[name]) for name in ("md5", "sha256", "size")}
-            expected[f"{self.prefix}meta:{key}"] = meta
+            expected[f"{self.prefix}meta:{address}"] = meta
         return self.everything() == expected
 
     def subscribe(self):

@@ -11,24 +11,24 @@ from harness.node import wait_until
 MAGIC = b"\xffCCS1"
 
 
-def retired(admin):
-    """Waits until this node has only the newest key; the status."""
+def wait_until_keys_retired(admin):
+    """Waits until this node has only the latest key; the status."""
     return wait_until(
         lambda: (status := admin.get("/v1/encryption", expect=200).json())["retired"] and status, "old keys are retired"
     )
 
 
-def rows_of(node, sql):
+def query_state(node, sql):
     with contextlib.closing(sqlite3.connect(f"file:{node.data}/state.db?mode=ro", uri=True)) as state:
         return state.execute(sql).fetchall()
 
 
-def bytes_of(node):
+def read_data_bytes(node):
     """All files of a node that does not take a snapshot now."""
     return b"".join(file.read_bytes() for file in node.data.rglob("*") if file.is_file())
 
 
-def _texts(data):
+def _split_fields(data):
     while data:
         end = 4 + int.from_bytes(data[:4], "little")
         yield data[4:end]
@@ -38,14 +38,14 @@ def _texts(data):
 def _sodium(function, size, *arguments):
     """The `size` bytes that the function writes to its first argument; None if it fails."""
     out = ctypes.create_string_buffer(size)
-    arguments = [ctypes.c_ulonglong(each) if isinstance(each, int) else each for each in arguments]
+    arguments = [ctypes.c_ulonglong(argument) if isinstance(argument, int) else argument for argument in arguments]
     return None if getattr(ctypes.CDLL(ctypes.util.find_library("sodium")), function)(out, *arguments) else out.raw
 
 
-def wraps_of(node):
+def read_wrapped_keys(node):
     """Kind, public key and bytes of each encrypted part of the keyring."""
-    ((wrapped,),) = rows_of(node, "SELECT wrapped FROM keyring")
-    return [tuple(_texts(each)) for each in _texts(wrapped[6 + 4 * wrapped[5] :])]
+    ((wrapped,),) = query_state(node, "SELECT wrapped FROM keyring")
+    return [tuple(_split_fields(field)) for field in _split_fields(wrapped[6 + 4 * wrapped[5] :])]
 
 
 def data_keys(node, encryption_key):
@@ -54,14 +54,17 @@ def data_keys(node, encryption_key):
     seed = hmac.digest(encryption_key.encode(), b"config-center key pair", "sha256")
     public = _sodium("crypto_box_seed_keypair", 32, secret, seed)
     parts = [
-        _sodium("crypto_box_seal_open", len(box) - 48, box, len(box), public, secret) for *_, box in wraps_of(node)
+        _sodium("crypto_box_seal_open", len(box) - 48, box, len(box), public, secret)
+        for *_, box in read_wrapped_keys(node)
     ]
-    return [text for part in parts if part for key in _texts(part) for text in _texts(key) if len(text) == 32]
+    return [
+        text for part in parts if part for key in _split_fields(part) for text in _split_fields(key) if len(text) == 32
+    ]
 
 
-def decrypts(keys, place, sealed):
+def can_decrypt(keys, scope, encrypted):
     """Whether one of the keys, or the data key that it gives for the place, decrypts the bytes."""
-    place, nonce, body = place.encode(), sealed[9:33], sealed[33:]
-    keys = keys + [hmac.digest(key, place.partition(b"/")[0], "sha256") for key in keys]
+    scope, nonce, body = scope.encode(), encrypted[9:33], encrypted[33:]
+    keys = keys + [hmac.digest(key, scope.partition(b"/")[0], "sha256") for key in keys]
     function = "crypto_aead_xchacha20poly1305_ietf_decrypt"
-    return any(_sodium(function, len(body), None, None, body, len(body), place, len(place), nonce, key) for key in keys)
+    return any(_sodium(function, len(body), None, None, body, len(body), scope, len(scope), nonce, key) for key in keys)

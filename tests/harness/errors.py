@@ -5,7 +5,7 @@ import re
 import tomllib
 
 from harness import ROOT
-from harness.client import Answer
+from harness.client import Response
 
 _FIELD = re.compile(r"\{([a-z][a-z0-9_]*)(:q|\|[^|{}]*\|[^|{}]*)?\}")
 
@@ -20,13 +20,13 @@ def has_reason(actual, reason, /, **values):
         return re.search(pattern, actual, re.DOTALL) is not None
     return any(
         error["reason"] == reason and all(str(error["values"][name]) == str(value) for name, value in values.items())
-        for error in _errors_in(actual.json() if isinstance(actual, Answer) else actual)
+        for error in _find_errors(actual.json() if isinstance(actual, Response) else actual)
     )
 
 
-def message_for(reason, /, **values):
+def format_message(reason, /, **values):
     """The English sentence, for comparing a whole text. It needs a value for every field."""
-    return _FIELD.sub(lambda field: _printed(field[2], values[field[1]]), _catalog()[reason])
+    return _FIELD.sub(lambda field: _format_field(field[2], values[field[1]]), _catalog()[reason])
 
 
 @functools.cache
@@ -39,7 +39,7 @@ def _catalog():
     }
 
 
-def _printed(form, value):
+def _format_field(form, value):
     if not form:
         return str(value)
     return f'"{value}"' if form == ":q" else form.split("|")[1 if value == 1 else 2]
@@ -51,16 +51,16 @@ def _pattern(reason, values):
         raise KeyError(f"{reason} has no field {', '.join(unknown)}")
     pattern = re.escape(first)
     for name, form, text in zip(rest[::3], rest[1::3], rest[2::3]):
-        pattern += (re.escape(_printed(form, values[name])) if name in values else ".*?") + re.escape(text)
+        pattern += (re.escape(_format_field(form, values[name])) if name in values else ".*?") + re.escape(text)
     # A leading wildcard would make the search quadratic. Logs escape quotation marks.
     return pattern.removeprefix(".*?").replace('"', r'\\?"')
 
 
-def _errors_in(value):
+def _find_errors(value):
     if isinstance(value, dict):
         if "reason" in value and "values" in value:
             yield value
         value = list(value.values())
     if isinstance(value, list):
         for item in value:
-            yield from _errors_in(item)
+            yield from _find_errors(item)

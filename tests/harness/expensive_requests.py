@@ -6,16 +6,16 @@ import time
 import urllib.parse
 
 from harness.client import log_in
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
-OWN = 5_000  # configs of the application
+CONFIG_COUNT = 5_000  # configs of the application
 KEYS = 10_000  # of each of its large configs
-FOLDER = "dev/costly/default/"
+PREFIX = "dev/costly/default/"
 
 
 def create_application(admin):
     """Imports the configs that the requests need, and returns an access key for them."""
-    files = {f"default/{number}.txt": b"x" * 256 for number in range(OWN)}
+    files = {f"default/{number}.txt": b"x" * 256 for number in range(CONFIG_COUNT)}
     for name in ("application", "application-eu", "large"):
         files[f"default/{name}.yaml"] = "".join(f"{name}{number}: value\n" for number in range(KEYS)).encode()
     files["default/list.yaml"] = b"items:\n" + b"- name: value\n" * KEYS
@@ -24,7 +24,7 @@ def create_application(admin):
     files["default/application-conditions.properties"] = b"spring.config.activate.on-profile=" + b"a," * 500_000 + b"a"
     imports = ",".join(f"d{number}/" for number in range(300))
     files["default/application-imports.properties"] = f"spring.config.import={imports}".encode()
-    admin.post("/v1/import/dev/costly", zipped({**files, "default/small.yaml": b"a: 1\n"}), expect=200)
+    admin.post("/v1/import/dev/costly", make_zip({**files, "default/small.yaml": b"a: 1\n"}), expect=200)
     return admin.post("/v1/keys", {"application": "costly"}, expect=201).json()["key"]
 
 
@@ -41,7 +41,7 @@ def delegated_keys(node, admin, user, count, roles=("viewer",), **key):
     scope = {"environment": "dev", "application": "costly"}
     for role in (*roles, "keys"):
         admin.post(f"/v1/users/{user}/grants", {"role": role, **scope}, expect=200)
-    creator = log_in(node, user, f"password of {user}", checked=False)
+    creator = log_in(node, user, f"password of {user}", validate=False)
     return [creator.post("/v1/keys", {**scope, **key}, expect=201).json()["key"] for _ in range(count)]
 
 
@@ -54,14 +54,14 @@ def expensive_requests():
     names = ",".join(f"p{number}" for number in range(95))
     polled = json.dumps([{"namespaceName": "large", "notificationId": -1}], separators=(",", ":"))[:-1]
     polled += "".join(f',{{"namespaceName":"n{number}"}}' for number in range(200)) + "]"
-    listened = "".join(f"{number}.txt\2costly\2\2dev\1" for number in range(OWN))
-    watched = [{"prefix": FOLDER, "revision": 0}] * 10_000
+    listened = "".join(f"{number}.txt\2costly\2\2dev\1" for number in range(CONFIG_COUNT))
+    watched = [{"prefix": PREFIX, "revision": 0}] * 10_000
     return {
         "Consul, 128 get-tree of all": transaction("get-tree", "", 128),
-        "Consul, get-tree of its own": transaction("get-tree", FOLDER, 1),
-        "Consul, 128 get of a large config": transaction("get", FOLDER + "application.yaml", 128),
-        "Consul, a large value": ("GET", f"/v1/kv/{FOLDER}large.yaml", None),
-        "Consul, blocking query far behind": ("GET", f"/v1/kv/{FOLDER}0.txt?recurse&index=1", None),
+        "Consul, get-tree of its own": transaction("get-tree", PREFIX, 1),
+        "Consul, 128 get of a large config": transaction("get", PREFIX + "application.yaml", 128),
+        "Consul, a large value": ("GET", f"/v1/kv/{PREFIX}large.yaml", None),
+        "Consul, blocking query far behind": ("GET", f"/v1/kv/{PREFIX}0.txt?recurse&index=1", None),
         "Consul, all keys": ("GET", "/v1/kv/?keys", None),
         "Consul, all keys, past the cache": ("GET", "/v1/kv/?keys&separator={n}", None),
         "Consul, all values": ("GET", "/v1/kv/?recurse", None),
@@ -97,7 +97,7 @@ def expensive_requests():
         "schema of large configs": (
             "POST",
             "/v1/schemas/propose",
-            json.dumps({"configs": [FOLDER + "list.yaml"] * 5}),
+            json.dumps({"configs": [PREFIX + "list.yaml"] * 5}),
         ),
         "instances": ("GET", "/v1/instances?limit=1", None),
     }
@@ -105,27 +105,29 @@ def expensive_requests():
 
 def expensive_changes(admin):
     """The same for an access key that may publish. Publishes the configs that they need."""
-    sealed = admin.post("/v1/encrypt/dev/costly", b"correct horse", expect=200).json()["encrypted"]
-    with_value = f"password: {sealed}\n" + "".join(f"key{number}: value\n" for number in range(4_100))  # nearly 64 KiB
+    encrypted = admin.post("/v1/encrypt/dev/costly", b"correct horse", expect=200).json()["encrypted"]
+    with_value = f"password: {encrypted}\n" + "".join(
+        f"key{number}: value\n" for number in range(4_100)
+    )  # nearly 64 KiB
     for name in ("sealed", "kept"):
-        admin.publish(f"{FOLDER}{name}.yaml", with_value)
+        admin.publish(f"{PREFIX}{name}.yaml", with_value)
     in_set = aliases(5) + "set: !!set\n  ? [" + ",".join(["*l4"] * 9) + "]\n"
     small = "".join(f"k{number}: 1\n" for number in range(90))
     large = "".join(f"key{number}: value\n" for number in range(55_000))
-    too_large = f"password: {sealed}\n{large}"
+    too_large = f"password: {encrypted}\n{large}"
     return {
-        "publish of small YAML": ("PUT", f"/v1/configs/{FOLDER}published.yaml", small),
-        "publish of aliases": ("PUT", f"/v1/configs/{FOLDER}published.yaml", aliases(5)),
-        "publish of aliases in a set": ("PUT", f"/v1/configs/{FOLDER}published.yaml", in_set),
-        "publish with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}sealed.yaml", with_value + "n: {n}\n"),
-        "publish over an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", "password: other\n"),
-        "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", too_large),
-        "check of aliases": ("POST", "/v1/check", json.dumps({"address": FOLDER + "a.yaml", "content": aliases(5)})),
-        "check of 1 MB": ("POST", "/v1/check", json.dumps({"address": FOLDER + "a.yaml", "content": large})),
+        "publish of small YAML": ("PUT", f"/v1/configs/{PREFIX}published.yaml", small),
+        "publish of aliases": ("PUT", f"/v1/configs/{PREFIX}published.yaml", aliases(5)),
+        "publish of aliases in a set": ("PUT", f"/v1/configs/{PREFIX}published.yaml", in_set),
+        "publish with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}sealed.yaml", with_value + "n: {n}\n"),
+        "publish over an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", "password: other\n"),
+        "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", too_large),
+        "check of aliases": ("POST", "/v1/check", json.dumps({"address": PREFIX + "a.yaml", "content": aliases(5)})),
+        "check of 1 MB": ("POST", "/v1/check", json.dumps({"address": PREFIX + "a.yaml", "content": large})),
     }
 
 
-def responses_to(request, port, key, statuses=(200, 409)):
+def repeat_request(request, port, key, statuses=(200, 409)):
     """Sends the request again and again on one connection, and yields each status. 409 is a limit."""
     method, target, body = request
     connection = http.client.HTTPConnection("127.0.0.1", port)

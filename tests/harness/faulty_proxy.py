@@ -23,11 +23,11 @@ class FaultyProxy:
         self.requests, self.held, self.release = [], threading.Event(), threading.Event()
         proxy = self
 
-        class Asked(Handler):
-            def handle_one(self, body):
-                proxy._answer(self, body)
+        class RequestHandler(Handler):
+            def handle_request(self, body):
+                proxy._respond(self, body)
 
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Asked)
+        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), RequestHandler)
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(*certificate)
@@ -66,46 +66,46 @@ class FaultyProxy:
                     return fault[0]
         return None
 
-    def _answer(self, handler, body):
+    def _respond(self, handler, body):
         kind = self._take(handler.command, handler.path)
         if kind == "cut":
-            return handler.hang_up()
+            return handler.disconnect()
         if kind in ("slow", "held"):
             self.held.set()
             self.release.wait(60)
             if kind == "slow":
-                return handler.hang_up()
+                return handler.disconnect()
         if kind in ("500", "503", "429"):
-            more = {"Retry-After": "1"} if kind == "429" else {}
+            extra = {"Retry-After": "1"} if kind == "429" else {}
             return handler.reply(
                 int(kind),
-                {"Content-Type": "application/xml", **more},
+                {"Content-Type": "application/xml", **extra},
                 b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>",
             )
         if kind == "changed" and body:
             body = bytes([body[0] ^ 1]) + body[1:]
-        status, headers, answer = self._ask(handler, body)
+        status, headers, response = self._request(handler, body)
         if kind == "lost":
-            return handler.hang_up()
+            return handler.disconnect()
         if kind == "other sum":
             headers = {
-                name: _otherwise(value) if name.lower() in ("etag", "content-md5") else value
+                name: _corrupt_checksum(value) if name.lower() in ("etag", "content-md5") else value
                 for name, value in headers.items()
             }
-            answer = re.sub(
-                rb'"md5Hash": "(.)', lambda found: b'"md5Hash": "' + (b"A" if found[1] != b"A" else b"B"), answer
+            response = re.sub(
+                rb'"md5Hash": "(.)', lambda found: b'"md5Hash": "' + (b"A" if found[1] != b"A" else b"B"), response
             )
         if kind == "old":
-            answer = re.sub(rb"<Initiated>[^<]*", b"<Initiated>2001-01-01T00:00:00.000Z", answer)
+            response = re.sub(rb"<Initiated>[^<]*", b"<Initiated>2001-01-01T00:00:00.000Z", response)
         if kind == "forged":
-            answer = answer[:1000] + bytes([answer[1000] ^ 1]) + answer[1001:]
+            response = response[:1000] + bytes([response[1000] ^ 1]) + response[1001:]
         if kind == "half":
-            headers["Content-Length"] = str(len(answer))
-            handler.reply(status, headers, answer[: len(answer) // 2], whole=False)
-            return handler.hang_up()
-        return handler.reply(status, headers, answer)
+            headers["Content-Length"] = str(len(response))
+            handler.reply(status, headers, response[: len(response) // 2], complete=False)
+            return handler.disconnect()
+        return handler.reply(status, headers, response)
 
-    def _ask(self, handler, body):
+    def _request(self, handler, body):
         connection = http.client.HTTPConnection("127.0.0.1", self._target, timeout=60)
         with contextlib.closing(connection):
             connection.putrequest(handler.command, handler.path, skip_host=True, skip_accept_encoding=True)
@@ -121,10 +121,10 @@ class FaultyProxy:
             return response.status, headers, response.read()
 
 
-def _otherwise(value):
+def _corrupt_checksum(value):
     quoted = value.startswith('"')
-    at = 1 if quoted else 0
-    return value[:at] + ("0" if value[at] != "0" else "1") + value[at + 1 :]
+    offset = 1 if quoted else 0
+    return value[:offset] + ("0" if value[offset] != "0" else "1") + value[offset + 1 :]
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -132,29 +132,29 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     protocol_version = "HTTP/1.1"
 
-    def _any(self):
+    def _dispatch(self):
         size = int(self.headers.get("Content-Length") or 0)
-        self.handle_one(self.rfile.read(size) if size else b"")
+        self.handle_request(self.rfile.read(size) if size else b"")
 
-    do_GET = do_PUT = do_POST = do_HEAD = do_DELETE = _any
+    do_GET = do_PUT = do_POST = do_HEAD = do_DELETE = _dispatch
 
-    def reply(self, status, headers=None, body=b"", whole=True):
+    def reply(self, status, headers=None, body=b"", complete=True):
         self.send_response_only(status)
         headers = {
             name: value
             for name, value in (headers or {}).items()
-            if not (whole and name.lower() == "content-length" and self.command != "HEAD")
+            if not (complete and name.lower() == "content-length" and self.command != "HEAD")
         }
         for name, value in headers.items():
             self.send_header(name, value)
-        if whole and self.command != "HEAD":
+        if complete and self.command != "HEAD":
             self.send_header("Content-Length", str(len(body)))
         with contextlib.suppress(OSError):  # the client may have given up
             self.end_headers()
             if self.command != "HEAD":
                 self.wfile.write(body)
 
-    def hang_up(self):
+    def disconnect(self):
         self.close_connection = True
         with contextlib.suppress(OSError):
             self.wfile.flush()

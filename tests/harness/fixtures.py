@@ -10,9 +10,9 @@ import tempfile
 
 import pytest
 
-from harness.client import Client, contract_of, log_in
-from harness.cluster.bed import Bed, Loopback
-from harness.cluster.group import Group
+from harness.client import Client, load_contract, log_in
+from harness.cluster.bed import LoopbackNetwork, NamespaceNetwork
+from harness.cluster.group import Cluster
 from harness.command import Command
 from harness.node import ADMIN_PASSWORD, BINARY, Node
 from harness.packages import build_packages
@@ -47,8 +47,8 @@ def make_node(tmp_path):
     """make_node(**settings) → a running node of this test alone; start=False leaves it to the test to start it."""
     nodes = []
 
-    def make(start=True, name=None, **more):
-        node = Node(tmp_path / (name or f"node{len(nodes)}"), **more)
+    def make(start=True, name=None, **kwargs):
+        node = Node(tmp_path / (name or f"node{len(nodes)}"), **kwargs)
         nodes.append(node)
         return node.start() if start else node
 
@@ -72,7 +72,7 @@ def admin(node):
 
 
 @pytest.fixture
-def anyone(node):
+def anonymous_client(node):
     return Client(node)
 
 
@@ -89,7 +89,7 @@ def app():
 
 
 @pytest.fixture
-def key(app):
+def address(app):
     """A config key that no other test uses."""
     return f"dev/{app}/default/application.yaml"
 
@@ -118,7 +118,7 @@ def command(tmp_path, node):
 
 @pytest.fixture(scope="module")
 def contract(node):
-    return contract_of(node)
+    return load_contract(node)
 
 
 @pytest.fixture
@@ -138,7 +138,7 @@ def closing():
 
 
 @pytest.fixture
-def folders(tmp_path):
+def directories(tmp_path):
     """An endless iterator of unused paths for directories."""
     return (tmp_path / str(number) for number in itertools.count())
 
@@ -154,25 +154,25 @@ def seed():
 @pytest.fixture
 def loopback():
     """All nodes on 127.0.0.1: needs no privilege."""
-    return Loopback()
+    return LoopbackNetwork()
 
 
 @pytest.fixture
-def bed():
+def testbed():
     """Each node in a network of its own that can be partitioned. For tests with the marker `root`."""
-    with Bed() as bed:
-        yield bed
+    with NamespaceNetwork() as testbed:
+        yield testbed
 
 
 @pytest.fixture
-def make_group(tmp_path, loopback):
-    """make_group(size=3, place=bed, **settings) → a running group; start=False leaves it to the test to start it."""
+def make_cluster(tmp_path, loopback):
+    """make_cluster(size=3, network=testbed, **settings) → a running group; start=False leaves it to the test to start it."""
     numbers = itertools.count()
 
-    def make(size=3, start=True, place=None, **more):
-        group = Group(tmp_path / f"group{next(numbers)}", size, place=place or loopback, **more)
-        closing.callback(group.close)
-        return group.start() if start else group
+    def make(size=3, start=True, network=None, **kwargs):
+        cluster = Cluster(tmp_path / f"group{next(numbers)}", size, network=network or loopback, **kwargs)
+        closing.callback(cluster.close)
+        return cluster.start() if start else cluster
 
     with contextlib.ExitStack() as closing:
         yield make

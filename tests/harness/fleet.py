@@ -19,7 +19,7 @@ def content(value):
     return f"value={value}\n"
 
 
-def value_in(text):
+def parse_value(text):
     return text.strip().removeprefix("value=")
 
 
@@ -30,7 +30,7 @@ def _loop():
     return loop
 
 
-def in_background(coroutine, after=0):
+def run_async(coroutine, after=0):
     """Runs it in the thread of the fleets, after these seconds. Returns a future."""
 
     async def run():
@@ -40,24 +40,24 @@ def in_background(coroutine, after=0):
     return asyncio.run_coroutine_threadsafe(run(), _loop())
 
 
-def timeline(events, since, most):
+def format_timeline(events, since, limit):
     """Lines for the last of these (time, text)."""
-    events = sorted(each for each in events if each[0] >= since)
+    events = sorted(event for event in events if event[0] >= since)
     lines = [
-        f"    {time.strftime('%T', time.gmtime(at))}.{int(at % 1 * 1000):03} {text}" for at, text in events[-most:]
+        f"    {time.strftime('%T', time.gmtime(at))}.{int(at % 1 * 1000):03} {text}" for at, text in events[-limit:]
     ]
-    return "\n".join([f"    ({len(events) - most} earlier events)"] * (len(events) > most) + lines)
+    return "\n".join([f"    ({len(events) - limit} earlier events)"] * (len(events) > limit) + lines)
 
 
 @dataclasses.dataclass(frozen=True)
-class Refuses:
+class RefuseConfig:
     """The instance reports a refusal, and lives on."""
 
     reason: str = "the pool must not be empty"
 
 
 @dataclasses.dataclass(frozen=True)
-class Ends:
+class Crash:
     """The process ends, and its supervisor may start it again."""
 
     after: tuple = (0, 0)  # seconds: the least and the most
@@ -73,7 +73,7 @@ class Process:
         self.value, self.has_waited, self.is_running = None, False, True
         self._tasks, self._writers, self._reporting = set(), set(), None
         self.library = library(self)
-        self.note(f"starts: {library.__name__}")
+        self.log_event(f"starts: {library.__name__}")
         self.spawn(self.library.follow())
 
     @property
@@ -81,7 +81,7 @@ class Process:
         """What a gray release calls it."""
         return self.name if self.library.is_named else self.address
 
-    def note(self, event):
+    def log_event(self, event):
         self.fleet.events.append((time.time(), f"{self.member} {event}"))
 
     # --- for its library ---
@@ -102,25 +102,25 @@ class Process:
         self._writers.discard(writer)
         writer.transport.abort()
 
-    def begins_to_wait(self):
+    def mark_waiting(self):
         self.has_waited = True
 
     def take(self, value):
         if value == self.value:
             return
-        self.value, harm = value, self.fleet.on_bad if value.startswith("bad") else None
-        self.note(f"gets {value}")
+        self.value, failure = value, self.fleet.on_bad if value.startswith("bad") else None
+        self.log_event(f"gets {value}")
         self.fleet.record(self)
         if self._reporting:
             self._reporting.cancel()
-        if isinstance(harm, Ends):
-            if not (seconds := self.fleet.random.uniform(*harm.after)):
+        if isinstance(failure, Crash):
+            if not (seconds := self.fleet.random.uniform(*failure.after)):
                 self._crash(value)
                 raise asyncio.CancelledError
             asyncio.get_running_loop().call_later(seconds, self._crash, value)
-        if isinstance(harm, Refuses):
-            self.fleet.record_harm(self, value, "refuses")
-            self._reporting = self.spawn(self.library.report("refused", harm.reason))
+        if isinstance(failure, RefuseConfig):
+            self.fleet.record_failure(self, value, "refuses")
+            self._reporting = self.spawn(self.library.report("refused", failure.reason))
         elif self.library.reports:
             self._reporting = self.spawn(self.library.report("applied", ""))
 
@@ -128,10 +128,10 @@ class Process:
 
     def _crash(self, value):
         if self.is_running:
-            self.fleet.record_harm(self, value, "crashes")
+            self.fleet.record_failure(self, value, "crashes")
             self.end()
-            if (harm := self.fleet.on_bad).restart is not None:
-                self.fleet.spawn(self.fleet.start_again(self, harm.restart, harm.moves, harm.moves))
+            if (failure := self.fleet.on_bad).restart is not None:
+                self.fleet.spawn(self.fleet.relaunch(self, failure.restart, failure.moves, failure.moves))
 
     def end(self):
         self.is_running = False
@@ -143,48 +143,48 @@ class Process:
 
 
 class Fleet:
-    """Instances of the config `key`, with the access key `token`, that use the `libraries` of fleet_clients.py in turn.
-    They connect to `port` and `grpc_port` of 127.0.0.1. Coroutines run with in_background()."""
+    """Instances of the config `config_address`, with the access key `token`, that use the `libraries` of fleet_clients.py in turn.
+    They connect to `port` and `grpc_port` of 127.0.0.1. Coroutines run with run_async()."""
 
     def __init__(self, port, key, token, libraries, on_bad=None, grpc_port=None, seed=None):
-        self.port, self.grpc_port, self.key, self.token, self.on_bad = port, grpc_port, key, token, on_bad
+        self.port, self.grpc_port, self.config_address, self.token, self.on_bad = port, grpc_port, key, token, on_bad
         self.random = random.Random(seed)
         self.processes = []  # those that run, oldest first
         self.events = []  # (time, text)
         self.reached = {}  # {value: the members that ever got it, in this order}
-        self.most_at_once = {}  # {bad value: running processes with it}
-        self.harmed = {}  # {bad value: {member: [(time of a refusal or crash, its process)]}}
+        self.max_concurrent = {}  # {bad value: running processes with it}
+        self.failures_by_value = {}  # {bad value: {member: [(time of a refusal or crash, its process)]}}
         self._libraries, self._tasks, self._addresses, self._failure = itertools.cycle(libraries), set(), set(), None
 
     # --- for tests ---
 
     def start(self, count):
         """Adds instances, and returns when all wait."""
-        in_background(self.scale(len(self.processes) + count)).result()
-        self.wait_for(lambda: all(each.has_waited for each in list(self.processes)), "all instances wait")
+        run_async(self.scale(len(self.processes) + count)).result()
+        self.wait_for(lambda: all(process.has_waited for process in list(self.processes)), "all instances wait")
         return self
 
-    def wait_for(self, true, what, seconds=60):
+    def wait_for(self, predicate, description, seconds=60):
         def check():
             assert self._failure is None, f"the simulation has failed: {self._failure!r}"
-            return true()
+            return predicate()
 
         try:
-            return wait_until(check, what, seconds)
+            return wait_until(check, description, seconds)
         except AssertionError as error:
             raise AssertionError(f"{error}\n{self.timeline()}") from self._failure
 
     def all_have(self, value):
-        return all(each.value == value for each in list(self.processes))
+        return all(process.value == value for process in list(self.processes))
 
     def wait_all_have(self, value):
         self.wait_for(lambda: self.all_have(value), f"all instances have {value}")
 
-    def got(self, value):
+    def recipients(self, value):
         return list(self.reached.get(value, ()))
 
-    def timeline(self, since=0, most=80):
-        return timeline(list(self.events), since, most)
+    def timeline(self, since=0, limit=80):
+        return format_timeline(list(self.events), since, limit)
 
     def close(self):
         async def end():
@@ -193,23 +193,23 @@ class Fleet:
             for process in list(self.processes):
                 process.end()
 
-        in_background(end()).result()
+        run_async(end()).result()
         assert self._failure is None, f"the simulation has failed: {self._failure!r}"
 
     # --- what an operator does ---
 
     async def stop(self, process):
         if process.is_running:
-            process.note("is stopped")
+            process.log_event("is stopped")
             process.end()
 
-    async def scale(self, count, at_random=False):
-        """Like Kubernetes, it stops the youngest instances first, unless `at_random`."""
+    async def scale(self, count, random_order=False):
+        """Like Kubernetes, it stops the youngest instances first, unless `random_order`."""
         while len(self.processes) < count:
             self._start(next(self._libraries), self._new_name(), self._new_address())
             await asyncio.sleep(0.002)
         while len(self.processes) > count:
-            await self.stop(self.random.choice(self.processes) if at_random else self.processes[-1])
+            await self.stop(self.random.choice(self.processes) if random_order else self.processes[-1])
 
     async def deploy(self, seconds, order="oldest", surge=False, new_names=True, new_addresses=True):
         """A rolling deployment of about this duration, in batches of a tenth. `order` is "oldest", "youngest" or
@@ -219,23 +219,23 @@ class Fleet:
             self.random.shuffle(old)
         size = max(1, len(old) // 10)
         batches = [old[first : first + size] for first in range(0, len(old), size)]
-        each = seconds / len(batches)
+        batch_seconds = seconds / len(batches)
 
         async def replace(process):
-            await asyncio.sleep(self.random.uniform(0, 0.1) * each)
-            gap = self.random.uniform(0.3, 0.9) * each
+            await asyncio.sleep(self.random.uniform(0, 0.1) * batch_seconds)
+            gap = self.random.uniform(0.3, 0.9) * batch_seconds
             if surge:
-                await self.start_again(process, 0, True, True)
+                await self.relaunch(process, 0, True, True)
                 await asyncio.sleep(gap)
                 await self.stop(process)
             else:
                 await self.stop(process)
-                await self.start_again(process, gap, new_names, new_addresses)
+                await self.relaunch(process, gap, new_names, new_addresses)
 
         for batch in batches:
-            await asyncio.gather(asyncio.sleep(each), *map(replace, batch))
+            await asyncio.gather(asyncio.sleep(batch_seconds), *map(replace, batch))
 
-    async def start_again(self, process, seconds, new_name, new_address):
+    async def relaunch(self, process, seconds, new_name, new_address):
         await asyncio.sleep(seconds)
         name = self._new_name() if new_name else process.name
         self._start(type(process.library), name, self._new_address() if new_address else process.address)
@@ -257,18 +257,18 @@ class Fleet:
         value = process.value
         self.reached.setdefault(value, {})[process.member] = None
         if value.startswith("bad"):
-            now = sum(each.value == value for each in self.processes)
-            self.most_at_once[value] = max(self.most_at_once.get(value, 0), now)
+            now = sum(item.value == value for item in self.processes)
+            self.max_concurrent[value] = max(self.max_concurrent.get(value, 0), now)
 
-    def record_harm(self, process, value, event):
-        process.note(event)
-        self.harmed.setdefault(value, {}).setdefault(process.member, []).append((time.time(), process))
+    def record_failure(self, process, value, event):
+        process.log_event(event)
+        self.failures_by_value.setdefault(value, {}).setdefault(process.member, []).append((time.time(), process))
 
     def _start(self, library, name, address):
         self.processes.append(Process(self, library, name, address))
 
     def _new_name(self):
-        return f"{self.key.split('/')[1]}-{self.random.getrandbits(40):010x}"
+        return f"{self.config_address.split('/')[1]}-{self.random.getrandbits(40):010x}"
 
     def _new_address(self):
         while (address := "127." + ".".join(str(self.random.randint(1, 254)) for _ in range(3))) in self._addresses:

@@ -14,8 +14,8 @@ import time
 import urllib.parse
 
 from harness import nacos_grpc as h2
-from harness.client import config
-from harness.fleet import value_in
+from harness.client import config_path
+from harness.fleet import parse_value
 
 FAILURES = (OSError, EOFError)  # of a request; they include timeouts and unexpected statuses
 
@@ -58,9 +58,9 @@ class Connection:
             self.close()
             raise
 
-    async def request(self, path, *arguments, **more):
+    async def request(self, path, *arguments, **kwargs):
         """Returns the status, the headers and the body."""
-        status, headers = await self.send(path, *arguments, **more)
+        status, headers = await self.send(path, *arguments, **kwargs)
         body = ""
         if "transfer-encoding" in headers:
             while part := await self.chunk():
@@ -84,8 +84,8 @@ class Library:
     reports = False  # also what it has applied. Any program can report a refusal
 
     def __init__(self, process):
-        self.process, self.key, self.token = process, process.fleet.key, process.fleet.token
-        self.environment, self.application, self.cluster, self.name = self.key.split("/")
+        self.process, self.config_address, self.token = process, process.fleet.config_address, process.fleet.token
+        self.environment, self.application, self.cluster, self.name = self.config_address.split("/")
         self.reads, self.waits = Connection(process, self.headers), Connection(process, self.headers)
         self.revision = None  # of its content, if the protocol has one
 
@@ -101,21 +101,21 @@ class Library:
         return headers
 
     async def follow(self):
-        await self.insist(self.read, 1)
+        await self.retry_request(self.read, 1)
         while True:
-            await self.insist(self.wait, self.pause)
+            await self.retry_request(self.wait, self.pause)
 
-    async def insist(self, request, pause):
+    async def retry_request(self, request, pause):
         while True:
             try:
                 return await request()
             except FAILURES as error:
-                self.process.note(f"fails to {request.__name__}: {error!r:.60}")
+                self.process.log_event(f"fails to {request.__name__}: {error!r:.60}")
                 await asyncio.sleep(pause)
 
     async def report(self, state, reason):
         """Repeats it each minute, until it is cancelled."""
-        named = {"address": self.key} | ({"revision": self.revision} if self.revision else {})
+        named = {"address": self.config_address} | ({"revision": self.revision} if self.revision else {})
         body = json.dumps({"state": state, "reason": reason, "configs": [named]})
         connection = Connection(self.process, lambda _: self.native_headers() | {"Content-Type": "application/json"})
 
@@ -126,7 +126,7 @@ class Library:
                 connection.close()
 
         while True:
-            await self.insist(report, 1)
+            await self.retry_request(report, 1)
             await asyncio.sleep(60)
 
 
@@ -134,13 +134,13 @@ class LongPoll(Library):
     agent, is_named = "shop/1.0", True
 
     async def read(self, query=""):
-        status, headers, body = await self.waits.request(config(self.key) + query)
+        status, headers, body = await self.waits.request(config_path(self.config_address) + query)
         if status == 200:
             self.revision = int(headers["x-config-revision"])
-            self.process.take(value_in(body))
+            self.process.take(parse_value(body))
 
     async def wait(self):
-        self.process.begins_to_wait()
+        self.process.mark_waiting()
         await self.read(f"?after={self.revision}&wait=50s")
 
 
@@ -152,7 +152,7 @@ class Reader(LongPoll):
     """It never waits, and reads again four times a second."""
 
     async def wait(self):
-        self.process.begins_to_wait()
+        self.process.mark_waiting()
         await asyncio.sleep(0.25)
         await self.read()
 
@@ -164,11 +164,11 @@ class EventStream(LongPoll):
 
     async def wait(self):
         headers = {"Accept": "text/event-stream", "Last-Event-ID": self.revision}
-        await self.reads.send(config(self.key), headers=headers)
-        self.process.begins_to_wait()
+        await self.reads.send(config_path(self.config_address), headers=headers)
+        self.process.mark_waiting()
         while part := await self.reads.chunk():
             if "data:" in part:
-                await self.insist(self.read, 1)
+                await self.retry_request(self.read, 1)
         await asyncio.sleep(self.pause)
 
 
@@ -178,7 +178,7 @@ class Apollo(Library):
     def __init__(self, process):
         super().__init__(process)
         self.base, self.namespace = f"/apollo/{self.environment}", self.name.removesuffix(".properties")
-        self.place = f"{self.application}/{self.cluster}/{self.namespace}"
+        self.namespace_path = f"{self.application}/{self.cluster}/{self.namespace}"
         self.notification, self.release = -1, ""
 
     def headers(self, path):
@@ -194,18 +194,18 @@ class Apollo(Library):
             query | {"appId": self.application, "cluster": self.cluster, "notifications": known}
         )
         if self.notification != -1:
-            self.process.begins_to_wait()
+            self.process.mark_waiting()
         status, _, body = await self.waits.request(f"{self.base}/notifications/v2?{query}")
         return json.loads(body)[0] if status == 200 else None
 
     async def read_release(self, **query):
         """Returns whether it is another one."""
         query = urllib.parse.urlencode({"ip": self.process.address} | query)
-        status, _, body = await self.reads.request(f"{self.base}/configs/{self.place}?{query}")
+        status, _, body = await self.reads.request(f"{self.base}/configs/{self.namespace_path}?{query}")
         if status == 200:
-            answer = json.loads(body)
-            self.release = answer["releaseKey"]
-            self.process.take(answer["configurations"]["value"])
+            response = json.loads(body)
+            self.release = response["releaseKey"]
+            self.process.take(response["configurations"]["value"])
         return status == 200
 
 
@@ -216,7 +216,7 @@ class ApolloJava(Apollo):
     agent = "Java/17.0.12"
 
     async def follow(self):
-        await self.insist(self.read_release, 1)
+        await self.retry_request(self.read_release, 1)
         notified, messages, backoff = asyncio.Event(), {}, 1
 
         async def refresh():
@@ -230,21 +230,21 @@ class ApolloJava(Apollo):
                         await self.read_release(releaseKey=self.release, messages=json.dumps(messages))
                         break
                     except FAILURES as error:
-                        self.process.note(f"fails to read: {error!r:.60}")
+                        self.process.log_event(f"fails to read: {error!r:.60}")
                         await asyncio.sleep(1)
 
         self.process.spawn(refresh())
         await asyncio.sleep(2)
         while True:
-            began = time.monotonic()
+            started_at = time.monotonic()
             try:
-                if news := await self.poll(ip=self.process.address):
-                    self.notification, messages = news["notificationId"], news["messages"]
+                if notifications := await self.poll(ip=self.process.address):
+                    self.notification, messages = notifications["notificationId"], notifications["messages"]
                     notified.set()
                 backoff = 1
-                await asyncio.sleep(began + 0.5 - time.monotonic())  # two polls a second at most
+                await asyncio.sleep(started_at + 0.5 - time.monotonic())  # two polls a second at most
             except FAILURES as error:
-                self.process.note(f"fails to wait, and pauses {backoff} s: {error!r:.60}")
+                self.process.log_event(f"fails to wait, and pauses {backoff} s: {error!r:.60}")
                 await asyncio.sleep(backoff)
                 backoff = min(2 * backoff, 120)
 
@@ -256,18 +256,18 @@ class Agollo(Apollo):
     agent = "Go-http-client/1.1"
 
     async def read(self):
-        path = f"{self.base}/configfiles/json/{self.place}?&ip={self.process.address}&label="
+        path = f"{self.base}/configfiles/json/{self.namespace_path}?&ip={self.process.address}&label="
         self.process.take(json.loads((await self.reads.request(path))[2])["value"])
 
     async def wait(self):
         await asyncio.sleep(2)
-        if (news := await self.poll()) and await self.read_release(releaseKey=self.release, label=""):
-            self.notification = news["notificationId"]
+        if (notifications := await self.poll()) and await self.read_release(releaseKey=self.release, label=""):
+            self.notification = notifications["notificationId"]
 
     async def follow(self):
-        await self.insist(self.read, 2)
+        await self.retry_request(self.read, 2)
         while True:
-            await self.insist(self.wait, 30)
+            await self.retry_request(self.wait, 30)
 
 
 class NacosHttp(Library):
@@ -282,13 +282,13 @@ class NacosHttp(Library):
         query = {"dataId": self.name, "group": self.application, "tenant": self.environment, "accessToken": self.token}
         body = (await self.reads.request("/nacos/v1/cs/configs?" + urllib.parse.urlencode(query)))[2]
         self.md5 = hashlib.md5(body.encode()).hexdigest()
-        self.process.take(value_in(body))
+        self.process.take(parse_value(body))
 
     async def wait(self):
         listened = f"{self.name}\2{self.application}\2{self.md5}\2{self.environment}\1"
         form = urllib.parse.urlencode({"Listening-Configs": listened, "accessToken": self.token})
         headers = {"Content-Type": "application/x-www-form-urlencoded", "Long-Pulling-Timeout": 30000}
-        self.process.begins_to_wait()
+        self.process.mark_waiting()
         if (await self.waits.request("/nacos/v1/cs/configs/listener", "POST", form, headers))[2].strip():
             await self.read()
 
@@ -305,16 +305,16 @@ class NacosGrpc(Library):
             try:
                 await self.session()
             except FAILURES as error:
-                self.process.note(f"loses its connection: {error!r:.60}")
+                self.process.log_event(f"loses its connection: {error!r:.60}")
             self.attempts += 1
             await asyncio.sleep(min(0.1 * self.attempts, 5))
 
     async def session(self):
         reader, self.writer = await self.process.connect(self.process.fleet.grpc_port)
-        self.stream, self.answers, self.pushes = 1, asyncio.Queue(), asyncio.Queue()
+        self.stream, self.responses, self.pushes = 1, asyncio.Queue(), asyncio.Queue()
         receiving = self.process.spawn(self.receive(reader))
         try:
-            self.writer.write(h2.PREFACE + h2.call(1, "/BiRequestStream/requestBiStream"))
+            self.writer.write(h2.PREFACE + h2.headers_frame(1, "/BiRequestStream/requestBiStream"))
             self.send(1, "ConnectionSetupRequest", {"clientVersion": self.agent, "labels": {"module": "config"}})
             if self.md5 is None:
                 await self.read()
@@ -330,26 +330,26 @@ class NacosGrpc(Library):
         """Returns False if the client must connect again."""
         try:
             async with asyncio.timeout(5):
-                push = await self.next_of(self.pushes)
+                push = await self.next_message(self.pushes)
         except TimeoutError:
             await self.request("HealthCheckRequest", {})
             return True
         kind = re.search(rb"(ConfigChangeNotify|ClientDetection|ConnectReset)Request", push)[1].decode()
-        self.send(1, kind + "Response", {"resultCode": 200, "requestId": h2.json_of(push).get("requestId", "")})
+        self.send(1, kind + "Response", {"resultCode": 200, "requestId": h2.decode_json(push).get("requestId", "")})
         if kind == "ConfigChangeNotify":
             await self.listen()
         return kind != "ConnectReset"
 
     async def read(self):
-        answer = await self.request("ConfigQueryRequest", self.named)
-        self.md5 = answer["md5"]
-        self.process.take(value_in(answer["content"]))
+        response = await self.request("ConfigQueryRequest", self.named)
+        self.md5 = response["md5"]
+        self.process.take(parse_value(response["content"]))
 
     async def listen(self):
         while True:
             body = {"listen": True, "configListenContexts": [self.named | {"md5": self.md5}]}
             if not (await self.request("ConfigBatchListenRequest", body))["changedConfigs"]:
-                return self.process.begins_to_wait()
+                return self.process.mark_waiting()
             await self.read()
 
     def send(self, stream, kind, body, flags=0):
@@ -357,16 +357,16 @@ class NacosGrpc(Library):
 
     async def request(self, kind, body):
         self.stream += 2
-        self.writer.write(h2.call(self.stream, "/Request/request"))
+        self.writer.write(h2.headers_frame(self.stream, "/Request/request"))
         self.send(self.stream, kind, body, h2.END_STREAM)
         async with asyncio.timeout(12):  # four attempts of three seconds
-            answer = h2.json_of(await self.next_of(self.answers))
-        if answer["resultCode"] != 200:
-            raise ConnectionError(f"error {answer['errorCode']}")
-        return answer
+            response = h2.decode_json(await self.next_message(self.responses))
+        if response["resultCode"] != 200:
+            raise ConnectionError(f"error {response['errorCode']}")
+        return response
 
     @staticmethod
-    async def next_of(messages):
+    async def next_message(messages):
         if (message := await messages.get()) is None:
             raise ConnectionError("the connection has ended")
         return message
@@ -382,14 +382,14 @@ class NacosGrpc(Library):
                 if kind == h2.DATA:
                     data = parts.pop(stream, b"") + content
                     while len(data) >= (end := 5 + int.from_bytes(data[1:5], "big")):
-                        (self.pushes if stream == 1 else self.answers).put_nowait(data[:end])
+                        (self.pushes if stream == 1 else self.responses).put_nowait(data[:end])
                         data = data[end:]
                     if data:
                         parts[stream] = data
                 if stream == 1 and kind in (h2.DATA, h2.HEADERS) and flags & h2.END_STREAM:
                     raise EOFError
         except FAILURES:
-            self.answers.put_nowait(None)
+            self.responses.put_nowait(None)
             self.pushes.put_nowait(None)
 
 
@@ -404,33 +404,33 @@ class Consul(Library):
     async def query(self, path):
         """Returns the index and the value."""
         _, headers, body = await self.waits.request(path)
-        [encoded] = [entry["Value"] for entry in json.loads(body) if entry["Key"] == self.key]
-        return headers["x-consul-index"], value_in(base64.b64decode(encoded).decode())
+        [encoded] = [entry["Value"] for entry in json.loads(body) if entry["Key"] == self.config_address]
+        return headers["x-consul-index"], parse_value(base64.b64decode(encoded).decode())
 
     async def read(self, query=""):
-        self.index, value = await self.query(f"/v1/kv/{self.key}{query}")
+        self.index, value = await self.query(f"/v1/kv/{self.config_address}{query}")
         self.process.take(value)
 
     async def wait(self):
-        self.process.begins_to_wait()
+        self.process.mark_waiting()
         await self.read(f"?index={self.index}&wait=60000ms")
 
 
 class SpringConsul(Consul):
-    """Spring Cloud Consul watches a folder, with a second between its queries, and reads it again after a change."""
+    """Spring Cloud Consul watches a directory, with a second between its queries, and reads it again after a change."""
 
     agent = "Apache-HttpClient/4.5.14 (Java/17.0.12)"
 
     async def read(self):
-        self.folder = f"/v1/kv/{self.environment}/{self.application}/?recurse"
-        self.index, value = await self.query(self.folder)
+        self.prefix = f"/v1/kv/{self.environment}/{self.application}/?recurse"
+        self.index, value = await self.query(self.prefix)
         self.process.take(value)
 
     async def wait(self):
         await asyncio.sleep(1)
-        self.process.begins_to_wait()
-        if (await self.query(f"{self.folder}&wait=55s&index={self.index}"))[0] != self.index:
+        self.process.mark_waiting()
+        if (await self.query(f"{self.prefix}&wait=55s&index={self.index}"))[0] != self.index:
             await self.read()
 
 
-WAITING = [LongPoll, Reporter, EventStream, ApolloJava, Agollo, NacosHttp, NacosGrpc, Consul, SpringConsul]
+WATCHING_CLIENTS = [LongPoll, Reporter, EventStream, ApolloJava, Agollo, NacosHttp, NacosGrpc, Consul, SpringConsul]

@@ -10,12 +10,12 @@ import urllib.parse
 from harness import TESTS
 
 
-class StandIn:
-    """Answers GET and POST from a table {(method, path with its query): (status, body)}. `asked` contains the requests:
+class StubServer:
+    """Answers GET and POST from a table {(method, path with its query): (status, body)}. `requests` contains the requests:
     (method, path with its query, headers, body)."""
 
-    def __init__(self, answers, allowed=lambda headers: True):
-        self.answers, self.asked = answers, []
+    def __init__(self, responses, allowed=lambda headers: True):
+        self.responses, self.requests = responses, []
         stand_in = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -23,19 +23,19 @@ class StandIn:
 
             def do_GET(self):
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                stand_in.asked.append((self.command, self.path, self.headers, body))
-                status, answer = stand_in.answers.get((self.command, self.path), (404, b""))
+                stand_in.requests.append((self.command, self.path, self.headers, body))
+                status, response = stand_in.responses.get((self.command, self.path), (404, b""))
                 if status == 200 and not allowed(self.headers):
-                    status, answer = 403, b"Permission denied"
-                if callable(answer):
-                    status, answer = answer(self.headers, body)
-                if isinstance(answer, (dict, list)):
-                    answer = json.dumps(answer)
-                answer = answer.encode() if isinstance(answer, str) else answer
+                    status, response = 403, b"Permission denied"
+                if callable(response):
+                    status, response = response(self.headers, body)
+                if isinstance(response, (dict, list)):
+                    response = json.dumps(response)
+                response = response.encode() if isinstance(response, str) else response
                 self.send_response(status)
-                self.send_header("Content-Length", str(len(answer)))
+                self.send_header("Content-Length", str(len(response)))
                 self.end_headers()
-                self.wfile.write(answer)
+                self.wfile.write(response)
 
             do_POST = do_GET
 
@@ -55,7 +55,7 @@ class StandIn:
 
 
 def consul(pairs, prefix="", token=None):
-    """Consul 1.7.3, GET /v1/kv/PREFIX?recurse: a folder and an empty value have the value null."""
+    """Consul 1.7.3, GET /v1/kv/PREFIX?recurse: a directory and an empty value have the value null."""
     found = [
         {
             "LockIndex": 0,
@@ -69,7 +69,7 @@ def consul(pairs, prefix="", token=None):
         if key.startswith(prefix)
     ]
     path = f"/v1/kv/{urllib.parse.quote(prefix)}?recurse&consistent"
-    return StandIn(
+    return StubServer(
         {("GET", path): (200, found) if found else (404, b"")},
         lambda headers: token is None or headers["X-Consul-Token"] == token,
     )
@@ -77,14 +77,14 @@ def consul(pairs, prefix="", token=None):
 
 def spring(files, sources, label=None):
     """Spring Cloud Config Server 4.3.0 over a Git repository. `files`: {name: text}. `sources`: {(application, profile): [name]}.
-    With the search path {application}, a file in that folder hides one with the same name above it."""
-    answers = {
+    With the search path {application}, a file in that directory hides one with the same name above it."""
+    responses = {
         ("GET", f"/application/default/{name}?resolvePlaceholders=false&useDefaultLabel"): (200, text)
         for name, text in files.items()
         if "/" not in name
     }
     for (application, profile), names in sources.items():
-        answers["GET", f"/{application}/{profile}"] = (
+        responses["GET", f"/{application}/{profile}"] = (
             200,
             {
                 "name": application,
@@ -98,15 +98,15 @@ def spring(files, sources, label=None):
         for name in names:
             if name in files:
                 path = f"/{application}/default/{name.rpartition('/')[2]}?resolvePlaceholders=false&useDefaultLabel"
-                answers["GET", path] = 200, files.get(f"{application}/{name}", files[name])
-    return StandIn(answers)
+                responses["GET", path] = 200, files.get(f"{application}/{name}", files[name])
+    return StubServer(responses)
 
 
-def recorded(name, allowed=lambda headers: True):
+def replay_server(name, allowed=lambda headers: True):
     """The recorded responses of a real server to import --from, without times and users: tests/data/foreign/NAME.json."""
     path = TESTS / "data/foreign" / f"{name}.json"
-    answers = {}
+    responses = {}
     for request, (status, body) in json.loads(path.read_text()).items():
         body = base64.b64decode(body["base64"]) if isinstance(body, dict) and list(body) == ["base64"] else body
-        answers[tuple(request.split(" ", 1))] = status, body
-    return StandIn(answers, allowed)
+        responses[tuple(request.split(" ", 1))] = status, body
+    return StubServer(responses, allowed)

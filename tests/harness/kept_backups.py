@@ -9,7 +9,7 @@ from harness.client import log_in
 from harness.command import Command
 from harness.faulty_proxy import FaultyProxy
 from harness.node import Node
-from harness.object_stores import BUCKET, Azure, Google, Swift
+from harness.object_stores import BUCKET, FakeAzure, FakeGcs, Swift
 
 
 def content(number):
@@ -18,7 +18,7 @@ def content(number):
 
 @pytest.fixture(scope="module")
 def data(tmp_path_factory):
-    """The data folder of a stopped node. Its backup needs more than one part."""
+    """The data directory of a stopped node. Its backup needs more than one part."""
     node = Node(tmp_path_factory.mktemp("node")).start()
     admin = log_in(node)
     for number in range(14):
@@ -35,13 +35,13 @@ def stores(tmp_path_factory):
 
     def get(name):
         if name not in running:
-            folder = tmp_path_factory.mktemp("store")
+            directory = tmp_path_factory.mktemp("store")
             running[name] = {
-                "s3": lambda: Swift(folder),
-                "azure": Azure,
-                "azure with a signature": lambda: Azure(with_sas=True),
-                "gcs": lambda: Google(folder),
-                "gcs with a key": lambda: Swift(folder, type="gcs", region="auto"),
+                "s3": lambda: Swift(directory),
+                "azure": FakeAzure,
+                "azure with a signature": lambda: FakeAzure(with_sas=True),
+                "gcs": lambda: FakeGcs(directory),
+                "gcs with a key": lambda: Swift(directory, type="gcs", region="auto"),
             }[name]()
         return running[name]
 
@@ -50,14 +50,14 @@ def stores(tmp_path_factory):
         store.close()
 
 
-class Kept:
+class BackupStorage:
     """The part of a store for one test: a prefix, a proxy, and a command line with the settings for both."""
 
-    def __init__(self, store, proxy, prefix, home, data, **more):
+    def __init__(self, store, proxy, prefix, home, data, **kwargs):
         self.store, self.proxy, self.prefix = store, proxy, prefix
         self.settings = {
             f"backup_storage_{name}": value
-            for name, value in {"path": f"{BUCKET}/{prefix}", **store.settings(proxy.port), **more}.items()
+            for name, value in {"path": f"{BUCKET}/{prefix}", **store.settings(proxy.port), **kwargs}.items()
         }
         self.variables = {f"CONFIG_CENTER_{name.upper()}": value for name, value in self.settings.items()}
         self.data, self.cli = data, Command(home, DATA_DIR=str(data), **self.variables)
@@ -76,14 +76,14 @@ class Kept:
 
 
 @pytest.fixture
-def keep(stores, tmp_path, data):
-    """keep("s3", **storage_settings) → Kept."""
+def make_storage(stores, tmp_path, data):
+    """make_storage("s3", **storage_settings) → BackupStorage."""
     proxies = []
 
-    def make(name, **more):
+    def make(name, **kwargs):
         store = stores(name)
         proxies.append(FaultyProxy(store.port))
-        return Kept(store, proxies[-1], tmp_path.name, tmp_path / "home", data, **more)
+        return BackupStorage(store, proxies[-1], tmp_path.name, tmp_path / "home", data, **kwargs)
 
     yield make
     for proxy in proxies:

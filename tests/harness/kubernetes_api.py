@@ -29,18 +29,18 @@ def merge_patch(target, patch):
     return merged
 
 
-class KubernetesApi:
+class FakeKubernetesApi:
     """Objects have names like "secrets/a". `variables` make a program believe that it is in a pod."""
 
-    def __init__(self, folder, authority):
+    def __init__(self, directory, authority):
         self.objects = {}
         self.requests = []  # (verb, name of the object)
         self.forbidden = set()  # the same; a kind such as "pods" stands for all its objects
         self.before_write = lambda: None
-        self._lock, self._versions, self._folder = threading.RLock(), itertools.count(1), folder
-        folder.mkdir()
-        (folder / "namespace").write_text(NAMESPACE)
-        (folder / "ca.crt").write_bytes(authority.certificate.read_bytes())
+        self._lock, self._versions, self._directory = threading.RLock(), itertools.count(1), directory
+        directory.mkdir()
+        (directory / "namespace").write_text(NAMESPACE)
+        (directory / "ca.crt").write_bytes(authority.certificate.read_bytes())
         self.renew_token()
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*authority.issue("kubernetes"))
@@ -52,7 +52,7 @@ class KubernetesApi:
         self.variables = {
             "KUBERNETES_SERVICE_HOST": "127.0.0.1",
             "KUBERNETES_SERVICE_PORT": str(self._server.server_address[1]),
-            "CONFIG_CENTER_SERVICE_ACCOUNT_FOLDER": str(folder),
+            "CONFIG_CENTER_SERVICE_ACCOUNT_FOLDER": str(directory),
         }
 
     def close(self):
@@ -64,8 +64,8 @@ class KubernetesApi:
         """The old token is refused from now on."""
         claims = json.dumps({"sub": ACCOUNT, "jti": next(self._versions)}).encode()
         self._token = f"e30.{base64.urlsafe_b64encode(claims).decode().rstrip('=')}.c2ln"
-        (self._folder / "next").write_text(self._token)
-        (self._folder / "next").replace(self._folder / "token")
+        (self._directory / "next").write_text(self._token)
+        (self._directory / "next").replace(self._directory / "token")
 
     def change(self, name, patch):
         """Creates or edits an object."""
@@ -107,7 +107,7 @@ class KubernetesApi:
                 return 403, {"message": f'User "{ACCOUNT}" cannot {verb} resource "{kind}"'}
             if verb == "list":
                 self.requests.append((verb, name))
-                return 200, {"items": [copy.deepcopy(self.objects[each]) for each in self.names(f"{kind}/")]}
+                return 200, {"items": [copy.deepcopy(self.objects[item]) for item in self.names(f"{kind}/")]}
             if verb != "get":
                 self.before_write()
             status = self._status(verb, self.objects.get(name), body)
@@ -135,8 +135,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     def respond(self):
         body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
         verb = {"GET": "get", "POST": "create", "PATCH": "patch", "DELETE": "delete"}[self.command]
-        status, answer = self.server.api.respond(verb, self.path, self.headers["Authorization"], body)
-        content = json.dumps(answer).encode()
+        status, response = self.server.api.respond(verb, self.path, self.headers["Authorization"], body)
+        content = json.dumps(response).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()

@@ -14,7 +14,7 @@ import pytest
 LOOPBACK_UP = "import fcntl, socket, struct; fcntl.ioctl(socket.socket(), 0x8914, struct.pack('16sh', b'lo', 1))"
 
 
-def installed(*names):
+def require_program(*names):
     """The path of the first of these programs that is installed. The test fails without one."""
     for name in names:
         if found := shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin:/sbin"):
@@ -45,28 +45,28 @@ def _has_ipv6():
 needs_ipv6 = pytest.mark.needs("the address ::1", _has_ipv6)
 
 
-def in_own_network(*command):
+def with_private_network(*command):
     """Runs the command in a separate network, in which every port is free. For tests with `needs_namespaces`."""
     assert _unshare_network(), "the test lacks the marker needs_namespaces"
     return [*_unshare_network(), "sh", "-c", f'/usr/bin/python3 -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
 
 
 @contextlib.contextmanager
-def mounted_disk(folder, size):
-    """Mounts a file system in memory at a new folder. For tests with the marker `root`."""
-    folder.mkdir(parents=True)
-    subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], check=True)
+def mounted_disk(directory, size):
+    """Mounts a file system in memory at a new directory. For tests with the marker `root`."""
+    directory.mkdir(parents=True)
+    subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(directory)], check=True)
     try:
-        yield folder
+        yield directory
     finally:
-        subprocess.run(["umount", "-l", str(folder)], check=True)
+        subprocess.run(["umount", "-l", str(directory)], check=True)
 
 
-def fill(folder, leave=0):
+def fill_disk(directory, leave=0):
     """Fills the disk except for `leave` bytes, and returns the file. A second call takes what has become free."""
-    filler = folder / "filler"
+    filler = directory / "filler"
     with open(filler, "ab", buffering=0) as file:
-        while (free := os.statvfs(folder).f_bavail * os.statvfs(folder).f_frsize) > leave + 4096:
+        while (free := os.statvfs(directory).f_bavail * os.statvfs(directory).f_frsize) > leave + 4096:
             try:
                 os.posix_fallocate(file.fileno(), file.seek(0, os.SEEK_END), free - leave)
             except OSError as error:  # the node writes too, so the free space is read again

@@ -2,14 +2,14 @@
 
 import json
 
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 
 def day(number):
     return f"2025-01-{number:02}T00:00:00.000Z"
 
 
-def history_of(*contents, author="zhang", **members):
+def make_history(*contents, author="zhang", **members):
     """A file with its entry in the manifest. Release N is of day N, and the last one is the current one."""
     *earlier, current = (
         {"author": author, "time": day(number), "comment": f"change {number}", "content": content}
@@ -23,8 +23,8 @@ REMOVED = None, {"format": "yaml", "removed": True}
 
 def migrate(client, configs, source="nacos:one", expect=200, **query):
     environment = next(iter(configs)).partition("/")[0]
-    named = {key.partition("/")[2]: each for key, each in configs.items()}
+    named = {key.partition("/")[2]: value for key, value in configs.items()}
     files = {name: content.encode() for name, (content, _) in named.items() if content is not None}
-    files[".config-center.json"] = json.dumps({"configs": {name: each[1] for name, each in named.items()}}).encode()
+    files[".config-center.json"] = json.dumps({"configs": {name: value[1] for name, value in named.items()}}).encode()
     query |= {"migration": "true", "source": source}
-    return client.post(f"/v1/import/{environment}", zipped(files), query=query, expect=expect).json()
+    return client.post(f"/v1/import/{environment}", make_zip(files), query=query, expect=expect).json()

@@ -24,10 +24,10 @@ def frame(kind, flags, stream, content=b""):
     return struct.pack(">IBBI", len(content), kind, flags, stream)[1:] + content
 
 
-def call(stream, path, more_headers=()):
+def headers_frame(stream, path, extra_headers=()):
     """The frame that opens a stream."""
     headers = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "node"}
-    headers |= {"content-type": "application/grpc", "te": "trailers", **dict(more_headers)}
+    headers |= {"content-type": "application/grpc", "te": "trailers", **dict(extra_headers)}
     block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in headers.items())
     return frame(HEADERS, END_HEADERS, stream, block.encode())
 
@@ -41,7 +41,7 @@ def payload(kind, body, headers, address=""):
     return struct.pack(">BI", 0, len(message)) + message
 
 
-def json_of(message):
+def decode_json(message):
     return json.loads(message[message.index(b'{"') :])
 
 
@@ -72,14 +72,14 @@ class NacosGrpc:
             if stream == self.stream and kind == DATA:
                 message += content
             if stream == self.stream and kind in (DATA, HEADERS) and flags & END_STREAM:
-                return json_of(message) if message else None
+                return decode_json(message) if message else None
 
     def push(self):
         """Waits for the next message on the stream of the server, and returns its JSON."""
         while len(self.pushed) < (end := 5 + int.from_bytes(self.pushed[1:5], "big")):
             self._receive()
         message, self.pushed = self.pushed[:end], self.pushed[end:]
-        return json_of(message)
+        return decode_json(message)
 
     def _receive(self):
         if len(header := self.received.read(9)) < 9:
@@ -98,7 +98,7 @@ class NacosGrpc:
 
     def _call(self, path, kind, body, flags):
         self.stream += 2
-        self.socket.sendall(call(self.stream, path, self.proxy_headers))
+        self.socket.sendall(headers_frame(self.stream, path, self.proxy_headers))
         self._send(DATA, flags, self.stream, payload(kind, body, self.headers, self.address))
 
     def _send(self, kind, flags, stream, content):

@@ -1,4 +1,4 @@
-"""A real node: a separate process on free ports, with its own data folder."""
+"""A real node: a separate process on free ports, with its own data directory."""
 
 import http.client
 import json
@@ -13,14 +13,16 @@ from harness.ports import Ports
 BINARY = os.path.abspath(os.environ.get("CONFIG_CENTER_BINARY") or ROOT / "build/release/config-center")
 SANITIZER = os.environ.get("CONFIG_CENTER_SANITIZER", "")  # "", "address" or "thread"
 TIMEOUT_FACTOR = 5  # factor of waits that only end a test that hangs: a busy machine is as slow as a sanitizer
-SLOWNESS = (
+TIME_SCALE = (
     5 if SANITIZER else 1
 )  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
-DIES_WITH_THE_TEST = ["setpriv", "--pdeathsig", "KILL", "--"]  # with the thread that starts it, to be exact
+KILL_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL", "--"]  # with the thread that starts it, to be exact
 ADMIN_PASSWORD = "correct horse battery staple"
-NOT_DUE = f"TZ=UTC 0 {(time.gmtime().tm_hour + 12) % 24} * * *"  # a daily schedule that is not due while a test runs
+IDLE_SCHEDULE = (
+    f"TZ=UTC 0 {(time.gmtime().tm_hour + 12) % 24} * * *"  # a daily schedule that is not due while a test runs
+)
 
-REPORTS = (
+CRASH_MARKERS = (
     "ERROR: AddressSanitizer",
     "ERROR: LeakSanitizer",
     "WARNING: ThreadSanitizer",
@@ -30,7 +32,7 @@ REPORTS = (
 )
 
 
-class StartFailed(Exception):
+class StartError(Exception):
     def __init__(self, status, output):
         super().__init__(f"config-center serve ended with status {status}:\n{output}")
         self.status, self.output = status, output
@@ -44,25 +46,25 @@ def free_port():
     return _ports.take()
 
 
-def environment(home, **more):
+def environment(home, **kwargs):
     """A minimal environment for a process, without variables of the test."""
-    kept = {
+    retained = {
         name: value
         for name, value in os.environ.items()
         if name in ("PATH", "LANG", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LSAN_OPTIONS")
     }
-    kept.setdefault("UBSAN_OPTIONS", "print_stacktrace=1")
+    retained.setdefault("UBSAN_OPTIONS", "print_stacktrace=1")
     # At idle priority a backup would hardly get on beside other tests.
-    return {**kept, "LANG": "C.UTF-8", "HOME": str(home), "CONFIG_CENTER_BACKUP_PRIORITY": "normal", **more}
+    return {**retained, "LANG": "C.UTF-8", "HOME": str(home), "CONFIG_CENTER_BACKUP_PRIORITY": "normal", **kwargs}
 
 
-def wait_until(true, what, seconds=30):
+def wait_until(predicate, description, seconds=30):
     """Waits for a condition that must become true. It only fails if the program hangs."""
-    began = time.monotonic()
-    while not (result := true()):
-        waited = time.monotonic() - began
+    started_at = time.monotonic()
+    while not (result := predicate()):
+        waited = time.monotonic() - started_at
         if waited > seconds * TIMEOUT_FACTOR:
-            raise AssertionError(f"{what}: not within {seconds * TIMEOUT_FACTOR} s")
+            raise AssertionError(f"{description}: not within {seconds * TIMEOUT_FACTOR} s")
         time.sleep(min(0.01 + waited / 10, 0.1))  # many conditions start a process or ask all nodes
     return result
 
@@ -71,25 +73,25 @@ class Node:
     """Settings are given by name, as keyword arguments: server_port=0, security_login_failures=3."""
 
     running = []  # all of them, so that a failing test can show their logs
-    usual = {
+    default_settings = {
         "server_port": 0,
         "monitoring_prometheus_port": 0,
         "server_min_free_disk": "1MiB",
-        "backup_schedule_cron": NOT_DUE,
-        "maintenance_schedule_cron": NOT_DUE,
+        "backup_schedule_cron": IDLE_SCHEDULE,
+        "maintenance_schedule_cron": IDLE_SCHEDULE,
         "protocols_nacos": "false",
     }  # which listens on another port, 1000 higher; tests of it turn it on
     if SANITIZER:
-        usual["server_timeout"] = f"{30 * SLOWNESS}s"
+        default_settings["server_timeout"] = f"{30 * TIME_SCALE}s"
 
-    def __init__(self, folder, flags=(), variables=None, admin_password=ADMIN_PASSWORD, **settings):
-        self.folder = folder
-        self.data = folder / "data"
-        self.log_file = folder / "log"
-        self.output_file = folder / "output"
+    def __init__(self, directory, flags=(), variables=None, admin_password=ADMIN_PASSWORD, **settings):
+        self.directory = directory
+        self.data = directory / "data"
+        self.log_file = directory / "log"
+        self.output_file = directory / "output"
         self.program = None  # for the next start, in place of BINARY
         self.flags = list(flags)
-        self.settings = {**self.usual, **settings}
+        self.settings = {**self.default_settings, **settings}
         self.variables = {"DATA_DIR": str(self.data), **(variables or {})}
         if admin_password:
             self.variables["CONFIG_CENTER_ADMIN_PASSWORD"] = admin_password
@@ -97,7 +99,7 @@ class Node:
         self.host = "127.0.0.1"  # where it is reached
         self.port = self.metrics_port = None
         self.starts = 0
-        folder.mkdir(parents=True, exist_ok=True)
+        directory.mkdir(parents=True, exist_ok=True)
 
     # --- start and stop ---
 
@@ -105,15 +107,15 @@ class Node:
         assert self.process is None, "it runs already"
         variables = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in self.settings.items()}
         self.starts += 1
-        self._log_begin = self.log_file.stat().st_size if self.log_file.exists() else 0
+        self._log_offset = self.log_file.stat().st_size if self.log_file.exists() else 0
         with open(self.log_file, "ab") as log, open(self.output_file, "ab") as output:
             self.process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *wrapper, self.program or BINARY, "serve", *self.flags],
+                [*KILL_WITH_PARENT, *wrapper, self.program or BINARY, "serve", *self.flags],
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=log,
-                cwd=self.folder,
-                env=environment(self.folder, **variables, **self.variables),
+                cwd=self.directory,
+                env=environment(self.directory, **variables, **self.variables),
                 pass_fds=pass_fds,
             )
         Node.running.append(self)
@@ -122,15 +124,15 @@ class Node:
         return self
 
     def wait_ready(self):
-        serving = wait_until(lambda: self._serving() or self._gone(), "the node serves", 60)
+        serving = wait_until(lambda: self._find_serving_record() or self._poll_exit(), "the node serves", 60)
         if serving == "gone":
             status = self._reap()
-            raise StartFailed(status, self.log()[-4000:])
+            raise StartError(status, self.log()[-4000:])
         self.port = int(serving["address"].rsplit(":", 1)[1])
         self.metrics_port = serving["metrics_port"]
         wait_until(lambda: self.probe("/readyz") == 200, "/readyz answers 200")
 
-    def _serving(self):
+    def _find_serving_record(self):
         explicit = int(self.settings["server_port"])
         for record in self.records(since_start=True):
             if record.get("message") == "serving":
@@ -141,7 +143,7 @@ class Node:
                 return {"address": f":{explicit}", "metrics_port": int(self.settings["monitoring_prometheus_port"])}
         return None
 
-    def _gone(self):
+    def _poll_exit(self):
         return "gone" if self.process.poll() is not None else None
 
     def probe(self, path, timeout=10):
@@ -164,7 +166,7 @@ class Node:
     def stop(self, seconds=30):
         """SIGTERM. The node must exit with status 0."""
         self.signal(signal.SIGTERM)
-        status = self.wait_end(seconds)
+        status = self.wait_for_exit(seconds)
         assert status == 0, f"stopped with status {status}:\n{self.log()[-4000:]}"
 
     def kill(self):
@@ -176,7 +178,7 @@ class Node:
     def check_running(self):
         if self.process is not None and (status := self.process.poll()) is not None:
             raise AssertionError(
-                f"the node in {self.folder} has ended by itself with status {status}:\n{self.log()[-6000:]}"
+                f"the node in {self.directory} has ended by itself with status {status}:\n{self.log()[-6000:]}"
             )
 
     def restart(self, **settings):
@@ -187,7 +189,7 @@ class Node:
     def signal(self, number):
         self.process.send_signal(number)
 
-    def wait_end(self, seconds=30):
+    def wait_for_exit(self, seconds=30):
         try:
             self.process.wait(seconds * TIMEOUT_FACTOR)
         except subprocess.TimeoutExpired:
@@ -213,7 +215,7 @@ class Node:
 
     def check_log(self):
         text = self.log()
-        for report in REPORTS:
+        for report in CRASH_MARKERS:
             assert report not in text, f"the node's log says:\n{text[text.find(report) :][:6000]}"
 
     # --- status ---
@@ -232,19 +234,19 @@ class Node:
     def records(self, since_start=False):
         """The log's lines, parsed."""
         with open(self.log_file, "rb") as file:
-            file.seek(self._log_begin if since_start else 0)
+            file.seek(self._log_offset if since_start else 0)
             lines = file.read().decode(errors="replace").splitlines()
         return [json.loads(line) for line in lines if line.startswith("{") and line.endswith("}")]
 
     # --- process information ---
 
-    def resident(self):
+    def resident_bytes(self):
         """Resident anonymous memory, in bytes. The pages of files are left out: the kernel decides how many it maps."""
         with open(f"/proc/{self.process.pid}/status") as status:
             [kib] = [line.split()[1] for line in status if line.startswith("RssAnon:")]
         return int(kib) << 10
 
-    def descriptors(self):
+    def descriptor_count(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
     def metrics_page(self):

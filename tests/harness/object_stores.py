@@ -22,7 +22,7 @@ from azure.storage.blob._shared.authentication import SharedKeyCredentialPolicy
 from botocore.config import Config
 
 from harness.faulty_proxy import Handler
-from harness.node import DIES_WITH_THE_TEST
+from harness.node import KILL_WITH_PARENT
 from harness.ports import Ports
 
 BUCKET = "backups"
@@ -33,15 +33,15 @@ class Swift:
 
     USER, KEY = "test:tester", "testing"
 
-    def __init__(self, folder, type="s3", region="us-east-1"):
+    def __init__(self, directory, type="s3", region="us-east-1"):
         self.type, self.region, self._ports = type, region, Ports()
         self.port = self._ports.take()
         self._process = subprocess.Popen(
             [
-                *DIES_WITH_THE_TEST,
+                *KILL_WITH_PARENT,
                 "/usr/bin/python3",
                 pathlib.Path(__file__).with_name("swift_server.py"),
-                folder,
+                directory,
                 str(self.port),
                 region,
             ],
@@ -87,17 +87,17 @@ class Swift:
         self._ports.close()
 
 
-class InMemory:
+class InMemoryStore:
     """Objects by name, in this process; subclasses answer(handler, body)."""
 
     def __init__(self):
         self.objects, store = {}, self
 
-        class Asked(Handler):
-            def handle_one(self, body):
-                store.answer(self, body)
+        class RequestHandler(Handler):
+            def handle_request(self, body):
+                store.handle(self, body)
 
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Asked)
+        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), RequestHandler)
         self._server.daemon_threads = True
         self.port = self._server.server_port
         threading.Thread(target=self._server.serve_forever, daemon=True).start()
@@ -115,12 +115,12 @@ class InMemory:
         self._server.shutdown()
         self._server.server_close()
 
-    def give(self, handler, name, wanted):
+    def send_object(self, handler, name, expected):
         """The object, or the range of it that is wanted."""
         content = self.objects.get(name)
         if content is None:
             return handler.reply(404, {}, b"<Error><Code>NotFound</Code><Message>there is none</Message></Error>")
-        found = re.fullmatch(r"bytes=(\d+)-(\d+)", wanted or "")
+        found = re.fullmatch(r"bytes=(\d+)-(\d+)", expected or "")
         if not found:
             return handler.reply(200, {"Content-Length": str(len(content))}, content)
         first, last = map(int, found.groups())
@@ -133,7 +133,7 @@ class InMemory:
         )
 
 
-class Azure(InMemory):
+class FakeAzure(InMemoryStore):
     """As much of the Blob Storage as is needed, at /ACCOUNT, with a shared key, a shared access signature or a token."""
 
     ACCOUNT, SAS = "account", "sv=2021-06-08&sig=c2lnbmVk%2Fby%2Btests"
@@ -168,7 +168,7 @@ class Azure(InMemory):
         SharedKeyCredentialPolicy(self.ACCOUNT, self.KEY).on_request(PipelineRequest(request, PipelineContext(None)))
         return request.headers["Authorization"] == handler.headers["Authorization"]
 
-    def answer(self, handler, body):
+    def handle(self, handler, body):
         parts = urllib.parse.urlsplit(handler.path)
         query = dict(urllib.parse.parse_qsl(parts.query, keep_blank_values=True))
         if not self._is_known(handler, query):
@@ -183,7 +183,7 @@ class Azure(InMemory):
             return self._put(handler, name, query, body)
         if handler.command == "DELETE":
             return handler.reply(202 if self.objects.pop(name, None) is not None else 404)
-        return self.give(handler, name, handler.headers.get("x-ms-range"))
+        return self.send_object(handler, name, handler.headers.get("x-ms-range"))
 
     def _list(self, handler, query):
         """Two at a time."""
@@ -192,35 +192,35 @@ class Azure(InMemory):
             f"<Blob><Name>{escape(name)}</Name><Properties><Content-Length>{len(self.objects[name])}</Content-Length></Properties></Blob>"
             for name in names[:2]
         )
-        more = names[1] if len(names) > 2 else ""
+        extra = names[1] if len(names) > 2 else ""
         handler.reply(
             200,
             {},
-            f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{more}</NextMarker></EnumerationResults>".encode(),
+            f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{extra}</NextMarker></EnumerationResults>".encode(),
         )
 
     def _put(self, handler, name, query, body):
-        sum_of = base64.b64encode(hashlib.md5(body).digest()).decode()
-        if handler.headers["Content-MD5"] != sum_of:
+        checksum = base64.b64encode(hashlib.md5(body).digest()).decode()
+        if handler.headers["Content-MD5"] != checksum:
             return handler.reply(
                 400, {}, b"<Error><Code>Md5Mismatch</Code><Message>it arrived otherwise</Message></Error>"
             )
         if query.get("comp") == "block":
             self.blocks[name, query["blockid"]] = body
         elif query.get("comp") == "blocklist":
-            self.objects[name] = b"".join(self.blocks[name, each.text] for each in ElementTree.fromstring(body))
+            self.objects[name] = b"".join(self.blocks[name, element.text] for element in ElementTree.fromstring(body))
         else:
             assert handler.headers["x-ms-blob-type"] == "BlockBlob"
             self.objects[name] = body
-        return handler.reply(201, {"Content-MD5": sum_of})
+        return handler.reply(201, {"Content-MD5": checksum})
 
 
-class Google(InMemory):
+class FakeGcs(InMemoryStore):
     """The required part of Google Cloud Storage, with its token server. `valid` contains the accepted tokens."""
 
     EMAIL = "backups@project.iam.example"
 
-    def __init__(self, folder):
+    def __init__(self, directory):
         subprocess.run(
             [
                 "openssl",
@@ -234,15 +234,15 @@ class Google(InMemory):
                 "-days",
                 "2",
                 "-keyout",
-                folder / "key.pem",
+                directory / "key.pem",
                 "-out",
-                folder / "certificate.pem",
+                directory / "certificate.pem",
             ],
             check=True,
             capture_output=True,
         )
-        self._key, self._certificate = ((folder / name).read_text() for name in ("key.pem", "certificate.pem"))
-        self.valid, self.given, self._uploads = {}, 0, {}
+        self._key, self._certificate = ((directory / name).read_text() for name in ("key.pem", "certificate.pem"))
+        self.valid, self.issued_tokens, self._uploads = {}, 0, {}
         super().__init__()
 
     def settings(self, port):
@@ -255,13 +255,13 @@ class Google(InMemory):
         }
         return {"type": "gcs", "endpoint": f"http://127.0.0.1:{port}", "credentials": json.dumps(account)}
 
-    def answer(self, handler, body):
+    def handle(self, handler, body):
         parts = urllib.parse.urlsplit(handler.path)
         query = dict(urllib.parse.parse_qsl(parts.query))
         if parts.path == "/token":
             return self._token(handler, body)
         if "upload_id" in query:
-            return self._go_on(handler, query["upload_id"], body)
+            return self._resume_upload(handler, query["upload_id"], body)
         if self.valid.get(handler.headers.get("Authorization", "").removeprefix("Bearer "), 0) < time.time():
             return self._reply(handler, 401, {"error": {"message": "the token is unknown or has expired"}})
         objects = f"/b/{BUCKET}/o"
@@ -270,45 +270,47 @@ class Google(InMemory):
                 upload = str(len(self._uploads))
                 self._uploads[upload] = [query["name"], b""]
                 return handler.reply(200, {"Location": f"http://{handler.headers['Host']}/session?upload_id={upload}"})
-            return self._made(handler, query["name"], body)
+            return self._finish_upload(handler, query["name"], body)
         if parts.path == "/storage/v1" + objects:
             return self._list(handler, query)
         name = urllib.parse.unquote(parts.path[len("/storage/v1" + objects) + 1 :])
         if handler.command == "DELETE":
             return handler.reply(204 if self.objects.pop(name, None) is not None else 404)
-        return self.give(handler, name, handler.headers.get("Range"))
+        return self.send_object(handler, name, handler.headers.get("Range"))
 
-    def _reply(self, handler, status, what):
-        handler.reply(status, {"Content-Type": "application/json"}, json.dumps(what).encode())
+    def _reply(self, handler, status, body):
+        handler.reply(status, {"Content-Type": "application/json"}, json.dumps(body).encode())
 
     def _token(self, handler, body):
-        asked = dict(urllib.parse.parse_qsl(body.decode()))
+        requested = dict(urllib.parse.parse_qsl(body.decode()))
         try:
             claim = google.auth.jwt.decode(
-                asked["assertion"], certs={"one": self._certificate}, audience=f"http://127.0.0.1:{self.port}/token"
+                requested["assertion"], certs={"one": self._certificate}, audience=f"http://127.0.0.1:{self.port}/token"
             )
-        except ValueError as wrong:
-            return self._reply(handler, 400, {"error": "invalid_grant", "error_description": str(wrong)})
+        except ValueError as invalid:
+            return self._reply(handler, 400, {"error": "invalid_grant", "error_description": str(invalid)})
         assert (
-            claim["iss"] == self.EMAIL and "devstorage" in claim["scope"] and asked["grant_type"].endswith("jwt-bearer")
+            claim["iss"] == self.EMAIL
+            and "devstorage" in claim["scope"]
+            and requested["grant_type"].endswith("jwt-bearer")
         )
-        self.given += 1
-        self.valid[f"token-{self.given}"] = time.time() + 3600
+        self.issued_tokens += 1
+        self.valid[f"token-{self.issued_tokens}"] = time.time() + 3600
         return self._reply(
-            handler, 200, {"access_token": f"token-{self.given}", "expires_in": 3600, "token_type": "Bearer"}
+            handler, 200, {"access_token": f"token-{self.issued_tokens}", "expires_in": 3600, "token_type": "Bearer"}
         )
 
-    def _go_on(self, handler, upload, body):
+    def _resume_upload(self, handler, upload, body):
         name, has = self._uploads[upload]
         first, last, size = re.fullmatch(r"bytes (?:(\d+)-(\d+)|\*)/(\d+)", handler.headers["Content-Range"]).groups()
         if body:
             assert int(last) - int(first) + 1 == len(body) and int(first) <= len(has)
             has = self._uploads[upload][1] = has[: int(first)] + body
         if len(has) == int(size):
-            return self._made(handler, name, has)
+            return self._finish_upload(handler, name, has)
         return handler.reply(308, {"Range": f"bytes=0-{len(has) - 1}"} if has else {})
 
-    def _made(self, handler, name, content):
+    def _finish_upload(self, handler, name, content):
         self.objects[name] = content
         self._reply(
             handler,
@@ -325,5 +327,5 @@ class Google(InMemory):
         names = [
             name for name in self.names() if name.startswith(query["prefix"]) and name > query.get("pageToken", "")
         ]
-        answer = {"items": [{"name": name, "size": str(len(self.objects[name]))} for name in names[:2]]}
-        self._reply(handler, 200, {**answer, **({"nextPageToken": names[1]} if len(names) > 2 else {})})
+        response = {"items": [{"name": name, "size": str(len(self.objects[name]))} for name in names[:2]]}
+        self._reply(handler, 200, {**response, **({"nextPageToken": names[1]} if len(names) > 2 else {})})

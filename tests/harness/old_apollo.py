@@ -1,7 +1,7 @@
 """Stand-ins for Apollo 2.5.2 on MySQL, with its default settings. Reads of clients, lists and exports are as the real
 server answered; histories, branches and the portal follow the sources of its controllers.
 
-A place is "APPLICATION/CLUSTER/NAMESPACE". Keys are dicts, in their order; a text is {"content": TEXT}."""
+A location is "APPLICATION/CLUSTER/NAMESPACE". Keys are dicts, in their order; a text is {"content": TEXT}."""
 
 import base64
 import dataclasses
@@ -13,29 +13,29 @@ import json
 import time
 import zipfile
 
-from harness.old_server import NOT_FOUND, OldServer
+from harness.old_server import NOT_FOUND, FakeServer
 
 BRANCH = "20250101120000-5c0e7f3b2a190d84"  # Apollo keeps a gray release as a cluster with such a name
 
 
-def format_of(name):
+def namespace_format(name):
     ending = name.rpartition(".")[2]
     return ending if ending in ("yml", "yaml", "json", "xml", "txt") else "properties"
 
 
-def signed(application, secret, target, timestamp=None):
+def signature_headers(application, secret, target, timestamp=None):
     """The headers of a client with an access key."""
     timestamp = timestamp or str(int(time.time() * 1000))
     digest = hmac.new(secret.encode(), f"{timestamp}\n{target}".encode(), hashlib.sha1).digest()
     return {"Authorization": f"Apollo {application}:{base64.b64encode(digest).decode()}", "Timestamp": timestamp}
 
 
-def escaped(text):
+def escape_property(text):
     """For a file of properties."""
-    return text.translate({ord(each): "\\" + each for each in "\\=:#!"} | {ord("\n"): "\\n"})
+    return text.translate({ord(item): "\\" + item for item in "\\=:#!"} | {ord("\n"): "\\n"})
 
 
-def page_of(items, query):
+def paginate(items, query):
     page, size = int(query.get("page", 0)), int(query.get("size", 20))
     return items[page * size : (page + 1) * size]
 
@@ -43,21 +43,21 @@ def page_of(items, query):
 @dataclasses.dataclass
 class Namespace:
     items: dict = dataclasses.field(default_factory=dict)
-    releases: list = dataclasses.field(default_factory=list)  # the newest first
+    releases: list = dataclasses.field(default_factory=list)  # the latest first
     rules: list | None = None  # of its branch; None: it has none
     gray_keys: dict | None = None  # None: the branch was never released
     instances: set = dataclasses.field(default_factory=set)  # {(appId, cluster, data center, address)}, as spelled
 
     def latest(self):
-        return next((each for each in self.releases if not each["isAbandoned"]), None)
+        return next((release for release in self.releases if not release["isAbandoned"]), None)
 
     def keys(self):
         return self.latest() and json.loads(self.latest()["configurations"])
 
-    def keys_of_branch(self):
+    def branch_keys(self):
         return None if self.gray_keys is None else (self.keys() or {}) | self.gray_keys
 
-    def keys_for(self, application, query):
+    def resolve_keys(self, application, query):
         matches = any(
             rule["clientAppId"].lower() == application.lower()
             and (
@@ -66,7 +66,7 @@ class Namespace:
             )
             for rule in self.rules or []
         )
-        return self.keys_of_branch() if matches and self.gray_keys is not None else self.keys()
+        return self.branch_keys() if matches and self.gray_keys is not None else self.keys()
 
     def listed_items(self):
         return [
@@ -75,20 +75,20 @@ class Namespace:
         ]
 
 
-class OldApollo(OldServer):
+class FakeApollo(FakeServer):
     """The config service and the admin service of one environment, on one port.
 
-    `released`: {place: keys, or None if it was never released}. `public`: {namespace: its owner}."""
+    `released`: {location: keys, or None if it was never released}. `public`: {namespace: its owner}."""
 
     def __init__(self, released=(), public=(), secrets=()):
         super().__init__()
         self.public, self.applications, self.access_keys = dict(public), {}, {}
         self.namespaces = {}  # {application: {(cluster, name): Namespace}}
         self.numbers = itertools.count(1)
-        for place, keys in dict(released).items():
-            self.namespace(place)
+        for location, keys in dict(released).items():
+            self.namespace(location)
             if keys is not None:
-                self.release(place, keys)
+                self.release(location, keys)
         for application, secret in dict(secrets).items():
             self.add_access_key(application, secret)
 
@@ -99,128 +99,128 @@ class OldApollo(OldServer):
         self.applications[application] = described | {"orgId": department[0], "orgName": department[1]}
         self.namespaces.setdefault(application, {("default", "application"): Namespace()})
 
-    def add_access_key(self, application, secret, enabled=True, only_observes=False):
-        key = {"id": next(self.numbers), "secret": secret, "appId": application, "mode": int(only_observes)}
+    def add_access_key(self, application, secret, enabled=True, observe_only=False):
+        key = {"id": next(self.numbers), "secret": secret, "appId": application, "mode": int(observe_only)}
         self.access_keys.setdefault(application, []).append(key | {"enabled": enabled})
 
-    def namespace(self, place):
+    def namespace(self, location):
         """Creates it. Each cluster has all namespaces that its application defines; a linked one only where linked."""
-        application, cluster, name = place.split("/")
+        application, cluster, name = location.split("/")
         if application not in self.applications:
             self.add_application(application)
         own = self.namespaces[application]
         if (cluster, name) not in own:
             own[cluster, name] = Namespace()
-            for each in itertools.product(self.clusters_of(application), self.defined_by(application)):
-                own.setdefault(each, Namespace())
+            for item in itertools.product(self.list_clusters(application), self.owned_namespaces(application)):
+                own.setdefault(item, Namespace())
         return own[cluster, name]
 
-    def edit(self, place, keys):
-        self.namespace(place).items = dict(keys)
+    def edit(self, location, keys):
+        self.namespace(location).items = dict(keys)
 
-    def release(self, place, keys, by="apollo", title="release", comment=""):
-        self.edit(place, keys)
+    def release(self, location, keys, by="apollo", title="release", comment=""):
+        self.edit(location, keys)
         number = next(self.numbers)
         release = {"id": number, "releaseKey": str(number), "name": title, "comment": comment, "isAbandoned": False}
         release |= self.stamp("Created", by, number) | self.stamp("LastModified", by, number)
-        self.namespace(place).releases.insert(0, release | {"configurations": json.dumps(keys)})
+        self.namespace(location).releases.insert(0, release | {"configurations": json.dumps(keys)})
 
-    def roll_back(self, place, by="apollo"):
+    def roll_back(self, location, by="apollo"):
         """The items stay as they are."""
-        self.namespace(place).latest().update(self.stamp("LastModified", by, next(self.numbers)), isAbandoned=True)
+        self.namespace(location).latest().update(self.stamp("LastModified", by, next(self.numbers)), isAbandoned=True)
 
-    def start_gray_release(self, place, keys, addresses=(), labels=(), application=None):
+    def start_gray_release(self, location, keys, addresses=(), labels=(), application=None):
         """`keys`: only the changed ones; None if the branch is not released."""
         rule = {"clientIpList": list(addresses), "clientLabelList": list(labels)}
-        self.namespace(place).rules = [rule | {"clientAppId": application or place.split("/")[0]}]
-        self.namespace(place).gray_keys = keys
+        self.namespace(location).rules = [rule | {"clientAppId": application or location.split("/")[0]}]
+        self.namespace(location).gray_keys = keys
 
-    def end_gray_release(self, place):
-        self.namespace(place).rules = self.namespace(place).gray_keys = None
+    def end_gray_release(self, location):
+        self.namespace(location).rules = self.namespace(location).gray_keys = None
 
     def export(self, file):
         with zipfile.ZipFile(file, "w") as out:
             for application, described in self.applications.items():
                 out.writestr(f"apollo/{application}/app.metadata", json.dumps(described))
-                for each in self.definitions(application):
-                    out.writestr(f"{application}+{each['name']}.appnamespace.metadata", json.dumps(each))
+                for definition in self.definitions(application):
+                    out.writestr(f"{application}+{definition['name']}.appnamespace.metadata", json.dumps(definition))
                 for (cluster, name), namespace in self.namespaces[application].items():
-                    is_text, items = format_of(name) != "properties", namespace.listed_items()
+                    is_text, items = namespace_format(name) != "properties", namespace.listed_items()
                     path = f"apollo/{application}/DEV/{application}+{cluster}+{name}{'' if is_text else '.properties'}"
                     out.writestr(path, "" if is_text and not items else json.dumps(items))
         return file
 
     @staticmethod
-    def stamp(what, by, minutes):
+    def stamp(event, by, minutes):
         """The server is in China. Its first change was at 2025-01-01T00:01Z, and each further one a minute later."""
         when = datetime.datetime(2025, 1, 1, 8) + datetime.timedelta(minutes=minutes)
-        return {f"dataChange{what}By": by, f"dataChange{what}Time": f"{when.isoformat()}.000+0800"}
+        return {f"dataChange{event}By": by, f"dataChange{event}Time": f"{when.isoformat()}.000+0800"}
 
-    def clusters_of(self, application):
+    def list_clusters(self, application):
         return list(dict.fromkeys(cluster for cluster, _ in self.namespaces[application]))
 
-    def defined_by(self, application):
+    def owned_namespaces(self, application):
         names = dict.fromkeys(name for _, name in self.namespaces[application])
         return [name for name in names if self.public.get(name, application) == application]
 
     def definitions(self, application):
         return [
-            {"name": name, "appId": application, "format": format_of(name), "isPublic": name in self.public}
+            {"name": name, "appId": application, "format": namespace_format(name), "isPublic": name in self.public}
             | {"comment": "default app namespace" if name == "application" else f"about {name}"}
-            for name in self.defined_by(application)
+            for name in self.owned_namespaces(application)
         ]
 
-    def answer(self, request):
+    def handle(self, request):
         match request.parts:
             case ["services", _]:
                 return 200, [{"appName": "apollo", "instanceId": "apollo", "homepageUrl": f"{self.url}/"}]
             case ["configs" | "configfiles", *_, application, cluster, name]:
-                return self.answer_client(request, application, cluster, name)
+                return self.handle_client(request, application, cluster, name)
             case ["apps"]:
-                return 200, page_of(list(self.applications.values()), request.query)
+                return 200, paginate(list(self.applications.values()), request.query)
             case ["apps", application, *rest] if application in self.applications:
-                return self.answer_admin(request, application, rest)
+                return self.handle_admin(request, application, rest)
             case ["apps", application] if application.lower() in self.applications:
                 return 200, self.applications[application.lower()]
             case ["instances", "by-namespace"]:
-                return self.answer_instances(request.query)
+                return self.handle_instances(request.query)
         return NOT_FOUND
 
     # --- the config service ---
 
-    def release_for(self, owner, application, cluster, name, query):
+    def find_release(self, owner, application, cluster, name, query):
         """The cluster unless it is `default`, then the data center, then `default`. No name depends on capitals."""
-        own = next((all for each, all in self.namespaces.items() if each.lower() == owner.lower()), {})
-        for wanted in ([] if cluster == "default" else [cluster]) + [query.get("dataCenter", ""), "default"]:
-            for place, namespace in own.items():
-                is_wanted = [part.lower() for part in place] == [wanted.lower(), name.lower()]
-                if is_wanted and (keys := namespace.keys_for(application, query)) is not None:
+        own = next((all for key, all in self.namespaces.items() if key.lower() == owner.lower()), {})
+        for expected in ([] if cluster == "default" else [cluster]) + [query.get("dataCenter", ""), "default"]:
+            for location, namespace in own.items():
+                is_requested = [part.lower() for part in location] == [expected.lower(), name.lower()]
+                if is_requested and (keys := namespace.resolve_keys(application, query)) is not None:
                     namespace.instances.add(
                         (application, cluster, query.get("dataCenter", ""), query.get("ip", "127.0.0.1"))
                     )
                     return keys
         return None
 
-    def keys_for(self, application, cluster, name, query):
+    def resolve_keys(self, application, cluster, name, query):
         name = name.removesuffix(".properties")
-        owners = [owner for each, owner in self.public.items() if each.lower() == name.lower()] + [application]
-        found = [self.release_for(owner, application, cluster, name, query) for owner in owners]
+        owners = [owner for key, owner in self.public.items() if key.lower() == name.lower()] + [application]
+        found = [self.find_release(owner, application, cluster, name, query) for owner in owners]
         found = [keys for keys in found if keys is not None]
         return {key: value for keys in found for key, value in keys.items()} if found else None
 
     def is_allowed(self, request, application):
-        keys = next((all for each, all in self.access_keys.items() if each.lower() == application.lower()), [])
+        keys = next((all for name, all in self.access_keys.items() if name.lower() == application.lower()), [])
         valid = [
-            signed(application, key["secret"], request.target, request.headers["Timestamp"])["Authorization"]
+            signature_headers(application, key["secret"], request.target, request.headers["Timestamp"])["Authorization"]
             for key in keys
             if key["enabled"] and key["mode"] == 0
         ]
         return not valid or request.headers["Authorization"] in valid
 
-    def answer_client(self, request, application, cluster, name):
+    def handle_client(self, request, application, cluster, name):
         if not self.is_allowed(request, application):
             return 401, {"status": 401}
-        keys = self.keys_for(application, cluster, name, request.query)
+        keys = self.resolve_keys(application, cluster, name, request.query)
         if keys is None:
             return NOT_FOUND
         match request.parts[:-3]:
@@ -229,19 +229,19 @@ class OldApollo(OldServer):
                 return 200, names | {"configurations": keys, "releaseKey": "1"}
             case ["configfiles", "json"]:
                 return 200, keys
-            case ["configfiles", "raw"] if format_of(name) != "properties":
+            case ["configfiles", "raw"] if namespace_format(name) != "properties":
                 return 200, keys["content"]
-        return 200, "".join(f"{escaped(key)}={escaped(value)}\n" for key, value in keys.items())
+        return 200, "".join(f"{escape_property(key)}={escape_property(value)}\n" for key, value in keys.items())
 
     # --- the admin service; it sends an empty body for what does not exist ---
 
-    def answer_instances(self, query):
+    def handle_instances(self, query):
         namespace = self.namespaces[query["appId"]].get((query["clusterName"], query["namespaceName"]), Namespace())
         members = "appId", "clusterName", "dataCenter", "ip"
-        instances = [dict(zip(members, each, strict=True)) for each in sorted(namespace.instances)]
-        return 200, {"content": page_of(instances, query), "total": len(instances)}
+        instances = [dict(zip(members, instance, strict=True)) for instance in sorted(namespace.instances)]
+        return 200, {"content": paginate(instances, query), "total": len(instances)}
 
-    def answer_admin(self, request, application, parts):
+    def handle_admin(self, request, application, parts):
         own = self.namespaces[application]
         match parts:
             case []:
@@ -252,29 +252,30 @@ class OldApollo(OldServer):
                 return 200, self.access_keys.get(application, [])
             case ["clusters"]:
                 return 200, [
-                    {"name": each, "appId": application, "parentClusterId": 0} for each in self.clusters_of(application)
+                    {"name": item, "appId": application, "parentClusterId": 0}
+                    for item in self.list_clusters(application)
                 ]
             case ["clusters", cluster, "namespaces"]:
                 return 200, [
                     {"appId": application, "clusterName": c, "namespaceName": n} for c, n in own if c == cluster
                 ]
             case ["clusters", branch, "namespaces", name, "releases", "latest"] if branch.startswith(BRANCH):
-                keys = own[branch.removeprefix(BRANCH), name].keys_of_branch()
+                keys = own[branch.removeprefix(BRANCH), name].branch_keys()
                 return 200, "" if keys is None else {"name": "gray", "configurations": json.dumps(keys)}
             case ["clusters", cluster, "namespaces", name, *rest] if (cluster, name) in own:
                 branch = {"appId": application, "clusterName": BRANCH + cluster, "namespaceName": name}
-                return self.answer_about(own[cluster, name], branch, rest, request.query)
+                return self.handle_namespace(own[cluster, name], branch, rest, request.query)
         return NOT_FOUND
 
     @staticmethod
-    def answer_about(namespace, branch, parts, query):
+    def handle_namespace(namespace, branch, parts, query):
         match parts:
             case ["items"]:
                 return 200, namespace.listed_items()
             case ["releases", "latest"]:
                 return 200, namespace.latest() or ""
             case ["releases", "all"]:
-                return 200, page_of(namespace.releases, query)
+                return 200, paginate(namespace.releases, query)
             case ["branches"]:
                 return 200, "" if namespace.rules is None else branch
             case ["branches", name, "rules"]:
@@ -282,8 +283,8 @@ class OldApollo(OldServer):
         return NOT_FOUND
 
 
-class OldPortal(OldServer):
-    """The portal with its own users, for the super administrator `apollo`. `environments`: {name: OldApollo}."""
+class FakePortal(FakeServer):
+    """The portal with its own users, for the super administrator `apollo`. `environments`: {name: FakeApollo}."""
 
     def __init__(self, environments, password="admin"):
         super().__init__()
@@ -299,7 +300,7 @@ class OldPortal(OldServer):
         APP/envs/ENV/clusters/NAME."""
         self.roles.setdefault(scope, {}).setdefault(f"{role}Users", []).append(self.users[user])
 
-    def answer(self, request):
+    def handle(self, request):
         login = "Basic " + base64.b64encode(f"apollo:{self.password}".encode()).decode()
         if request.parts[0] == "openapi" or request.headers["Authorization"] not in (None, login):
             return 401, {"status": 401}

@@ -3,23 +3,23 @@
 import contextlib
 
 from harness.client import Client
-from harness.old_apollo import OldApollo, OldPortal, signed
-from harness.old_nacos import OldNacos
+from harness.old_apollo import FakeApollo, FakePortal, signature_headers
+from harness.old_nacos import FakeNacos
 
-SECRET_OF_PAY = "0123456789abcdef0123456789abcdef"
+PAY_SECRET = "0123456789abcdef0123456789abcdef"
 DISABLED_SECRET = "fedcba9876543210fedcba9876543210"
 RULES = {"/login": "open", "/public/**": "open", "/admin/**": "admin", "/**": "user"}  # the first match counts
 DEV, PROD = "3f2b8c1e-7a44-4d0b-9c55-0e1d2a6b7c01", "9d0c41aa-52e7-4b1f-8a36-6f2e7c90b5d4"
 
 
 @contextlib.contextmanager
-def apollo_of_a_company():
+def sample_apollo():
     """The portal, with the environments FAT and PRO."""
     public = {"TEST1.common": "base"}
     with (
-        OldApollo(public=public) as fat,
-        OldApollo(public=public) as pro,
-        OldPortal({"FAT": fat, "PRO": pro}) as portal,
+        FakeApollo(public=public) as fat,
+        FakeApollo(public=public) as pro,
+        FakePortal({"FAT": fat, "PRO": pro}) as portal,
     ):
         for old in fat, pro:
             old.add_application("shop", "网上商店", owner="zhang")
@@ -44,7 +44,7 @@ def apollo_of_a_company():
         pro.start_gray_release("shop/default/application", {"pool": "50"}, addresses=["10.0.0.7"], labels=["blue"])
         pro.start_gray_release("base/default/TEST1.common", {"timeout": "1"}, addresses=["*"], application="report")
         pro.start_gray_release("shop/default/empty", None)
-        pro.add_access_key("pay", SECRET_OF_PAY)
+        pro.add_access_key("pay", PAY_SECRET)
         pro.add_access_key("pay", DISABLED_SECRET, enabled=False)
 
         for user in "zhang", "wang", "li", "zhao":
@@ -60,8 +60,8 @@ def apollo_of_a_company():
         yield portal
 
 
-def nacos_of_a_company(version=2):
-    old = OldNacos({DEV: "dev", PROD: "prod"}, version, needs_login=True)
+def sample_nacos(version=2):
+    old = FakeNacos({DEV: "dev", PROD: "prod"}, version, needs_login=True)
     for size, author in enumerate(["zhang", "li", "wang"], 1):
         old.publish(f"{PROD}/DEFAULT_GROUP/order-prod.yml", f"size: {size}\n", author, type="yaml", desc="ask Wang")
     for namespace, name in (DEV, "dev"), (PROD, "prod"), ("", "public"), ("never-created", "unlisted"):
@@ -91,16 +91,18 @@ def edit(plan, before, after):
     plan.write_text(text.replace(before, after))
 
 
-def apollo_client_gets(node, environment, place, secret=None):
+def read_as_apollo(node, environment, location, secret=None):
     """The keys, or the status."""
-    target = f"/apollo/{environment}/configs/{place}"
-    answer = Client(node, checked=False).get(target, headers=secret and signed(place.split("/")[0], secret, target))
-    return answer.json()["configurations"] if answer.status == 200 else answer.status
+    target = f"/apollo/{environment}/configs/{location}"
+    response = Client(node, validate=False).get(
+        target, headers=secret and signature_headers(location.split("/")[0], secret, target)
+    )
+    return response.json()["configurations"] if response.status == 200 else response.status
 
 
-def nacos_client_gets(node, place, user=None, password=None, headers=None):
+def read_as_nacos(node, location, user=None, password=None, headers=None):
     """The text, or the status."""
-    query = dict(zip(["tenant", "group", "dataId"], place.split("/"), strict=True))
+    query = dict(zip(["tenant", "group", "dataId"], location.split("/"), strict=True))
     login = {"username": user, "password": password} if user else {}
-    answer = Client(node, checked=False).get("/nacos/v1/cs/configs", query=query | login, headers=headers)
-    return answer.text if answer.status == 200 else answer.status
+    response = Client(node, validate=False).get("/nacos/v1/cs/configs", query=query | login, headers=headers)
+    return response.text if response.status == 200 else response.status

@@ -23,12 +23,12 @@ class Request:
         self.query = dict(urllib.parse.parse_qsl(f"{query}&{self.body.decode()}", keep_blank_values=True))
 
 
-class OldServer:
-    """Serves answer(request), which returns (status, body) or (status, body, headers). A body that is no text is sent
-    as JSON. `asked` has all requests. If `interfere(request)` returns an answer, that one is sent instead."""
+class FakeServer:
+    """Serves handle(request), which returns (status, body) or (status, body, headers). A body that is no text is sent
+    as JSON. `requests` has all requests. If `intercept(request)` returns an answer, that one is sent instead."""
 
     def __init__(self):
-        self.asked, self.interfere = [], lambda request: None
+        self.requests, self.intercept = [], lambda request: None
         old = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -38,10 +38,10 @@ class OldServer:
             def do_GET(self):
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
                 request = Request(self.command, self.path, self.headers, body)
-                old.asked.append(request)
-                status, answer, *headers = old.interfere(request) or old.answer(request)
-                is_text = isinstance(answer, str)
-                data = (answer if is_text else json.dumps(answer)).encode()
+                old.requests.append(request)
+                status, response, *headers = old.intercept(request) or old.handle(request)
+                is_text = isinstance(response, str)
+                data = (response if is_text else json.dumps(response)).encode()
                 self.send_response(status)
                 self.send_header("Content-Type", f"{'text/plain' if is_text else 'application/json'};charset=UTF-8")
                 self.send_header("Content-Length", str(len(data)))
@@ -62,7 +62,7 @@ class OldServer:
         self.url = f"http://127.0.0.1:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
 
-    def answer(self, request):
+    def handle(self, request):
         raise NotImplementedError
 
     def __enter__(self):

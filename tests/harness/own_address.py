@@ -3,21 +3,21 @@
 import asyncio
 import contextlib
 
-from harness.fleet import in_background
+from harness.fleet import run_async
 
 
-class OwnAddress:
+class SourceAddressProxy:
     """Connections to `address` at one of `ports` go on to that port of 127.0.0.1, from `address`."""
 
     def __init__(self, address, ports):
-        self._servers = [in_background(_forward(address, port)).result() for port in ports]
+        self._servers = [run_async(_forward(address, port)).result() for port in ports]
 
     def close(self):
         async def close_all():
             for server in self._servers:
                 server.close()
 
-        in_background(close_all()).result()
+        run_async(close_all()).result()
 
 
 async def _forward(address, port):
@@ -26,9 +26,9 @@ async def _forward(address, port):
             while data := await reader.read(1 << 16):
                 writer.write(data)
 
-    async def connected(reader, writer):
+    async def on_connect(reader, writer):
         with contextlib.closing(writer), contextlib.suppress(OSError):
             from_server, to_server = await asyncio.open_connection("127.0.0.1", port, local_addr=(address, 0))
             await asyncio.gather(copy(reader, to_server), copy(from_server, writer))
 
-    return await asyncio.start_server(connected, address, port)
+    return await asyncio.start_server(on_connect, address, port)

@@ -6,7 +6,7 @@ import signal
 import subprocess
 
 from harness import ROOT
-from harness.machine import in_own_network
+from harness.machine import with_private_network
 from harness.node import BINARY, TIMEOUT_FACTOR, environment
 
 
@@ -17,21 +17,21 @@ def blocks(page, name):
     return [block for part in parts for block in re.findall(r"^```sh\n(.*?)^```$", part, re.S | re.M)]
 
 
-def run(folder, script, *, at, before="", own="", path=""):
-    """(status, output) of a bash session in the folder `at`, which stops at the first error. Its home and temporary
-    files are in `folder`, the binary is in PATH (with `path`), and its network is separate. `before` runs first. Its
+def run(directory, script, *, at, before="", own="", path=""):
+    """(status, output) of a bash session in the directory `at`, which stops at the first error. Its home and temporary
+    files are in `directory`, the binary is in PATH (with `path`), and its network is separate. `before` runs first. Its
     jobs and the processes in `own` end with the session."""
-    file = folder / "script"
+    file = directory / "script"
     file.write_text(
         "set -eEuo pipefail\ntrap 'echo \"failed: $BASH_COMMAND\"' ERR\n"
         + before
         + f"trap 'kill {own} $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
         + script.replace('PATH="$PWD/build/release:$PATH"\n', "")  # the binary under test can be of another build
     )
-    variables = environment(folder, TMPDIR=str(folder))
+    variables = environment(directory, TMPDIR=str(directory))
     variables["PATH"] = f"{os.path.dirname(BINARY)}:{path}{variables['PATH']}"
     session = subprocess.Popen(
-        in_own_network("bash", file),
+        with_private_network("bash", file),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -44,7 +44,7 @@ def run(folder, script, *, at, before="", own="", path=""):
         output, _ = session.communicate(timeout=120 * TIMEOUT_FACTOR)
     except subprocess.TimeoutExpired as late:
         logs = "".join(
-            f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(folder.rglob("*.log"))
+            f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(directory.rglob("*.log"))
         )
         raise AssertionError(
             f"not at its end after {late.timeout} s; so far:\n{(late.stdout or b'').decode()}{logs}"

@@ -10,12 +10,12 @@ class Ports:
     def __init__(self):
         self._locks = []  # the system releases them when the test process ends
 
-    def take(self, beside=0):
+    def take(self, paired_offset=0):
         """Returns a free port that the system assigns to no connection and that no other test has reserved. Also
-        reserves the port `beside` above it, which clients of Nacos use."""
+        reserves the port `paired_offset` above it, which clients of Nacos use."""
         while True:
             port = random.randrange(15000, 31000)
-            if all([self._take(each) for each in {port, port + beside}]):
+            if all([self._take(candidate) for candidate in {port, port + paired_offset}]):
                 return port
 
     def _take(self, port):

@@ -17,9 +17,9 @@ import signal
 import subprocess
 
 from harness.daemon import Daemon
-from harness.machine import fill, mounted_disk
-from harness.node import DIES_WITH_THE_TEST, SLOWNESS, environment, wait_until
-from harness.scratch import Scratch
+from harness.machine import fill_disk, mounted_disk
+from harness.node import KILL_WITH_PARENT, TIME_SCALE, environment, wait_until
+from harness.scratch import ScratchDirectory
 
 DATABASE = ROLE = "config_center"
 PASSWORD = """it's a "pass word" \\ with 100% of what needs care"""
@@ -28,7 +28,7 @@ SETTINGS = {
     "fsync": "off",  # survives a killed process anyway
     "listen_addresses": "127.0.0.1",
     "shared_buffers": "32MB",
-    "dynamic_shared_memory_type": "mmap",  # files in the data folder: a killed server leaves nothing in /dev/shm
+    "dynamic_shared_memory_type": "mmap",  # files in the data directory: a killed server leaves nothing in /dev/shm
     "wal_level": "replica",
     "wal_log_hints": "on",
     "max_wal_size": "256MB",
@@ -40,28 +40,33 @@ SETTINGS = {
 }
 
 # A killed server leaves a shared memory segment, which shows whether a process still uses its data.
-FORGET_SEGMENTS = (
+REMOVE_SEGMENTS = (
     """for file in */disk/data/postmaster.pid; do ipcrm -m "$(sed -n '7s/.* //p' "$file")"; done; umount -l */disk"""
 )
 FIELD, RECORD, NULL = "\x1f", "\x1e", "\x01"
 
 
-class Refused(Exception):
+class SqlError(Exception):
     """PostgreSQL's own words."""
 
 
 class Postgres:
     """Its servers are `primary` and `replicas`. With `proxied`, clients (not the replicas) reach each of them through a proxy,
-    and its network can be cut. `disk`, like "64m", gives each a small disk, for all that it writes or, with `log_apart`, for all
-    but its log; needs root. `programs`: the folder with the programs of another version than Debian's. Other settings are PostgreSQL's own."""
+    and its network can be cut. `disk`, like "64m", gives each a small disk, for all that it writes or, with `separate_wal`, for all
+    but its log; needs root. `programs`: the directory with the programs of another version than Debian's. Other settings are PostgreSQL's own."""
 
-    def __init__(self, replicas=0, proxied=False, disk=None, log_apart=False, programs=None, **settings):
+    def __init__(self, replicas=0, proxied=False, disk=None, separate_wal=False, programs=None, **settings):
         self._scratch = scratch()
         self._disks = contextlib.ExitStack()
         self.servers = []
         for number in range(1 + replicas):
             server = Server(
-                f"postgres{number}", self._scratch.path / f"postgres{number}", proxied, log_apart, programs, **settings
+                f"postgres{number}",
+                self._scratch.path / f"postgres{number}",
+                proxied,
+                separate_wal,
+                programs,
+                **settings,
             )
             self.servers.append(server)
             if disk:
@@ -77,7 +82,7 @@ class Postgres:
     # --- start and stop ---
 
     def start(self):
-        self.primary.take_template()
+        self.primary.copy_template()
         self.primary.start()
         for replica in self.replicas:
             replica.clone(self.primary)
@@ -97,7 +102,7 @@ class Postgres:
         position = self.primary.position()
         running = [replica for replica in self.replicas if replica.alive]
 
-        def there():
+        def is_caught_up():
             streaming = {
                 slot
                 for (slot,) in self.primary.sql(
@@ -106,7 +111,7 @@ class Postgres:
             }
             return all(replica.name in streaming and replica.position() >= position for replica in running)
 
-        wait_until(there, "the replicas stream and have replayed", 60)
+        wait_until(is_caught_up, "the replicas stream and have replayed", 60)
 
     def promote(self, replica):
         """Makes this server the primary. The running replicas follow it. The old primary is not informed."""
@@ -128,11 +133,11 @@ class Postgres:
 
     # --- queries ---
 
-    def sql(self, text, **more):
-        return self.primary.sql(text, **more)
+    def sql(self, text, **kwargs):
+        return self.primary.sql(text, **kwargs)
 
-    def rows(self, query, **more):
-        return self.primary.rows(query, **more)
+    def rows(self, query, **kwargs):
+        return self.primary.rows(query, **kwargs)
 
     @property
     def hosts(self):
@@ -149,43 +154,43 @@ class Postgres:
 
 
 class Server(Daemon):
-    """One PostgreSQL server. The superuser connects with a socket in its folder, clients with a password."""
+    """One PostgreSQL server. The superuser connects with a socket in its directory, clients with a password."""
 
-    def __init__(self, name, folder, proxied=False, log_apart=False, programs=None, **settings):
-        super().__init__(name, folder, proxied)
+    def __init__(self, name, directory, proxied=False, separate_wal=False, programs=None, **settings):
+        super().__init__(name, directory, proxied)
         self.programs = programs
-        give_to_owner(folder)
+        chown_to_owner(directory)
         self.as_user = as_owner()
-        self.disk = folder / "disk"
+        self.disk = directory / "disk"
         self.data = self.disk / "data"
-        self.log_apart = folder / "pg_wal" if log_apart else None
+        self.separate_wal = directory / "pg_wal" if separate_wal else None
         self._filler = None
         self.settings = {
             **SETTINGS,
-            "port": self.own_port,
-            "unix_socket_directories": folder,
+            "port": self.listen_port,
+            "unix_socket_directories": directory,
             "cluster_name": name,
             **settings,
         }
 
     # --- start and stop ---
 
-    def take_template(self):
+    def copy_template(self):
         """Copies a new database."""
         copy(template(self.programs), self.data)
-        if self.log_apart:
-            subprocess.run(["mv", str(self.data / "pg_wal"), str(self.log_apart)], check=True)
-            (self.data / "pg_wal").symlink_to(self.log_apart)
+        if self.separate_wal:
+            subprocess.run(["mv", str(self.data / "pg_wal"), str(self.separate_wal)], check=True)
+            (self.data / "pg_wal").symlink_to(self.separate_wal)
 
     def clone(self, primary):
         """Copies the data of the primary. The server streams from it when started."""
-        self._make_room()
+        self._clear_data()
         primary.make_slot(self.name)
         run_as_owner(
             "pg_basebackup",
             "-D",
             self.data,
-            *(["--waldir", self.log_apart] if self.log_apart else []),
+            *(["--waldir", self.separate_wal] if self.separate_wal else []),
             "-R",
             "-X",
             "stream",
@@ -195,7 +200,7 @@ class Server(Daemon):
             self.name,
             "-d",
             primary.conninfo(self.name),
-            cwd=self.folder,
+            cwd=self.directory,
             programs=self.programs,
         )
 
@@ -207,7 +212,7 @@ class Server(Daemon):
 
     def conninfo(self, name):
         """The connection string for a replica with this name."""
-        return f"host={self.folder} port={self.own_port} user=postgres application_name={name}"
+        return f"host={self.directory} port={self.listen_port} user=postgres application_name={name}"
 
     def follow(self, primary):
         primary.make_slot(self.name)
@@ -228,40 +233,40 @@ class Server(Daemon):
 
     def save(self):
         """Copies its data while it is stopped, for restore()."""
-        assert not self.alive and not self.log_apart
-        shutil.rmtree(self.folder / "saved", ignore_errors=True)
-        copy(self.data, self.folder / "saved")
+        assert not self.alive and not self.separate_wal
+        shutil.rmtree(self.directory / "saved", ignore_errors=True)
+        copy(self.data, self.directory / "saved")
 
     def restore(self):
         """Restores the copy, without later changes."""
-        self._make_room()
-        copy(self.folder / "saved", self.data)
+        self._clear_data()
+        copy(self.directory / "saved", self.data)
 
-    def _make_room(self):
+    def _clear_data(self):
         assert not self.alive
-        give_to_owner(self.disk)
-        for folder in (self.data, self.log_apart):
-            if folder and folder.exists():
-                shutil.rmtree(folder)
+        chown_to_owner(self.disk)
+        for directory in (self.data, self.separate_wal):
+            if directory and directory.exists():
+                shutil.rmtree(directory)
 
     def fill_disk(self):
         """Fills the disk completely. PostgreSQL stops if it cannot write its log."""
-        self._filler = fill(self.disk)
+        self._filler = fill_disk(self.disk)
 
     def free_disk(self):
         """Frees the disk, and starts the server again if it has stopped, as a supervisor would do."""
         self._filler.unlink()
         if not self.alive:
             self.start(wait=False)
-        wait_until(self._serves, f"{self.name} serves again", 60)
+        wait_until(self._is_serving, f"{self.name} serves again", 60)
 
-    def _serves(self):
+    def _is_serving(self):
         if not self.alive:  # it had not ended yet
             self.start(wait=False)
         try:
             self.sql("CHECKPOINT")  # fails if the server is about to notice a failed process
             return True
-        except Refused:
+        except SqlError:
             return False
 
     # --- queries ---
@@ -272,9 +277,9 @@ class Server(Daemon):
         who = (
             ["-h", self.host, "-p", self.port, "-U", ROLE]
             if as_client
-            else ["-h", self.folder, "-p", self.own_port, "-U", "postgres"]
+            else ["-h", self.directory, "-p", self.listen_port, "-U", "postgres"]
         )
-        done = subprocess.run(
+        result = subprocess.run(
             [
                 *map(
                     str,
@@ -300,27 +305,27 @@ class Server(Daemon):
                     ],
                 )
             ],
-            env=environment(self.folder, PGPASSWORD=PASSWORD),
+            env=environment(self.directory, PGPASSWORD=PASSWORD),
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
-            timeout=timeout * SLOWNESS,
+            timeout=timeout * TIME_SCALE,
         )
-        if done.returncode != 0:
-            raise Refused(done.stderr)
-        if not done.stdout:
+        if result.returncode != 0:
+            raise SqlError(result.stderr)
+        if not result.stdout:
             return []
         return [
             tuple(None if field == NULL else field for field in record.split(FIELD))
-            for record in done.stdout.removesuffix("\n").split(RECORD)
+            for record in result.stdout.removesuffix("\n").split(RECORD)
         ]
 
-    def rows(self, query, **more):
+    def rows(self, query, **kwargs):
         """Of a SELECT, each {column: value}; times are texts, and so are bytes, as \\x…"""
-        return [json.loads(row) for (row,) in self.sql(f"SELECT row_to_json(q) FROM ({query}) q", **more)]
+        return [json.loads(row) for (row,) in self.sql(f"SELECT row_to_json(q) FROM ({query}) q", **kwargs)]
 
     @contextlib.contextmanager
-    def holding(self, statement, user="postgres"):
+    def hold_locks(self, statement, user="postgres"):
         """Holds the locks of the statement in an open transaction, which is rolled back at the end."""
         with subprocess.Popen(
             [
@@ -328,15 +333,15 @@ class Server(Daemon):
                 "-X",
                 "-q",
                 "-h",
-                str(self.folder),
+                str(self.directory),
                 "-p",
-                str(self.own_port),
+                str(self.listen_port),
                 "-U",
                 user,
                 "-d",
                 DATABASE,
             ],
-            env=environment(self.folder),
+            env=environment(self.directory),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             text=True,
@@ -347,7 +352,7 @@ class Server(Daemon):
             yield
             session.stdin.close()
 
-    def somebody_waits(self):
+    def lock_waiters(self):
         """Waits for a lock of another connection."""
         return self.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
 
@@ -361,11 +366,11 @@ class Server(Daemon):
         return int(position or 0)
 
     def _command(self):
-        words = [word for name, value in self.settings.items() for word in ("-c", f"{name}={value}")]
-        return [program("postgres", self.programs), "-D", str(self.data), *words]
+        args = [word for name, value in self.settings.items() for word in ("-c", f"{name}={value}")]
+        return [program("postgres", self.programs), "-D", str(self.data), *args]
 
-    def _ready(self):
-        """As pg_ctl sees it: by the process that the data folder's lock names, and its state."""
+    def _is_ready(self):
+        """As pg_ctl sees it: by the process that the data directory's lock names, and its state."""
         with contextlib.suppress(OSError):
             lines = (self.data / "postmaster.pid").read_text().split("\n")
             return len(lines) > 7 and int(lines[0]) == self.process.pid and lines[7].strip() == "ready"
@@ -376,13 +381,13 @@ class Server(Daemon):
 
 
 @functools.cache
-def program(name, folder=None):
-    """In that folder, or in the newest version that is installed."""
-    if folder:
-        return str(folder / name)
-    folders = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: int(path.parts[-3]))
-    assert folders, "PostgreSQL is not installed: run script/bootstrap"
-    return str(folders[-1].parent / name)
+def program(name, directory=None):
+    """In that directory, or in the latest version that is installed."""
+    if directory:
+        return str(directory / name)
+    directories = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: int(path.parts[-3]))
+    assert directories, "PostgreSQL is not installed: run script/bootstrap"
+    return str(directories[-1].parent / name)
 
 
 @functools.cache
@@ -404,18 +409,18 @@ def as_owner():
 
 
 def run_as_owner(name, *arguments, cwd, programs=None):
-    done = subprocess.run(
-        [*as_owner(), *DIES_WITH_THE_TEST, program(name, programs), *map(str, arguments)],
+    result = subprocess.run(
+        [*as_owner(), *KILL_WITH_PARENT, program(name, programs), *map(str, arguments)],
         cwd=cwd,
         env=environment(cwd),
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
     )
-    assert done.returncode == 0, f"{name}: {done.stderr}"
+    assert result.returncode == 0, f"{name}: {result.stderr}"
 
 
-def give_to_owner(path):
+def chown_to_owner(path):
     if owner():
         os.chown(path, owner().pw_uid, owner().pw_gid)
 
@@ -425,11 +430,11 @@ def copy(path, to):
 
 
 def scratch():
-    return Scratch("postgres", owner(), FORGET_SEGMENTS)
+    return ScratchDirectory("postgres", owner(), REMOVE_SEGMENTS)
 
 
 @functools.cache
-def template_folder(programs):
+def template_directory(programs):
     """Until the tests end."""
     return scratch()
 
@@ -437,9 +442,9 @@ def template_folder(programs):
 @functools.cache
 def template(programs):
     """The data of a new database with its role. Copying it is faster than creating it."""
-    server = Server("template", template_folder(programs).path / "template", programs=programs)
+    server = Server("template", template_directory(programs).path / "template", programs=programs)
     server.disk.mkdir()
-    give_to_owner(server.disk)
+    chown_to_owner(server.disk)
     run_as_owner(
         "initdb",
         "-D",
@@ -454,7 +459,7 @@ def template(programs):
         "--wal-segsize=1",
         "--auth-local=trust",
         "--auth-host=scram-sha-256",
-        cwd=server.folder,
+        cwd=server.directory,
         programs=programs,
     )
     server.start()

@@ -8,20 +8,24 @@ from harness.api_operations import DOCUMENT
 
 PROTOCOL_ROUTES = [tuple(line.split()) for line in (ROOT / "tests/data/protocol_routes.txt").read_text().splitlines()]
 # The hidden application is app1. Its name sorts between the two applications that some callers may read.
-FOLDER = "dev/app1/default/"
-CONFIG, SECRET = FOLDER + "a.yaml", FOLDER + "secret.yaml"
-PREFIXES = ("", "dev/", "dev/app", "dev/app1/", FOLDER + "a")
-REVISIONS_OF_OBJECTS = range(15, 30)
+PREFIX = "dev/app1/default/"
+CONFIG, SECRET = PREFIX + "a.yaml", PREFIX + "secret.yaml"
+PREFIXES = ("", "dev/", "dev/app", "dev/app1/", PREFIX + "a")
+OBJECT_REVISIONS = range(15, 30)
 
 
 def request(path, body=None, headers=None, **query):
     return {"path": path, "body": body, "query": query, "headers": headers or {}}
 
 
-def parameters_of(operation):
+def operation_parameters(operation):
     item = DOCUMENT["paths"][operation[1]]
-    for each in item.get("parameters", []) + item[operation[0].lower()].get("parameters", []):
-        yield DOCUMENT["components"]["parameters"][each["$ref"].rpartition("/")[2]] if "$ref" in each else each
+    for parameter in item.get("parameters", []) + item[operation[0].lower()].get("parameters", []):
+        yield (
+            DOCUMENT["components"]["parameters"][parameter["$ref"].rpartition("/")[2]]
+            if "$ref" in parameter
+            else parameter
+        )
 
 
 VERBS = "get get-or-empty get-tree check-index check-not-exists set cas delete delete-cas delete-tree".split()
@@ -109,7 +113,7 @@ REQUESTS = {
         for rest in ("", "/items", "/items/{key}", "/encodedItems/{key...}", "/releases", "/releases/latest")
     },
     "/openapi/v1/envs/{env}/releases/{id}/rollback": [
-        request(f"/openapi/v1/envs/DEV/releases/{revision}/rollback") for revision in REVISIONS_OF_OBJECTS
+        request(f"/openapi/v1/envs/DEV/releases/{revision}/rollback") for revision in OBJECT_REVISIONS
     ],
     **constant("/openapi/{what...}"),
     "/apollo/{env}/notifications": apollo_polls("/apollo/dev/notifications"),

@@ -9,25 +9,27 @@ import sys
 import tempfile
 
 from harness import TESTS
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import TIMEOUT_FACTOR
 
 # Clients run for a few seconds. The optimizing compiler and parallel garbage collection would take longer than they
 # save.
-FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+FAST_START_JVM_OPTIONS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
 
 
-def run(*command, **more):
+def run(*command, **kwargs):
     """Runs a command that must succeed, and returns its output."""
-    done = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **more)
-    assert done.returncode == 0, done.stdout[-4000:]
-    return done.stdout
+    result = subprocess.run(
+        list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **kwargs
+    )
+    assert result.returncode == 0, result.stdout[-4000:]
+    return result.stdout
 
 
 def go(source, program, package="."):
-    """Builds a package of the module in the folder `source` as the file `program`. Libraries are not optimized, except
+    """Builds a package of the module in the directory `source` as the file `program`. Libraries are not optimized, except
     the standard library, which all builds share: the lock prevents that two tests compile it at the same time."""
-    installed("go")
+    require_program("go")
     cache = pathlib.Path(run("go", "env", "GOCACHE").splitlines()[-1])
     cache.mkdir(parents=True, exist_ok=True)
     with open(cache / "config-center.lock", "w") as lock:
@@ -47,10 +49,10 @@ def go(source, program, package="."):
         )
 
 
-def python(folder, *packages):
-    """Installs the packages in `folder`, and returns the interpreter that has them. Only what is imported is compiled."""
-    program = str(folder / "venv/bin/python")
-    run(sys.executable, "-m", "venv", "--without-pip", folder / "venv")
+def python(directory, *packages):
+    """Installs the packages in `directory`, and returns the interpreter that has them. Only what is imported is compiled."""
+    program = str(directory / "venv/bin/python")
+    run(sys.executable, "-m", "venv", "--without-pip", directory / "venv")
     run(
         sys.executable,
         "-m",
@@ -79,25 +81,25 @@ def class_path(pom, *properties):
             *properties,
             f"-Dmdep.outputFile={file.name}",
             "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath",
-            env={**os.environ, "MAVEN_OPTS": " ".join(FOR_SHORT_RUNS)},
+            env={**os.environ, "MAVEN_OPTS": " ".join(FAST_START_JVM_OPTIONS)},
         )
         return pathlib.Path(file.name).read_text()
 
 
-def java(folder, clients, source, *properties):
-    """Compiles the class of this file in `folder`, with the dependencies of the pom.xml of `clients` ("apollo",
+def java(directory, clients, source, *properties):
+    """Compiles the class of this file in `directory`, with the dependencies of the pom.xml of `clients` ("apollo",
     "spring"). Returns the command line without the class and its arguments."""
-    return java_with_pom(folder, TESTS / f"{clients}_clients/pom.xml", [source], *properties)
+    return java_with_pom(directory, TESTS / f"{clients}_clients/pom.xml", [source], *properties)
 
 
-def java_with_pom(folder, pom, sources, *properties):
+def java_with_pom(directory, pom, sources, *properties):
     """Like java(), for any pom.xml and several files."""
-    installed("javac")
-    installed("mvn")
+    require_program("javac")
+    require_program("mvn")
     libraries = class_path(pom, *properties)
     run(
         "javac",
-        *(f"-J{option}" for option in FOR_SHORT_RUNS),
+        *(f"-J{option}" for option in FAST_START_JVM_OPTIONS),
         "-nowarn",
         "-proc:none",
         "-encoding",
@@ -105,31 +107,31 @@ def java_with_pom(folder, pom, sources, *properties):
         "-cp",
         libraries,
         "-d",
-        folder,
+        directory,
         *sources,
     )
-    return ["java", *FOR_SHORT_RUNS, "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", f"{folder}:{libraries}"]
+    return ["java", *FAST_START_JVM_OPTIONS, "-Xmx256m", "-Dfile.encoding=UTF-8", "-cp", f"{directory}:{libraries}"]
 
 
-def hears_a_change(command, folder, change):
+def assert_receives_change(command, directory, change):
     """The client prints that it is ready, and ends with "done" after the change."""
-    environment = {**os.environ, "HOME": str(folder), "LANG": "C.UTF-8"}
+    environment = {**os.environ, "HOME": str(directory), "LANG": "C.UTF-8"}
     with (
-        open(folder / "errors", "w+") as errors,
+        open(directory / "errors", "w+") as errors,
         subprocess.Popen(
             command,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=errors,
             text=True,
-            cwd=folder,
+            cwd=directory,
             env=environment,
         ) as client,
     ):
-        said = []
+        output = []
         try:
             for line in client.stdout:  # libraries write there, too
-                said.append(line)
+                output.append(line)
                 if line == "ready\n":
                     change()
                     client.stdin.write("\n")
@@ -138,4 +140,4 @@ def hears_a_change(command, folder, change):
         finally:
             client.kill()
         errors.seek(0)
-        assert (status, said[-1:]) == (0, ["done\n"]), "".join(said)[-2000:] + errors.read()[-4000:]
+        assert (status, output[-1:]) == (0, ["done\n"]), "".join(output)[-2000:] + errors.read()[-4000:]

@@ -5,19 +5,19 @@ import ctypes.util
 import socket
 import ssl
 
-from harness.node import SLOWNESS
+from harness.node import TIME_SCALE
 
 
-class Closed(Exception):
+class ConnectionClosed(Exception):
     """The server closed the connection before the answer was whole."""
 
 
-class Raw:
+class RawConnection:
     def __init__(self, node, tls=None, timeout=30, receive_buffer=None, server_hostname="localhost"):
         self.socket = socket.socket()
         if receive_buffer:
             self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, receive_buffer)
-        self.socket.settimeout(timeout * SLOWNESS)
+        self.socket.settimeout(timeout * TIME_SCALE)
         self.socket.connect((node.host, node.port))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls is not None:
@@ -35,18 +35,18 @@ class Raw:
         try:
             data = self.socket.recv(65536)
         except (ConnectionResetError, ssl.SSLError) as error:
-            raise Closed(str(error)) from None
+            raise ConnectionClosed(str(error)) from None
         if not data:
-            raise Closed(f"closed, after {self._buffer[:200]!r}")
+            raise ConnectionClosed(f"closed, after {self._buffer[:200]!r}")
         self._buffer += data
 
-    def _until(self, mark):
+    def _read_until(self, mark):
         while mark not in self._buffer:
             self._fill()
         before, self._buffer = self._buffer.split(mark, 1)
         return before
 
-    def _exactly(self, count):
+    def _read_exactly(self, count):
         while len(self._buffer) < count:
             self._fill()
         data, self._buffer = self._buffer[:count], self._buffer[count:]
@@ -54,7 +54,7 @@ class Raw:
 
     def head(self):
         """(status, {name in lower case: value}) of the next answer."""
-        lines = self._until(b"\r\n\r\n").decode("latin-1").split("\r\n")
+        lines = self._read_until(b"\r\n\r\n").decode("latin-1").split("\r\n")
         version, status, *_ = lines[0].split(" ", 2)
         assert version == "HTTP/1.1", lines[0]
         headers = {}
@@ -63,7 +63,7 @@ class Raw:
             headers[name.lower()] = value.strip()
         return int(status), headers
 
-    def answer(self, method="GET"):
+    def read_response(self, method="GET"):
         """(status, headers, body) of the next final answer."""
         status, headers = self.head()
         while status < 200:
@@ -72,20 +72,20 @@ class Raw:
             return status, headers, b""
         if "chunked" in headers.get("transfer-encoding", ""):
             body = b""
-            while size := int(self._until(b"\r\n").split(b";")[0], 16):
-                body += self._exactly(size)
-                assert self._exactly(2) == b"\r\n"
-            while self._until(b"\r\n"):
+            while size := int(self._read_until(b"\r\n").split(b";")[0], 16):
+                body += self._read_exactly(size)
+                assert self._read_exactly(2) == b"\r\n"
+            while self._read_until(b"\r\n"):
                 pass
             return status, headers, body
-        return status, headers, self._exactly(int(headers["content-length"]))
+        return status, headers, self._read_exactly(int(headers["content-length"]))
 
     def closed(self):
         """Whether the server closes the connection (within the socket's timeout)."""
         try:
             while True:
                 self._fill()
-        except Closed:
+        except ConnectionClosed:
             return True
         except TimeoutError:
             return False

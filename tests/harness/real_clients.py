@@ -11,11 +11,11 @@ import threading
 import time
 
 from harness import TESTS
-from harness.node import BINARY, DIES_WITH_THE_TEST, wait_until
-from harness.own_address import OwnAddress
+from harness.node import BINARY, KILL_WITH_PARENT, wait_until
+from harness.own_address import SourceAddressProxy
 from harness.public_clients import go, java, java_with_pom
 
-KEY = "prod/shop/default/application.properties"
+ADDRESS = "prod/shop/default/application.properties"
 HERE = pathlib.Path(__file__).parent
 SMALL_JVM = ["-Xmx96m", "-Xss512k", "-XX:-UsePerfData"]
 _built = tempfile.TemporaryDirectory()
@@ -34,8 +34,8 @@ def jvm(clients, source, *properties):
 @functools.cache
 def jvm_with_spring_consul():
     sources = HERE / "spring_consul"
-    folder = tempfile.mkdtemp(dir=_built.name)
-    return [*java_with_pom(folder, sources / "pom.xml", [sources / "SpringConsul.java"]), *SMALL_JVM]
+    directory = tempfile.mkdtemp(dir=_built.name)
+    return [*java_with_pom(directory, sources / "pom.xml", [sources / "SpringConsul.java"]), *SMALL_JVM]
 
 
 @functools.cache
@@ -49,90 +49,90 @@ def properties(values):
     return [f"-D{name}={value}" for name, value in values.items()]
 
 
-def apollo_java(at):
-    values = {"app.id": "shop", "host.ip": at.address, "apollo.meta": f"{at.url}/apollo/prod"}
-    values |= {"apollo.cache-dir": at.folder, "apollo.access-key.secret": at.token}
+def apollo_java(client):
+    values = {"app.id": "shop", "host.ip": client.address, "apollo.meta": f"{client.url}/apollo/prod"}
+    values |= {"apollo.cache-dir": client.directory, "apollo.access-key.secret": client.token}
     return [*jvm("apollo", "apollo_clients/Instance.java"), *properties(values), "Instance"]
 
 
-def agollo(at):
-    return [go_program("apollo_clients", "instance"), f"{at.url}/apollo/prod", "shop", at.token, at.address]
+def agollo(client):
+    return [go_program("apollo_clients", "instance"), f"{client.url}/apollo/prod", "shop", client.token, client.address]
 
 
-def nacos(at, version):
-    values = dict.fromkeys(("user.home", "JM.LOG.PATH", "JM.SNAPSHOT.PATH"), at.folder)
-    values |= {"com.alibaba.nacos.client.local.ip": at.address, "contextPath": f"{at.path}/nacos"}
+def nacos(client, version):
+    values = dict.fromkeys(("user.home", "JM.LOG.PATH", "JM.SNAPSHOT.PATH"), client.directory)
+    values |= {"com.alibaba.nacos.client.local.ip": client.address, "contextPath": f"{client.path}/nacos"}
     start = jvm("nacos", "nacos_clients/NacosInstance.java", f"-Dnacos.version={version}")
-    return [*start, *properties(values), "NacosInstance", f"{at.address}:{at.port}", "shop", at.token]
+    return [*start, *properties(values), "NacosInstance", f"{client.address}:{client.port}", "shop", client.token]
 
 
-def nacos_http(at):
-    return nacos(at, "1.4.8")
+def nacos_http(client):
+    return nacos(client, "1.4.8")
 
 
-def nacos_grpc(at):
-    return nacos(at, "2.5.2")
+def nacos_grpc(client):
+    return nacos(client, "2.5.2")
 
 
 def spring_options(values):
-    usual = {"application.name": "shop", "main.banner-mode": "off"}
-    return [*(f"--spring.{name}={value}" for name, value in (usual | values).items()), "--logging.level.root=off"]
+    defaults = {"application.name": "shop", "main.banner-mode": "off"}
+    return [*(f"--spring.{name}={value}" for name, value in (defaults | values).items()), "--logging.level.root=off"]
 
 
-def spring_config(at):
+def spring_config(client):
     """It refreshes itself twice a second."""
-    values = {"config.import": f"configserver:{at.url}/spring/prod"}
-    values |= {"cloud.config.username": "key", "cloud.config.password": at.token}
+    values = {"config.import": f"configserver:{client.url}/spring/prod"}
+    values |= {"cloud.config.username": "key", "cloud.config.password": client.token}
     return [*jvm("spring", "spring_clients/Follower.java"), "Follower", *spring_options(values)]
 
 
-def spring_consul(at):
-    of_consul = {"acl-token": at.token, "prefixes": "prod", "format": "properties"}
-    of_consul["data-key"] = "default/application.properties"
-    values = {f"cloud.consul.config.{name}": value for name, value in of_consul.items()}
-    values["config.import"] = f"consul:{at.address}:{at.port}"
+def spring_consul(client):
+    consul_options = {"acl-token": client.token, "prefixes": "prod", "format": "properties"}
+    consul_options["data-key"] = "default/application.properties"
+    values = {f"cloud.consul.config.{name}": value for name, value in consul_options.items()}
+    values["config.import"] = f"consul:{client.address}:{client.port}"
     return [*jvm_with_spring_consul(), "SpringConsul", *spring_options(values)]
 
 
-def consul_go(at):
-    return [go_program("consul_clients", "follower"), KEY]
+def consul_go(client):
+    return [go_program("consul_clients", "follower"), ADDRESS]
 
 
-def agent(at):
+def agent(client):
     """It captures the output of its command, so the command writes to that of the agent."""
-    show = f"cat {at.folder}/file >/proc/$PPID/fd/1"
-    return [BINARY, "agent", "--file", f"{KEY}={at.folder}/file", "--command", show]
+    show = f"cat {client.directory}/file >/proc/$PPID/fd/1"
+    return [BINARY, "agent", "--file", f"{ADDRESS}={client.directory}/file", "--command", show]
 
 
-def watch(at):
-    return [BINARY, "watch", KEY, "--initial", "--exec", "cat"]
+def watch(client):
+    return [BINARY, "watch", ADDRESS, "--initial", "--exec", "cat"]
 
 
-def python_library(at):
+def python_library(client):
     program = TESTS.parent / "examples/python"
     return ["env", f"PYTHONPATH={TESTS.parent}/clients/python/src", sys.executable, "-B", *program.glob("*.py")]
 
 
-def event_stream(at):
-    return [sys.executable, HERE / "event_stream.py", f"{at.url}/v1/configs/{KEY}", at.token]
+def event_stream(client):
+    return [sys.executable, HERE / "event_stream.py", f"{client.url}/v1/configs/{ADDRESS}", client.token]
 
 
 class RealClient:
     """`kind` is one of the functions above. `server` has a port and a path, at 127.0.0.1."""
 
-    def __init__(self, kind, folder, address, server, token):
-        self.kind, self.folder, self.address, self.token = kind, folder, address, token
+    def __init__(self, kind, directory, address, server, token):
+        self.kind, self.directory, self.address, self.token = kind, directory, address, token
         self.port, self.path = server.port, getattr(server, "path", "")
         self.url = f"http://{address}:{self.port}{self.path}"
         self.values = []  # (value, when it came)
-        folder.mkdir()
-        command = [*DIES_WITH_THE_TEST, *map(str, kind(self))]
-        self._own_address = OwnAddress(address, (self.port, self.port + 1000))
+        directory.mkdir()
+        command = [*KILL_WITH_PARENT, *map(str, kind(self))]
+        self._own_address = SourceAddressProxy(address, (self.port, self.port + 1000))
         variables = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-        variables |= {"HOME": str(folder), "CONFIG_CENTER_SERVER": self.url, "CONFIG_CENTER_TOKEN": token}
+        variables |= {"HOME": str(directory), "CONFIG_CENTER_SERVER": self.url, "CONFIG_CENTER_TOKEN": token}
         variables |= {"CONSUL_HTTP_ADDR": self.url, "CONSUL_HTTP_TOKEN": token}
         self._process = subprocess.Popen(
-            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder, env=variables
+            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=directory, env=variables
         )
         self._output = []
         self._reader = threading.Thread(target=self._read, daemon=True)
@@ -148,7 +148,7 @@ class RealClient:
     def value(self):
         return self.values[-1][0] if self.values else None
 
-    def time_of(self, value, seconds=30):
+    def wait_for_value(self, value, seconds=30):
         """Waits until it has the value, and returns when that came."""
         try:
             wait_until(lambda: self.value == value or self._process.poll() is not None, f"it gets {value}", seconds)

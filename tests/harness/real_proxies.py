@@ -7,10 +7,10 @@ import socket
 
 from harness import ROOT
 from harness.client import Client
-from harness.cluster.group import Group
-from harness.conda_packages import programs_of
+from harness.cluster.group import Cluster
+from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
-from harness.machine import installed
+from harness.machine import require_program
 from harness.ports import Ports
 
 PAGE = (ROOT / "docs/operators/proxies.md").read_text()
@@ -18,8 +18,8 @@ NEXT_FILE = "\n---\n"  # between the two files of Traefik
 NODES = "10.0.0.11:8848", "10.0.0.12:8848", "10.0.0.13:8848"
 
 
-class PortsForNacos:
-    """A place for a Group: 127.0.0.1, with a free port 1000 above each."""
+class NacosLoopbackNetwork:
+    """A place for a Cluster: 127.0.0.1, with a free port 1000 above each."""
 
     def __init__(self):
         self._ports = Ports()
@@ -27,26 +27,26 @@ class PortsForNacos:
     def host(self, node):
         return "127.0.0.1"
 
-    def port(self, node, what):
-        return self._ports.take(beside=1000)
+    def port(self, node, service):
+        return self._ports.take(paired_offset=1000)
 
-    def inside(self, node):
+    def exec_prefix(self, node):
         return []
 
 
-def three_nodes(folder, **settings):
-    usual = {"protocols_nacos": "true", "raft_election_timeout": None, "raft_heartbeat_interval": None}
-    return Group(folder, 3, place=PortsForNacos(), **usual, **settings).start()
+def three_nodes(directory, **settings):
+    defaults = {"protocols_nacos": "true", "raft_election_timeout": None, "raft_heartbeat_interval": None}
+    return Cluster(directory, 3, network=NacosLoopbackNetwork(), **defaults, **settings).start()
 
 
 class RealProxy(Daemon):
     defaults = ""  # settings with nothing but the addresses
     path = ""  # below which it serves the nodes
-    _listen = "127.0.0.1:{port}"  # only there, because OwnAddress takes the same port of other addresses
+    _listen = "127.0.0.1:{port}"  # only there, because SourceAddressProxy takes the same port of other addresses
 
-    def __init__(self, folder, nodes, settings, port=None):
-        super().__init__(type(self).__name__, folder)
-        self.port = port or self._ports.take(beside=1000)
+    def __init__(self, directory, nodes, settings, port=None):
+        super().__init__(type(self).__name__, directory)
+        self.port = port or self._ports.take(paired_offset=1000)
         self.url = f"http://127.0.0.1:{self.port}"
         above = {"8848": 0, "9848": 1000}
         ports = [node.port for node in nodes]
@@ -67,15 +67,15 @@ class RealProxy(Daemon):
         self._write(re.sub(pattern, address, settings))
 
     @classmethod
-    def of_page(cls):
+    def documented_config(cls):
         section = re.search(rf"^## {cls.__name__}$(.*?)^## ", PAGE, re.M | re.S | re.I)[1]
         return NEXT_FILE.join(re.findall(r"^```\w+\n(.*?)^```", section, re.M | re.S))
 
-    def _ready(self):
+    def _is_ready(self):
         """A node answers, or the proxy refuses the request in a way that a test has chosen."""
-        with contextlib.suppress(OSError), contextlib.closing(Client(self, checked=False)) as client:
-            answer = client.get(self.path + "/openapi.json")
-            return "X-Request-Id" in answer.headers or answer.status == 400
+        with contextlib.suppress(OSError), contextlib.closing(Client(self, validate=False)) as client:
+            response = client.get(self.path + "/openapi.json")
+            return "X-Request-Id" in response.headers or response.status == 400
 
 
 class Nginx(RealProxy):
@@ -88,15 +88,23 @@ class Nginx(RealProxy):
 
     def _write(self, settings):
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-        own_files = "access_log off; " + " ".join(f"{kind}_temp_path {self.folder}/{kind};" for kind in kinds)
-        (self.folder / "nginx.conf").write_text(
+        own_files = "access_log off; " + " ".join(f"{kind}_temp_path {self.directory}/{kind};" for kind in kinds)
+        (self.directory / "nginx.conf").write_text(
             "load_module /usr/lib/nginx/modules/ngx_stream_module.so;\n"
-            f"daemon off; master_process off; pid {self.folder}/pid; events {{}}\n"
+            f"daemon off; master_process off; pid {self.directory}/pid; events {{}}\n"
             + settings.replace("http {", "http { " + own_files)
         )
 
     def _command(self):
-        return [installed("nginx"), "-c", str(self.folder / "nginx.conf"), "-p", str(self.folder), "-e", "stderr"]
+        return [
+            require_program("nginx"),
+            "-c",
+            str(self.directory / "nginx.conf"),
+            "-p",
+            str(self.directory),
+            "-e",
+            "stderr",
+        ]
 
 
 class Traefik(RealProxy):
@@ -110,11 +118,11 @@ http:
 
     def _write(self, settings):
         static, routes = settings.split(NEXT_FILE)
-        (self.folder / "traefik.yaml").write_text(static + "\nglobal: {checkNewVersion: false}\n")
-        (self.folder / "routes.yaml").write_text(routes)
+        (self.directory / "traefik.yaml").write_text(static + "\nglobal: {checkNewVersion: false}\n")
+        (self.directory / "routes.yaml").write_text(routes)
 
     def _command(self):
-        return [str(programs_of("traefik") / "traefik"), "--configFile", "traefik.yaml"]
+        return [str(package_bin_directory("traefik") / "traefik"), "--configFile", "traefik.yaml"]
 
 
 class Caddy(RealProxy):
@@ -122,12 +130,12 @@ class Caddy(RealProxy):
     defaults = f"http://:8848 {{\n  reverse_proxy {' '.join(NODES)}\n}}\n"
 
     def _write(self, settings):
-        (self.folder / "Caddyfile").write_text(
+        (self.directory / "Caddyfile").write_text(
             "{\n  admin off\n  default_bind 127.0.0.1\n  servers {\n    protocols h1 h2c\n  }\n}\n" + settings
         )
 
     def _command(self):
-        return [str(programs_of("caddy") / "caddy"), "run", "--config", "Caddyfile"]
+        return [str(package_bin_directory("caddy") / "caddy"), "run", "--config", "Caddyfile"]
 
 
 class HAProxy(RealProxy):
@@ -143,27 +151,27 @@ listen nodes
 """ + "".join(f"    server node{number} {node}\n" for number, node in enumerate(NODES))
 
     def _write(self, settings):
-        (self.folder / "haproxy.cfg").write_text("global\n    maxconn 1000\n" + settings)
+        (self.directory / "haproxy.cfg").write_text("global\n    maxconn 1000\n" + settings)
 
     def _command(self):
-        return [installed("haproxy"), "-db", "-f", "haproxy.cfg"]
+        return [require_program("haproxy"), "-db", "-f", "haproxy.cfg"]
 
 
 PROXIES = [Nginx, Traefik, Caddy, HAProxy]
 
 
-def changed(settings, old, new=""):
+def replace_setting(settings, old, new=""):
     assert old in settings, f"the page no longer has: {old}"
     return settings.replace(old, new)
 
 
-class OnlyTcp(Nginx):
+class TcpProxy(Nginx):
     """The block `stream` of the page, beside Caddy."""
 
     @classmethod
-    def beside(cls, proxy, folder, nodes):
-        return cls(folder, nodes, "stream {" + Nginx.of_page().split("stream {")[1], proxy.port)
+    def beside(cls, proxy, directory, nodes):
+        return cls(directory, nodes, "stream {" + Nginx.documented_config().split("stream {")[1], proxy.port)
 
-    def _ready(self):
+    def _is_ready(self):
         with contextlib.suppress(OSError), socket.create_connection((self.host, self.port + 1000)):
             return True

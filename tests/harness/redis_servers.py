@@ -14,14 +14,14 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from harness.daemon import Daemon
-from harness.machine import installed
-from harness.node import SLOWNESS, wait_until
-from harness.scratch import Scratch
+from harness.machine import require_program
+from harness.node import TIME_SCALE, wait_until
+from harness.scratch import ScratchDirectory
 
 PASSWORD = "p@ss:w0rd/%25&+=?"  # without blanks and quotes: Sentinel cannot read them from its own file
 NAME = "mymaster"  # the name of the primary for the Sentinels
 SENTINELS, QUORUM = 3, 2
-DOWN_AFTER = 1000 * SLOWNESS  # milliseconds
+DOWN_AFTER = 1000 * TIME_SCALE  # milliseconds
 
 
 class Redis:
@@ -40,7 +40,7 @@ class Redis:
         server_program=None,
         **settings,
     ):
-        self._scratch = Scratch("redis")
+        self._scratch = ScratchDirectory("redis")
         self.password, self.sentinel_password = password, sentinel_password
         self.servers = [
             Server(f"redis{number}", self._scratch.path / f"redis{number}", proxied, host, password, **settings)
@@ -51,8 +51,8 @@ class Redis:
             Sentinel(f"sentinel{number}", self._scratch.path / f"sentinel{number}", self.primary, sentinel_password)
             for number in range(SENTINELS if sentinels else 0)
         ]
-        for each in (*self.servers, *self.sentinels):
-            each.program = server_program
+        for server in (*self.servers, *self.sentinels):
+            server.program = server_program
 
     @property
     def replicas(self):
@@ -74,13 +74,13 @@ class Redis:
     def close(self):
         with contextlib.ExitStack() as closing:  # an error of one does not prevent closing the others
             closing.callback(self._scratch.close)
-            for each in (*self.servers, *self.sentinels):
-                closing.callback(each.close)
+            for server in (*self.servers, *self.sentinels):
+                closing.callback(server.close)
 
     def wait_replicas(self):
         """Those that run have all that the primary has."""
 
-        def there():
+        def is_caught_up():
             primary = self.primary.info("replication")
             return primary and all(
                 seen
@@ -90,7 +90,7 @@ class Redis:
                 for seen in (replica.info("replication") for replica in self.replicas if replica.alive)
             )
 
-        wait_until(there, "the replica has all that the primary has", 60)
+        wait_until(is_caught_up, "the replica has all that the primary has", 60)
 
     def promote(self, replica):
         """Manual promotion, without Sentinels. The old primary is not informed."""
@@ -104,7 +104,7 @@ class Redis:
         """Those that run know of each other and of the replica, and agree on the primary."""
         running = [sentinel for sentinel in self.sentinels if sentinel.alive]
 
-        def agreed():
+        def sentinels_agree():
             for sentinel in running:
                 seen = sentinel.primary()
                 if (
@@ -117,12 +117,12 @@ class Redis:
                     return False
             return True
 
-        wait_until(agreed, "the Sentinels know of each other", 60)
+        wait_until(sentinels_agree, "the Sentinels know of each other", 60)
 
     def failover(self):
         """Requests a failover from a Sentinel, again if it gives up, and waits for its end."""
 
-        def moved():
+        def try_failover():
             seen = self.sentinels[0].primary()
             if seen and seen["port"] == self.primary.port and "failover_in_progress" not in seen["flags"]:
                 with contextlib.suppress(
@@ -131,7 +131,7 @@ class Redis:
                     self.sentinels[0].client().execute_command("SENTINEL", "FAILOVER", NAME)
             return self._other_primary()
 
-        self.primary = wait_until(moved, "the Sentinels have made another server the primary", 60)
+        self.primary = wait_until(try_failover, "the Sentinels have made another server the primary", 60)
         return self.primary
 
     def wait_failover(self):
@@ -143,27 +143,29 @@ class Redis:
         """Waits until all Sentinels and the server itself agree on the primary and the other running servers follow it,
         and returns it. A server that returns considers itself the primary until a Sentinel reconfigures it."""
 
-        def one():
+        def find_sole_primary():
             roles = [server.role() for server in self.servers if server.alive]
-            return roles.count("primary") == 1 and roles.count("replica") == len(roles) - 1 and self._agreed()
+            return (
+                roles.count("primary") == 1 and roles.count("replica") == len(roles) - 1 and self._confirmed_primary()
+            )
 
-        self.primary = wait_until(one, "one server is the primary", 60)
+        self.primary = wait_until(find_sole_primary, "one server is the primary", 60)
         self.wait_replicas()
         return self.primary
 
     def _other_primary(self):
-        found = self._named()  # the old one may exist without answering
+        found = self._elected_primary()  # the old one may exist without answering
         return found if found and found is not self.primary and found.role() == "primary" else None
 
-    def _agreed(self):
+    def _confirmed_primary(self):
         """The primary if all Sentinels agree on it."""
-        found = self._named()
+        found = self._elected_primary()
         return found if found and found.role() == "primary" else None
 
-    def _named(self):
+    def _elected_primary(self):
         """The server that all Sentinels have as the primary."""
         seen = [sentinel.primary() for sentinel in self.sentinels if sentinel.alive]
-        addresses = {each and (each["ip"], each["port"]) for each in seen}
+        addresses = {item and (item["ip"], item["port"]) for item in seen}
         return next((server for server in self.servers if addresses == {(server.host, server.port)}), None)
 
     def sentinel_addresses(self):
@@ -171,9 +173,9 @@ class Redis:
 
     # --- queries ---
 
-    def client(self, **more):
+    def client(self, **kwargs):
         """Of the primary."""
-        return self.primary.client(**more)
+        return self.primary.client(**kwargs)
 
     def settings(self):
         """Settings for a node that uses it as its cache."""
@@ -189,22 +191,22 @@ class Redis:
 class _Program(Daemon):
     password = program = None
 
-    def client(self, **more):
+    def client(self, **kwargs):
         """A client for text that reconnects, because Sentinels disconnect the clients of a promoted server."""
         return redis.Redis(
             self.host,
-            self.own_port,
+            self.listen_port,
             **{
                 "password": self.password,
-                "socket_timeout": 10 * SLOWNESS,
+                "socket_timeout": 10 * TIME_SCALE,
                 "decode_responses": True,
                 "retry": Retry(NoBackoff(), 3),
                 "retry_on_error": [redis.ConnectionError],
-                **more,
+                **kwargs,
             },
         )
 
-    def _ready(self):
+    def _is_ready(self):
         try:
             with self.client() as client:
                 return client.ping()
@@ -212,19 +214,19 @@ class _Program(Daemon):
             return False
 
     def _write(self, *lines):
-        self._file = self.folder / "conf"
+        self._file = self.directory / "conf"
         self._file.write_text(
-            "\n".join([f"bind {self.host}", f"port {self.own_port}", f"dir {self.folder}", *lines, ""])
+            "\n".join([f"bind {self.host}", f"port {self.listen_port}", f"dir {self.directory}", *lines, ""])
         )
 
 
 class Server(_Program):
     """One Redis server. Its data is in an append-only file, which survives a kill."""
 
-    def __init__(self, name, folder, proxied=False, host="127.0.0.1", password=None, **settings):
-        super().__init__(name, folder, proxied, host)
+    def __init__(self, name, directory, proxied=False, host="127.0.0.1", password=None, **settings):
+        super().__init__(name, directory, proxied, host)
         self.password = password
-        asks_password = [f'requirepass "{password}"', f'masterauth "{password}"'] if password else ["protected-mode no"]
+        auth_lines = [f'requirepass "{password}"', f'masterauth "{password}"'] if password else ["protected-mode no"]
         self._write(
             "appendonly yes",
             "appendfsync no",
@@ -233,7 +235,7 @@ class Server(_Program):
             "repl-ping-replica-period 1",
             f"replica-announce-ip {self.host}",
             f"replica-announce-port {self.port}",
-            *asks_password,
+            *auth_lines,
             *(f"{setting.replace('_', '-')} {value}" for setting, value in settings.items()),
         )
 
@@ -241,14 +243,14 @@ class Server(_Program):
         """Restarts it cleanly, with its data, or without it like a server without persistence."""
         self.stop()
         if not keep:
-            self.forget()
+            self.remove()
         return self.start()
 
-    def forget(self):
+    def remove(self):
         """Deletes its data at the next start, like a server without persistence."""
         assert not self.alive
-        shutil.rmtree(self.folder / "appendonlydir")
-        (self.folder / "dump.rdb").unlink(missing_ok=True)
+        shutil.rmtree(self.directory / "appendonlydir")
+        (self.directory / "dump.rdb").unlink(missing_ok=True)
 
     def flush(self):
         self.client().flushall()
@@ -269,21 +271,21 @@ class Server(_Program):
         return seen and {"master": "primary", "slave": "replica"}[seen["role"]]
 
     def _command(self):
-        return [self.program or installed("redis-server", "valkey-server"), str(self._file)]
+        return [self.program or require_program("redis-server", "valkey-server"), str(self._file)]
 
 
 class Sentinel(_Program):
-    def __init__(self, name, folder, primary, password=None):
-        super().__init__(name, folder, host=primary.host)
+    def __init__(self, name, directory, primary, password=None):
+        super().__init__(name, directory, host=primary.host)
         self.password = password
-        asks_password = [f'requirepass "{password}"', f'sentinel sentinel-pass "{password}"'] if password else []
+        auth_lines = [f'requirepass "{password}"', f'sentinel sentinel-pass "{password}"'] if password else []
         self._write(
             f"sentinel monitor {NAME} {primary.host} {primary.port} {QUORUM}",
             f"sentinel down-after-milliseconds {NAME} {DOWN_AFTER}",
             f"sentinel failover-timeout {NAME} {3 * DOWN_AFTER}",
             f"sentinel parallel-syncs {NAME} 1",
             *([f'sentinel auth-pass {NAME} "{primary.password}"'] if primary.password else []),
-            *asks_password,
+            *auth_lines,
         )
 
     def primary(self):
@@ -303,4 +305,4 @@ class Sentinel(_Program):
         return self
 
     def _command(self):
-        return [self.program or installed("redis-server", "valkey-server"), str(self._file), "--sentinel"]
+        return [self.program or require_program("redis-server", "valkey-server"), str(self._file), "--sentinel"]

@@ -9,9 +9,9 @@ import tarfile
 import tempfile
 
 from harness import ROOT
-from harness.client import config, draft, log_in, releases
+from harness.client import config_path, draft_path, log_in, releases_path
 from harness.command import Command
-from harness.encryption import retired
+from harness.encryption import wait_until_keys_retired
 from harness.node import ADMIN_PASSWORD, Node
 
 RELEASES = ROOT / "tests/data/releases"
@@ -28,12 +28,16 @@ RENAMED_MEMBERS = {
     "place_count": "scope_count",
 }
 # Nothing happens because time has passed since the release.
-TIMELESS = {"backup_schedule_enabled": "false", "maintenance_schedule_enabled": "false", "history_audit": "36500d"}
+NO_EXPIRY_SETTINGS = {
+    "backup_schedule_enabled": "false",
+    "maintenance_schedule_enabled": "false",
+    "history_audit": "36500d",
+}
 
 APPLICATION = "prod/shop/default/application.yaml"
 REVIEWED = "prod/shop/default/limits.yaml"
 SECRET = "prod/shop/default/database.properties"
-SEALED = "prod/shop/default/payment.yaml"
+ENCRYPTED = "prod/shop/default/payment.yaml"
 MESSAGES = "dev/shop/default/messages.properties"
 DELETED = "dev/shop/default/old.json"
 GRAY = "dev/shop/default/features.json"
@@ -85,15 +89,15 @@ def add_configs(admin):
     admin.put("/v1/clusters/prod/shop/shanghai", {"description": "上海"}, expect=201)
     admin.publish(APPLICATION, "pool: 10\n", comment="first")
     admin.publish(APPLICATION, "pool: 99\n", comment="too large")
-    admin.post(releases(APPLICATION), query={"rollback": 1}, expect=(200, 201))
+    admin.post(releases_path(APPLICATION), query={"rollback": 1}, expect=(200, 201))
     admin.publish("prod/shop/shanghai/application.yaml", "pool: 5\n")
     admin.publish(REVIEWED, "orders: 1\n")
     for version in (1, 2, 3):
         admin.publish(MESSAGES, messages(version))
     admin.publish("dev/shop/default/shop.env", "POOL=8\n", format="env")
     admin.publish(DELETED, "{}")
-    admin.delete(config(DELETED), expect=200)
-    admin.put(draft("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
+    admin.delete(config_path(DELETED), expect=200)
+    admin.put(draft_path("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
     admin.publish(GRAY, '{"checkout": "old"}')
     abandoned = {"content": '{"checkout": "broken"}', "labels": ["alpha"]}
     admin.put(f"/v1/gray/{GRAY}", abandoned, query={"gray": "alpha"}, expect=(200, 201))
@@ -110,10 +114,10 @@ def add_configs(admin):
 def add_secrets(admin):
     """With an encryption key that was rotated, and with the one after it."""
     admin.publish(SECRET, "password=first\n", secret="true")
-    sealed = admin.post("/v1/encrypt/prod/shop", b"token of the bank", expect=200).json()["encrypted"]
-    admin.publish(SEALED, f"token: {sealed}\n")
+    encrypted = admin.post("/v1/encrypt/prod/shop", b"token of the bank", expect=200).json()["encrypted"]
+    admin.publish(ENCRYPTED, f"token: {encrypted}\n")
     admin.post("/v1/encryption/rotate", expect=200)
-    retired(admin)
+    wait_until_keys_retired(admin)
     admin.publish(SECRET, "password=second\n", secret="true")
 
 
@@ -177,30 +181,30 @@ def paths_to_record(admin):
         *(f"/v1/{name}" for name in lists.split()),
         *(f"/v1/users/{user['name']}" for user in admin.items("/v1/users")),
         *(f"/v1/change-requests/{number}" for number in (1, 2, 3)),
-        *map(config, keys),
-        *map(releases, [*keys, DELETED]),
-        *(f"{config(key)}?release=1" for key in [*keys, DELETED]),
+        *map(config_path, keys),
+        *map(releases_path, [*keys, DELETED]),
+        *(f"{config_path(address)}?release=1" for address in [*keys, DELETED]),
         "/v1/clusters?environment=prod&application=shop",
-        draft("dev/shop/default/next.toml"),
-        f"{config(GRAY)}?gray=beta",
+        draft_path("dev/shop/default/next.toml"),
+        f"{config_path(GRAY)}?gray=beta",
         f"/v1/schemas/{APPLICATION}",
     ]
 
 
-def answer_of(client, target):
+def fetch_body(client, target):
     """Contents as text, the rest as JSON."""
     path, _, query = target.partition("?")
-    answer = client.get(path, query=dict(pair.split("=") for pair in query.split("&") if pair), expect=200)
-    return answer.text if path.startswith(("/v1/configs/", "/v1/drafts/")) else answer.json()
+    response = client.get(path, query=dict(pair.split("=") for pair in query.split("&") if pair), expect=200)
+    return response.text if path.startswith(("/v1/configs/", "/v1/drafts/")) else response.json()
 
 
-def as_kept(member):
+def filter_tar_member(member):
     member.uid, member.gid, member.uname, member.gname = 0, 0, "", ""
     return None if member.name.startswith("data/reserve") else member  # 36 MiB of zeros, which a node makes again
 
 
-def make(folder, work):
-    node = Node(work / "node", **TIMELESS).start()
+def record_release(directory, work):
+    node = Node(work / "node", **NO_EXPIRY_SETTINGS).start()
     admin = log_in(node)
     passwords = add_users(admin)
     add_configs(admin)
@@ -213,19 +217,19 @@ def make(folder, work):
         "passwords": passwords,
         "keys": keys,
         "encryption_key": (node.data / "secrets/encryption_key").read_text().strip(),
-        "answers": {path: answer_of(admin, path) for path in paths_to_record(admin)},
-        "cluster": answer_of(admin, "/v1/cluster"),
+        "answers": {path: fetch_body(admin, path) for path in paths_to_record(admin)},
+        "cluster": fetch_body(admin, "/v1/cluster"),
         "audit": admin.items("/v1/audit"),
     }
     node.stop()
 
     command = Command(work / "home")
     command("backup", "create", work / "backup.ccbackup", "--data-dir", node.data)
-    folder.mkdir(parents=True, exist_ok=True)
-    (folder / "backup.ccbackup").write_bytes((work / "backup.ccbackup").read_bytes())
-    with tarfile.open(folder / "data.tar.gz", "w:gz") as archive:
-        archive.add(node.data, "data", filter=as_kept)
-    (folder / "recorded.json").write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n")
+    directory.mkdir(parents=True, exist_ok=True)
+    (directory / "backup.ccbackup").write_bytes((work / "backup.ccbackup").read_bytes())
+    with tarfile.open(directory / "data.tar.gz", "w:gz") as archive:
+        archive.add(node.data, "data", filter=filter_tar_member)
+    (directory / "recorded.json").write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n")
 
 
 def main():
@@ -234,7 +238,7 @@ def main():
         version = Command(work / "home")("--version").stdout.split()[1]
         if (RELEASES / version).exists():
             sys.exit(f"{version} is already recorded, and its data must not change")
-        make(RELEASES / version, work)
+        record_release(RELEASES / version, work)
     print(RELEASES / version)
 
 

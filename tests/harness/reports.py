@@ -14,7 +14,7 @@ def pytest_runtest_makereport(item, call):
     report = (yield).get_result()
     if report.failed:
         for node in (*Node.running, *Daemon.running):
-            report.sections.append((f"end of the log in {node.folder}", node.log()[-6000:]))
+            report.sections.append((f"end of the log in {node.directory}", node.log()[-6000:]))
         item.has_failed = True
     if call.when == "teardown" and not hasattr(item, "has_failed") and "tmp_path" in (item.funcargs or {}):
         shutil.rmtree(item.funcargs["tmp_path"], ignore_errors=True)

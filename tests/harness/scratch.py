@@ -1,4 +1,4 @@
-"""The temporary folder of a test, and the processes in it."""
+"""The temporary directory of a test, and the processes in it."""
 
 import atexit
 import os
@@ -8,8 +8,8 @@ import subprocess
 import tempfile
 
 # Waits for the end of its input, which is the end of the test. Then it ends all processes with their working directory
-# in the folder.
-KEEPER = """
+# in the directory.
+CLEANUP_SCRIPT = """
 read -r _
 left=yes
 while [ "$left" ] || [ -e "$1" ]; do
@@ -25,14 +25,14 @@ done
 """
 
 
-class Scratch:
-    """Everybody may pass through it, unlike pytest's own folders. When it is closed or the test ends, be it by a SIGKILL,
+class ScratchDirectory:
+    """Everybody may pass through it, unlike pytest's own directories. When it is closed or the test ends, be it by a SIGKILL,
     all processes that work in it are killed, `last`, a shell command, runs there, and it is removed."""
 
     def __init__(self, name, owner=None, last=":"):
-        self.path = pathlib.Path(tempfile.mkdtemp(prefix=f"config-center-test-{name}-", dir=place()))
+        self.path = pathlib.Path(tempfile.mkdtemp(prefix=f"config-center-test-{name}-", dir=scratch_root()))
         self._keeper = subprocess.Popen(
-            ["sh", "-c", KEEPER, "keeper", str(self.path), last],
+            ["sh", "-c", CLEANUP_SCRIPT, "keeper", str(self.path), last],
             cwd="/",
             start_new_session=True,
             stdin=subprocess.PIPE,
@@ -49,9 +49,9 @@ class Scratch:
         self._keeper.communicate()
 
 
-def place():
+def scratch_root():
     """In memory if there is enough: a database consists of a thousand files, and other tests use the disk. Benchmarks
-    that measure the disk choose the folder with CONFIG_CENTER_TEST_SCRATCH."""
+    that measure the disk choose the directory with CONFIG_CENTER_TEST_SCRATCH."""
     if chosen := os.environ.get("CONFIG_CENTER_TEST_SCRATCH"):
         return chosen
     memory = "/dev/shm"

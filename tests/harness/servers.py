@@ -23,9 +23,9 @@ def make_redis():
 def _maker(kind):
     with contextlib.ExitStack() as closing:
 
-        def make(**more):
-            made = kind(**more)
-            closing.callback(made.close)
-            return made.start()
+        def make(**kwargs):
+            created = kind(**kwargs)
+            closing.callback(created.close)
+            return created.start()
 
         yield make

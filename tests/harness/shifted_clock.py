@@ -15,8 +15,8 @@ class ShiftedClock:
 
     def __init__(self, file, seconds=0):
         assert os.path.exists(LIBRARY), f"{LIBRARY} is missing: build the target shifted_clock"
-        folder, name = os.path.split(LIBRARY)  # LD_PRELOAD cannot hold a path with a space
-        self.environment = {"LD_LIBRARY_PATH": folder, "LD_PRELOAD": name, "SHIFTED_CLOCK": str(file)}
+        directory, name = os.path.split(LIBRARY)  # LD_PRELOAD cannot hold a path with a space
+        self.environment = {"LD_LIBRARY_PATH": directory, "LD_PRELOAD": name, "SHIFTED_CLOCK": str(file)}
         self._file = file
         self._drifts_until = 0
         file.write_bytes(bytes(32))  # struct Shift
@@ -39,13 +39,13 @@ class ShiftedClock:
             file.write(struct.pack("qq", percent, now))
             file.write(struct.pack("q", self._drifts_until))  # last: it starts the drift
 
-    def pass_minutes_until(self, true, what):
+    def advance_until(self, predicate, description):
         """Like wait_until(), while a minute passes in each second. One step would not do: a scheduler that starts to
         wait after it waits for the next minute."""
-        began, before = time.monotonic(), self._seconds
+        started_at, before = time.monotonic(), self._seconds
 
         def step():
-            self.set(before + MINUTE * (1 + int(time.monotonic() - began)))
-            return true()
+            self.set(before + MINUTE * (1 + int(time.monotonic() - started_at)))
+            return predicate()
 
-        return wait_until(step, what)
+        return wait_until(step, description)

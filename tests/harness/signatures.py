@@ -11,7 +11,7 @@ def base64url(data):
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
-def signature_of(secret, text):
+def sign(secret, text):
     seed = hmac.digest(secret.encode(), b"signing key", "sha256")
     return base64url(Ed25519PrivateKey.from_private_bytes(seed).sign(text.encode()))
 
@@ -20,8 +20,8 @@ def token_claims(token):
     return json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
 
 
-def signed_again(token, secret, **changes):
+def resign_token(token, secret, **changes):
     """The token with other claims, signed with this secret. A claim that is None is removed."""
     claims = {name: value for name, value in (token_claims(token) | changes).items() if value is not None}
     text = f"{token.split('.')[0]}.{base64url(json.dumps(claims).encode())}"
-    return f"{text}.{signature_of(secret, text)}"
+    return f"{text}.{sign(secret, text)}"

@@ -11,18 +11,18 @@ import urllib.parse
 import urllib.request
 
 from harness.node import TIMEOUT_FACTOR
-from harness.token_issuer import Key, encoded
+from harness.token_issuer import SigningKey, encode_segment
 
 
-class Provider(http.server.ThreadingHTTPServer):
+class FakeOidcProvider(http.server.ThreadingHTTPServer):
     """Logs each browser in as the account of the last choose()."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
-        self.key = Key("first")
+        self.key = SigningKey("first")
         self.claims, self.user_info = {}, {}
-        self.asked = {}  # the query of the last login
+        self.last_query = {}  # the query of the last login
         self.codes = {}
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
@@ -40,10 +40,12 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         provider, url = self.server, urllib.parse.urlsplit(self.path)
         if url.path == "/authorize":
-            asked = provider.asked = dict(urllib.parse.parse_qsl(url.query))
+            requested = provider.last_query = dict(urllib.parse.parse_qsl(url.query))
             code = secrets.token_hex(8)
-            provider.codes[code] = asked
-            return self._answer(302, {}, Location=f"{asked['redirect_uri']}?code={code}&state={asked['state']}")
+            provider.codes[code] = requested
+            return self._respond(
+                302, {}, Location=f"{requested['redirect_uri']}?code={code}&state={requested['state']}"
+            )
         metadata = {
             "issuer": provider.url,
             "authorization_endpoint": f"{provider.url}/authorize",
@@ -51,21 +53,27 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             "userinfo_endpoint": f"{provider.url}/userinfo",
             "jwks_uri": f"{provider.url}/keys",
         }
-        answers = {"/keys": {"keys": [provider.key.public()]}, "/userinfo": provider.user_info}
-        return self._answer(200, answers.get(url.path, metadata))
+        responses = {"/keys": {"keys": [provider.key.public()]}, "/userinfo": provider.user_info}
+        return self._respond(200, responses.get(url.path, metadata))
 
     def do_POST(self):
         provider = self.server
         form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))
-        asked = provider.codes.pop(form["code"], {})
-        given = (form["redirect_uri"], challenge_of(form["code_verifier"]))
-        if given != (asked.get("redirect_uri"), asked.get("code_challenge")):
-            return self._answer(400, {"error": "invalid_grant"})
+        requested = provider.codes.pop(form["code"], {})
+        provided = (form["redirect_uri"], pkce_challenge(form["code_verifier"]))
+        if provided != (requested.get("redirect_uri"), requested.get("code_challenge")):
+            return self._respond(400, {"error": "invalid_grant"})
         now = int(time.time())
-        claims = {"iss": provider.url, "aud": asked["client_id"], "nonce": asked["nonce"], "iat": now, "exp": now + 300}
-        return self._answer(200, {"id_token": provider.key.sign({**claims, **provider.claims}), "access_token": "any"})
+        claims = {
+            "iss": provider.url,
+            "aud": requested["client_id"],
+            "nonce": requested["nonce"],
+            "iat": now,
+            "exp": now + 300,
+        }
+        return self._respond(200, {"id_token": provider.key.sign({**claims, **provider.claims}), "access_token": "any"})
 
-    def _answer(self, status, value, **headers):
+    def _respond(self, status, value, **headers):
         body = json.dumps(value).encode()
         self.send_response(status)
         for name, text in {"Content-Length": str(len(body)), **headers}.items():
@@ -77,15 +85,15 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def challenge_of(verifier):
-    return encoded(hashlib.sha256(verifier.encode()).digest())
+def pkce_challenge(verifier):
+    return encode_segment(hashlib.sha256(verifier.encode()).digest())
 
 
 def browse(link):
     """Follows redirects, with cookies. Returns the address and the text of the last page."""
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
     try:
-        with browser.open(link, timeout=60 * TIMEOUT_FACTOR) as answer:
-            return answer.url, answer.read().decode()
+        with browser.open(link, timeout=60 * TIMEOUT_FACTOR) as response:
+            return response.url, response.read().decode()
     except urllib.error.HTTPError as error:
         return error.url, error.read().decode()

@@ -8,21 +8,21 @@ import botocore.session
 import pytest
 from botocore.config import Config
 
-from harness.conda_packages import programs_of
+from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
 from harness.object_stores import BUCKET
 from harness.postgres import DATABASE, PASSWORD, ROLE, as_owner, scratch
-from harness.scratch import Scratch
+from harness.scratch import ScratchDirectory
 
 
 class _Server(Daemon):
-    """In a scratch folder of its own. It is ready when it accepts connections."""
+    """In a scratch directory of its own. It is ready when it accepts connections."""
 
-    def __init__(self, name, place):
-        self._scratch = place
-        super().__init__(name, place.path / name)
+    def __init__(self, name, scratch_directory):
+        self._scratch = scratch_directory
+        super().__init__(name, scratch_directory.path / name)
 
-    def _ready(self):
+    def _is_ready(self):
         with socket.socket() as probe:
             return probe.connect_ex((self.host, self.port)) == 0
 
@@ -38,8 +38,8 @@ class PgBouncer(_Server):
         super().__init__("pgbouncer", scratch())
         self.as_user = as_owner()
         password = PASSWORD.replace('"', '""')
-        (self.folder / "users").write_text(f'"{ROLE}" "{password}"\n')
-        (self.folder / "ini").write_text(
+        (self.directory / "users").write_text(f'"{ROLE}" "{password}"\n')
+        (self.directory / "ini").write_text(
             f"[databases]\n{DATABASE} = host={server.host} port={server.port}\n"
             f"[pgbouncer]\nlisten_addr = {self.host}\nlisten_port = {self.port}\nunix_socket_dir =\n"
             f"auth_type = scram-sha-256\nauth_file = users\npool_mode = {mode}\n"
@@ -69,9 +69,9 @@ class _Store(_Server):
             config=Config(s3={"addressing_style": "path"}, retries={"max_attempts": 0}),
         )
 
-    def _ready(self):
+    def _is_ready(self):
         try:
-            return super()._ready() and self.client.create_bucket(Bucket=BUCKET)
+            return super()._is_ready() and self.client.create_bucket(Bucket=BUCKET)
         except botocore.exceptions.ClientError:  # it is still starting
             return False
 
@@ -87,24 +87,24 @@ class _Store(_Server):
 
 class Rclone(_Store):
     def __init__(self):
-        super().__init__("rclone", Scratch("rclone"))
-        (self.folder / "store").mkdir()
+        super().__init__("rclone", ScratchDirectory("rclone"))
+        (self.directory / "store").mkdir()
 
     def _command(self):
-        program = programs_of("rclone") / "rclone"
+        program = package_bin_directory("rclone") / "rclone"
         return [program, "serve", "s3", "--addr", self.address, "--auth-key", f"{self.USER},{self.KEY}", "store"]
 
 
 class SeaweedFS(_Store):
     def __init__(self):
-        super().__init__("seaweedfs", Scratch("seaweedfs"))
+        super().__init__("seaweedfs", ScratchDirectory("seaweedfs"))
 
     def _command(self):
         others = ("master.port", "volume.port", "filer.port")
         ports = [f"-{name}={self._ports.take()}" for name in (*others, *(f"{n}.grpc" for n in (*others, "s3.port")))]
         return [
             *("env", f"AWS_ACCESS_KEY_ID={self.USER}", f"AWS_SECRET_ACCESS_KEY={self.KEY}"),
-            *(programs_of("seaweedfs") / "weed", "server", "-dir=.", f"-ip={self.host}", *ports),
+            *(package_bin_directory("seaweedfs") / "weed", "server", "-dir=.", f"-ip={self.host}", *ports),
             *("-s3", f"-s3.port={self.port}", "-s3.port.iceberg=0", "-master.telemetry=false"),
             *("-master.volumeSizeLimitMB=64", "-volume.max=20", "-volume.minFreeSpace=0"),
         ]

@@ -29,7 +29,9 @@ def edited_state(node):
     with contextlib.closing(sqlite3.connect(file)) as state, state:
         yield state
     pages = file.read_bytes()
-    file.write_bytes(b"".join(_with_checksum(pages[at : at + CONTENT]) for at in range(0, len(pages), PAGE)))
+    file.write_bytes(
+        b"".join(_with_checksum(pages[offset : offset + CONTENT]) for offset in range(0, len(pages), PAGE))
+    )
 
 
 def flip_bit(file, offset, bit=0):

@@ -37,12 +37,12 @@ use = egg:swift#slo
 SERVERS = {"account": "account", "container": "container", "object": "mem_object"}
 
 
-def ring(folder, kind, port):
+def ring(directory, kind, port):
     """A ring with one device."""
     builder = RingBuilder(2, 1, 0)
     builder.add_dev({"region": 1, "zone": 1, "ip": "127.0.0.1", "port": port, "device": "disk", "weight": 1})
     builder.rebalance()
-    builder.get_ring().save(str(folder / f"{kind}.ring.gz"))
+    builder.get_ring().save(str(directory / f"{kind}.ring.gz"))
 
 
 class Cache:
@@ -64,33 +64,35 @@ class Cache:
 def with_cache(app):
     cache = Cache()
 
-    def answer(env, start_response):
+    def middleware(env, start_response):
         env["swift.cache"] = cache
         return app(env, start_response)
 
-    return answer
+    return middleware
 
 
-def main(folder, port, region):
-    folder.joinpath("disks", "disk").mkdir(parents=True)
-    folder.joinpath("swift.conf").write_text(
+def main(directory, port, region):
+    directory.joinpath("disks", "disk").mkdir(parents=True)
+    directory.joinpath("swift.conf").write_text(
         "[swift-hash]\nswift_hash_path_suffix = of the tests\n[storage-policy:0]\nname = memory\ndefault = yes\n"
     )
-    utils.SWIFT_CONF_FILE = str(folder / "swift.conf")
+    utils.SWIFT_CONF_FILE = str(directory / "swift.conf")
     utils.HASH_PATH_SUFFIX = utils.HASH_PATH_PREFIX = b""
     utils.validate_hash_conf()
     storage_policy.reload_storage_policies()
     quiet = open("/dev/null", "w")
     for kind, app in SERVERS.items():
-        config = folder / f"{kind}.conf"
+        config = directory / f"{kind}.conf"
         config.write_text(
-            f"[app:main]\nuse = egg:swift#{app}\n[DEFAULT]\ndevices = {folder}/disks\nmount_check = false\nswift_dir = {folder}\nlog_address = {folder}/no-log\n"
+            f"[app:main]\nuse = egg:swift#{app}\n[DEFAULT]\ndevices = {directory}/disks\nmount_check = false\nswift_dir = {directory}\nlog_address = {directory}/no-log\n"
         )
         socket = eventlet.listen(("127.0.0.1", 0))
-        ring(folder, kind, socket.getsockname()[1])
+        ring(directory, kind, socket.getsockname()[1])
         eventlet.spawn(eventlet.wsgi.server, socket, loadapp(str(config)), quiet)
-    config = folder / "proxy.conf"
-    config.write_text(f"[DEFAULT]\nswift_dir = {folder}\nlog_address = {folder}/no-log\n{PROXY.format(region=region)}")
+    config = directory / "proxy.conf"
+    config.write_text(
+        f"[DEFAULT]\nswift_dir = {directory}\nlog_address = {directory}/no-log\n{PROXY.format(region=region)}"
+    )
     app = loadapp(str(config))
     socket = eventlet.listen(("127.0.0.1", port))
     print("ready", flush=True)

@@ -25,16 +25,16 @@ class Terminal:
             start_new_session=True,
             preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0),
         )
-        self.shown = ""
+        self.output = ""
 
-    def read_until(self, true):
-        def look():
+    def read_until(self, predicate):
+        def poll():
             if select.select([self.master], [], [], 0.05)[0]:
-                self.shown += os.read(self.master, 4096).decode(errors="replace")
-            return true(self.shown)
+                self.output += os.read(self.master, 4096).decode(errors="replace")
+            return predicate(self.output)
 
-        wait_until(look, "it is shown", 60)
-        return self.shown
+        wait_until(poll, "it is shown", 60)
+        return self.output
 
     def type(self, text):
         os.write(self.master, text.encode())
@@ -45,14 +45,14 @@ class Terminal:
     def end(self):
         status = self.process.wait(60 * TIMEOUT_FACTOR)
         while select.select([self.master], [], [], 0)[0]:
-            self.shown += os.read(self.master, 4096).decode(errors="replace")
+            self.output += os.read(self.master, 4096).decode(errors="replace")
         os.close(self.slave)
         os.close(self.master)
         return status
 
 
-def on_terminal(cli, *arguments, prompt, answer):
-    """Runs it on a terminal and types `answer` after `prompt`. Returns (exit status, output)."""
+def run_on_terminal(cli, *arguments, prompt, reply):
+    """Runs it on a terminal and types `reply` after `prompt`. Returns (exit status, output)."""
     master, slave = pty.openpty()
     process = subprocess.Popen(
         [BINARY, *arguments],
@@ -65,14 +65,14 @@ def on_terminal(cli, *arguments, prompt, answer):
         preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0),
     )
     os.close(slave)
-    shown = b""
+    displayed = b""
     try:
         while select.select([master], [], [], 60 * TIMEOUT_FACTOR)[0] and (data := os.read(master, 4096)):
-            asked_before = prompt in shown.decode(errors="replace")
-            shown += data
-            if not asked_before and prompt in shown.decode(errors="replace"):
-                os.write(master, answer.encode())
+            was_prompted = prompt in displayed.decode(errors="replace")
+            displayed += data
+            if not was_prompted and prompt in displayed.decode(errors="replace"):
+                os.write(master, reply.encode())
     except OSError:
         pass  # the end of a terminal
     os.close(master)
-    return process.wait(60 * TIMEOUT_FACTOR), shown.decode()
+    return process.wait(60 * TIMEOUT_FACTOR), displayed.decode()

@@ -32,12 +32,12 @@ def pod(namespace, account="web"):
     }
 
 
-def encoded(value):
+def encode_segment(value):
     data = value if isinstance(value, bytes) else json.dumps(value).encode()
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
-class Key:
+class SigningKey:
     def __init__(self, name, rsa_bits=None):
         """Without `rsa_bits`, an elliptic key."""
         self.name, self.algorithm = name, "RS256" if rsa_bits else "ES256"
@@ -46,28 +46,32 @@ class Key:
     def public(self):
         numbers = self._key.public_key().public_numbers()
         if self.algorithm == "RS256":
-            members = {"kty": "RSA", "n": encoded(numbers.n.to_bytes(self._key.key_size // 8, "big")), "e": "AQAB"}
+            members = {
+                "kty": "RSA",
+                "n": encode_segment(numbers.n.to_bytes(self._key.key_size // 8, "big")),
+                "e": "AQAB",
+            }
         else:
-            point = {name: encoded(getattr(numbers, name).to_bytes(32, "big")) for name in "xy"}
+            point = {name: encode_segment(getattr(numbers, name).to_bytes(32, "big")) for name in "xy"}
             members = {"kty": "EC", "crv": "P-256", **point}
         return {"kid": self.name, "use": "sig", "alg": self.algorithm, **members}
 
     def sign(self, claims, **header):
-        signed = f"{encoded({'alg': self.algorithm, 'kid': self.name, **header})}.{encoded(claims)}"
+        signed = f"{encode_segment({'alg': self.algorithm, 'kid': self.name, **header})}.{encode_segment(claims)}"
         if self.algorithm == "RS256":
             signature = self._key.sign(signed.encode(), padding.PKCS1v15(), hashes.SHA256())
         else:
             pair = utils.decode_dss_signature(self._key.sign(signed.encode(), ec.ECDSA(hashes.SHA256())))
-            signature = b"".join(each.to_bytes(32, "big") for each in pair)
-        return f"{signed}.{encoded(signature)}"
+            signature = b"".join(item.to_bytes(32, "big") for item in pair)
+        return f"{signed}.{encode_segment(signature)}"
 
 
-class Issuer(http.server.ThreadingHTTPServer):
+class FakeIssuer(http.server.ThreadingHTTPServer):
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.setting = json.dumps([{"name": "ci", "issuer": self.url}])
-        self.keys = [Key("first", 2048)]
+        self.keys = [SigningKey("first", 2048)]
         self.down = False
         self.requests = []  # their paths
         self.job_token = None  # a function of the audience
@@ -80,10 +84,10 @@ class Issuer(http.server.ThreadingHTTPServer):
     def key_set(self):
         return {"keys": [key.public() for key in self.keys]}
 
-    def claims(self, seconds=3600, **more):
+    def claims(self, seconds=3600, **kwargs):
         """None removes a claim."""
         now = time.time()
-        claims = {"iss": self.url, "aud": "config-center", "iat": now, "nbf": now, "exp": now + seconds, **more}
+        claims = {"iss": self.url, "aud": "config-center", "iat": now, "nbf": now, "exp": now + seconds, **kwargs}
         return {name: value for name, value in claims.items() if value is not None}
 
     def token(self, **claims):
@@ -98,14 +102,14 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         if issuer.down:
             return self.send_error(503)
         if url.path == "/.well-known/openid-configuration":
-            answer = {"issuer": issuer.url, "jwks_uri": f"{issuer.url}/keys"}
+            response = {"issuer": issuer.url, "jwks_uri": f"{issuer.url}/keys"}
         elif url.path == "/keys":
-            answer = issuer.key_set()
+            response = issuer.key_set()
         elif query.get("api-version") == "2.0" and self.headers["Authorization"] == f"Bearer {RUNNER_TOKEN}":
-            answer = {"count": 1, "value": issuer.job_token(query["audience"])}
+            response = {"count": 1, "value": issuer.job_token(query["audience"])}
         else:
             return self.send_error(404)
-        body = json.dumps(answer).encode()
+        body = json.dumps(response).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -115,6 +119,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def answer_with_keys(client, path="/v1/whoami"):
+def get_when_keys_loaded(client, path="/v1/whoami"):
     """The first response that is not the 503 of a node that is asking the issuer for its keys."""
-    return wait_until(lambda: (answer := client.get(path)).status != 503 and answer, "the node has asked the issuer")
+    return wait_until(
+        lambda: (response := client.get(path)).status != 503 and response, "the node has asked the issuer"
+    )

@@ -2,11 +2,11 @@
 
 import threading
 
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.node import TIMEOUT_FACTOR, wait_until
 
 
-class InBackground:
+class BackgroundCall:
     """Runs a call on a thread. result() waits for it and raises its exception."""
 
     def __init__(self, call):
@@ -32,13 +32,15 @@ class InBackground:
         return value
 
 
-def watchers(node):
+def watcher_count(node):
     return node.metrics()["config_center_watchers"]
 
 
 def wait_for_watchers(node, count):
-    wait_until(lambda: watchers(node) == count, f"{count} watchers wait")
+    wait_until(lambda: watcher_count(node) == count, f"{count} watchers wait")
 
 
-def poll(node, admin, key, after, wait="60s"):
-    return InBackground(lambda: Client(node, admin.token).get(config(key), query={"after": after, "wait": wait}))
+def poll(node, admin, address, after, wait="60s"):
+    return BackgroundCall(
+        lambda: Client(node, admin.token).get(config_path(address), query={"after": after, "wait": wait})
+    )

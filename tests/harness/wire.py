@@ -8,16 +8,16 @@ import struct
 import threading
 
 ALL_PROTOCOLS, OUTGOING, TCP = 0x0003, 4, 6
-ENOUGH = 64 << 20  # of the kernel's buffer: this thread may have to wait for a processor
+BUFFER_BYTES = 64 << 20  # of the kernel's buffer: this thread may have to wait for a processor
 
 
-class Listener:
-    """`with Listener() as wire:` records all of TCP over IPv4; wire.has(words) returns those that were sent. Needs root."""
+class PacketCapture:
+    """`with PacketCapture() as wire:` records all of TCP over IPv4; wire.has(words) returns those that were sent. Needs root."""
 
     def __init__(self):
         self.streams = collections.defaultdict(bytearray)  # by addresses and ports
         self._socket = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ALL_PROTOCOLS))
-        self._socket.setsockopt(socket.SOL_SOCKET, getattr(socket, "SO_RCVBUFFORCE", 33), ENOUGH)
+        self._socket.setsockopt(socket.SOL_SOCKET, getattr(socket, "SO_RCVBUFFORCE", 33), BUFFER_BYTES)
         self._socket.bind(("lo", ALL_PROTOCOLS))
         self._end = os.urandom(16)  # a datagram, after which it listens no more
         self._thread = threading.Thread(target=self._listen, daemon=True)

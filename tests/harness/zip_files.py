@@ -4,7 +4,7 @@ import io
 import zipfile
 
 
-def zipped(files):
+def make_zip(files):
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in files.items():
@@ -12,7 +12,7 @@ def zipped(files):
     return out.getvalue()
 
 
-def unzipped(content):
+def read_zip(content):
     """The configs in it; an export lists them in .config-center.json, too."""
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
         assert archive.testzip() is None
@@ -23,11 +23,11 @@ def unzipped(content):
         }
 
 
-def zipped_one():
-    return zipped({"default/imported.txt": b"x"})
+def sample_zip():
+    return make_zip({"default/imported.txt": b"x"})
 
 
-def packed(files):
+def make_uncompressed_zip(files):
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:
         for name, content in files.items():

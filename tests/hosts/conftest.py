@@ -6,7 +6,7 @@ import platform
 
 import pytest
 
-from harness.hosts.bed import RELEASE, Bed
+from harness.hosts.bed import RELEASE, HostTestbed
 from harness.hosts.installation import Packages
 
 collect_ignore = [] if RELEASE == "12" else ["test_replacing_hosts.py"]  # it begins with hosts of Debian 12
@@ -25,27 +25,27 @@ def packages(request, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def current_bed(request, tmp_path_factory):
+def current_testbed(request, tmp_path_factory):
     """A function that returns the hosts of the module. It replaces them if a test has failed since they were created."""
-    bed, failures = None, 0
+    testbed, failures = None, 0
 
     def current():
-        nonlocal bed, failures
-        if bed and failures != request.session.testsfailed:
-            used, bed = bed, None
+        nonlocal testbed, failures
+        if testbed and failures != request.session.testsfailed:
+            used, testbed = testbed, None
             used.close()
-        if not bed:
+        if not testbed:
             failures = request.session.testsfailed
-            bed = Bed(request.module.HOSTS, tmp_path_factory.mktemp("bed"))
-        return bed
+            testbed = HostTestbed(request.module.HOSTS, tmp_path_factory.mktemp("bed"))
+        return testbed
 
     yield current
-    if bed:
-        bed.close()
+    if testbed:
+        testbed.close()
 
 
 @pytest.fixture
-def bed(current_bed):
+def testbed(current_testbed):
     """The hosts that the module names in HOSTS. Its tests share them to save time. A failed test can leave them in any
     state, so the next test gets new ones."""
-    return current_bed()
+    return current_testbed()

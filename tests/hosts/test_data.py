@@ -2,21 +2,21 @@
 
 import pytest
 
-from harness.hosts.installation import VIRTUAL, Installation
+from harness.hosts.installation import VIRTUAL_IP, Installation
 
 HOSTS = ["app1", "app2", "app3", "app4", "app5", "lb1", "lb2"]
-COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 62}}
+COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL_IP}/24, interface: eth0, router_id: 62}}
   app: {{hosts: [app1, app2, app3]}}
 backup: {{priority: normal}}  # other beds may keep the machine busy
 """
 
 
 @pytest.fixture
-def shop(bed, packages, tmp_path):
-    it = Installation(bed, tmp_path, COMPONENTS)
-    it("deploy", "apply", "--package", packages.good, "--no-verify")
-    it.wait_for_the_virtual_address()
-    return it
+def shop(testbed, packages, tmp_path):
+    installation = Installation(testbed, tmp_path, COMPONENTS)
+    installation("deploy", "apply", "--package", packages.good, "--no-verify")
+    installation.wait_for_virtual_ip()
+    return installation
 
 
 def test_all_nodes_are_rolled_back_also_after_scaling_and_failed_upgrades(shop, packages):
@@ -30,10 +30,10 @@ def test_all_nodes_are_rolled_back_also_after_scaling_and_failed_upgrades(shop, 
         assert "all steps were undone" in shop("deploy", "apply", "--package", packages.broken, expect=1)
     assert path.removeprefix("/v1/configs/") in shop("deploy", "rollback", "--restore-data", "--yes")
     assert shop.request("GET", path)[1] == b"before"
-    assert shop.to_do() == []
+    assert shop.pending_steps() == []
     for host in ("app2", "app3", "app4"):
-        told = shop.bed.run(
+        reported = shop.testbed.run(
             host, "/opt/config-center/current/bin/config-center node health --for-writes --server http://127.0.0.1:8848"
         )
-        assert "ok" in told
+        assert "ok" in reported
     shop("deploy", "destroy", "--name", "shop")

@@ -3,7 +3,7 @@ restricted user. They run on a host that is not in the topology."""
 
 import subprocess
 
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.hosts.installation import Installation
 
 HOSTS = ["app1", "own"]
@@ -52,40 +52,42 @@ EXTERNAL = """external:
 """
 
 
-def start_servers(bed, folder):
+def start_servers(testbed, directory):
     subprocess.run(
         f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=own "
-        f"-addext subjectAltName=IP:{bed.address('own')} -keyout own.key -out own.pem".split(),
-        cwd=folder,
+        f"-addext subjectAltName=IP:{testbed.address('own')} -keyout own.key -out own.pem".split(),
+        cwd=directory,
         check=True,
         capture_output=True,
     )
-    certificate = (folder / "own.pem").read_text() + (folder / "own.key").read_text()
-    bed.run("own", SERVERS.format(certificate=certificate, password=PASSWORD, cache_password=CACHE_PASSWORD))
+    certificate = (directory / "own.pem").read_text() + (directory / "own.key").read_text()
+    testbed.run("own", SERVERS.format(certificate=certificate, password=PASSWORD, cache_password=CACHE_PASSWORD))
 
 
-def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, tmp_path):
-    start_servers(bed, tmp_path)
-    shop = Installation(bed, tmp_path, "  app: {hosts: [app1]}\n", ["app1"], more=EXTERNAL.format(bed.address("own")))
+def test_uses_the_servers_of_the_operator_and_never_changes_them(testbed, packages, tmp_path):
+    start_servers(testbed, tmp_path)
+    shop = Installation(
+        testbed, tmp_path, "  app: {hosts: [app1]}\n", ["app1"], extra=EXTERNAL.format(testbed.address("own"))
+    )
     (tmp_path / "secrets").mkdir()
     password_file = tmp_path / "secrets/own-database"
     password_file.write_text(PASSWORD + "\n")
 
-    def checked(name):
-        [found] = [each for each in shop.json("deploy", "check", expect=None)["checks"] if each["check"] == name]
+    def run_check(name):
+        [found] = [check for check in shop.json("deploy", "check", expect=None)["checks"] if check["check"] == name]
         return f"{found['result']}: {found['message']}"
 
     def sql(statement):
-        return bed.run("own", f'cd /; runuser -u postgres -- psql -XAtq center -c "{statement}"').strip()
+        return testbed.run("own", f'cd /; runuser -u postgres -- psql -XAtq center -c "{statement}"').strip()
 
     def node_process():
-        return bed.run("app1", "systemctl show -P MainPID config-center")
+        return testbed.run("app1", "systemctl show -P MainPID config-center")
 
     # Each problem is reported with its remedy before a node starts.
-    assert "GRANT CREATE ON DATABASE center TO shop" in checked(message_for("step_login", server="PostgreSQL"))
+    assert "GRANT CREATE ON DATABASE center TO shop" in run_check(format_message("step_login", server="PostgreSQL"))
     sql("GRANT CREATE ON DATABASE center TO shop")
     assert has_reason(shop("deploy", "apply", "--package", packages.good, expect=1), "node_file_missing")
-    bed.run("app1", f"mkdir -p /etc/config-center; umask 077; echo {CACHE_PASSWORD} >/etc/config-center/redis")
+    testbed.run("app1", f"mkdir -p /etc/config-center; umask 077; echo {CACHE_PASSWORD} >/etc/config-center/redis")
     assert has_reason(
         shop("deploy", "apply", "--package", packages.good, "--no-check", expect=1),
         "redis_command_refused",
@@ -94,26 +96,26 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     shop.replace("other:", "shop:")
 
     shop("deploy", "apply", "--package", packages.good, "--no-check")
-    assert shop.to_do() == []
-    assert checked(message_for("step_login", server="Redis")).startswith("pass")
-    assert bed.run("app1", "stat -c '%a %U' /etc/config-center/secrets/database.password") == "600 config-center\n"
+    assert shop.pending_steps() == []
+    assert run_check(format_message("step_login", server="Redis")).startswith("pass")
+    assert testbed.run("app1", "stat -c '%a %U' /etc/config-center/secrets/database.password") == "600 config-center\n"
     assert sql("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'") == "0"
 
     # A wrong password does not reach the node. A right one restarts it, and so does a changed file on its host.
     before = node_process()
     password_file.write_text(NEW_PASSWORD + "\n")
     assert PASSWORD not in shop("deploy", "plan")
-    assert message_for("step_login", server="PostgreSQL") in shop("deploy", "apply", expect=1)
+    assert format_message("step_login", server="PostgreSQL") in shop("deploy", "apply", expect=1)
     assert node_process() == before
-    bed.run("own", f"""echo '"shop" "{NEW_PASSWORD}"' >/etc/pgbouncer/userlist.txt; systemctl restart pgbouncer""")
+    testbed.run("own", f"""echo '"shop" "{NEW_PASSWORD}"' >/etc/pgbouncer/userlist.txt; systemctl restart pgbouncer""")
     shop("deploy", "apply")
     assert node_process() != before
     before = node_process()
-    bed.run("app1", "echo >>/etc/config-center/redis")
+    testbed.run("app1", "echo >>/etc/config-center/redis")
     shop("deploy", "apply", "--no-verify")
     assert node_process() != before
     for record in (tmp_path / "deployments").glob("*/0*/*"):
-        assert not any(each in record.read_text() for each in (PASSWORD, NEW_PASSWORD, CACHE_PASSWORD)), record
+        assert not any(item in record.read_text() for item in (PASSWORD, NEW_PASSWORD, CACHE_PASSWORD)), record
 
     for words in ("failover database", "failover cache", "scale out --component database --host app1"):
         assert "is external" in shop("deploy", *words.split(), expect=2)
@@ -122,5 +124,6 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     assert "still has the archive" in shop("deploy", "destroy", "--name", "shop")
     assert sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'config_center'") == "t"
     assert (
-        bed.run("own", "REDISCLI_AUTH=of-the-operator redis-cli -s /run/redis/redis.sock exists shop:position") == "1\n"
+        testbed.run("own", "REDISCLI_AUTH=of-the-operator redis-cli -s /run/redis/redis.sock exists shop:position")
+        == "1\n"
     )

@@ -15,9 +15,9 @@ import urllib.request
 
 import pytest
 
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.hosts.bed import NETWORK
-from harness.hosts.installation import VIRTUAL, Installation
+from harness.hosts.installation import VIRTUAL_IP, Installation
 from harness.hosts.load import Load
 from harness.hosts.runbook_operator import Operator
 from harness.nacos_follower import NacosFollower
@@ -25,7 +25,7 @@ from harness.nacos_follower import NacosFollower
 pytestmark = pytest.mark.long
 
 HOSTS = ["lb1", "lb2", "app1", "app2", "app3", "app4", "app5", "db1", "db2", "db3", "cache1", "cache2", "monitor1"]
-COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL}/24, interface: eth0, router_id: 61}}
+COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL_IP}/24, interface: eth0, router_id: 61}}
   app: {{hosts: [app1, app2, app3]}}
   database: {{primary: db1, replicas: [db2, db3]}}  # the archive
   cache: {{primary: cache1, replicas: [cache2], sentinels: [cache1, cache2, monitor1]}}
@@ -44,19 +44,21 @@ def installations():
 
 
 @pytest.fixture
-def shop(packages, bed, installations, tmp_path_factory):
-    if bed not in installations:
-        it = Installation(bed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana)))
-        began = time.monotonic()
-        it("deploy", "apply", "--package", packages.good)
-        print(f"from bare hosts to verified: {time.monotonic() - began:.1f} s", flush=True)
-        installations[bed] = it
-    return installations[bed]
+def shop(packages, testbed, installations, tmp_path_factory):
+    if testbed not in installations:
+        installation = Installation(
+            testbed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana))
+        )
+        started_at = time.monotonic()
+        installation("deploy", "apply", "--package", packages.good)
+        print(f"from bare hosts to verified: {time.monotonic() - started_at:.1f} s", flush=True)
+        installations[testbed] = installation
+    return installations[testbed]
 
 
 @pytest.fixture
 def load(shop):
-    return lambda: Load(VIRTUAL, (shop.folder / "secrets" / "admin").read_text().strip(), shop.ca_file)
+    return lambda: Load(VIRTUAL_IP, (shop.directory / "secrets" / "admin").read_text().strip(), shop.ca_file)
 
 
 def upgrade(shop, packages):
@@ -69,9 +71,9 @@ def spare_hosts(shop):
 
 
 def test_plan_is_empty_and_a_second_deployment_changes_nothing(shop):
-    began = time.monotonic()
-    assert shop.to_do() == []
-    print(f"an empty plan: {time.monotonic() - began:.1f} s", flush=True)
+    started_at = time.monotonic()
+    assert shop.pending_steps() == []
+    print(f"an empty plan: {time.monotonic() - started_at:.1f} s", flush=True)
     assert "nothing to do" in shop("deploy", "apply", "--no-verify")
     assert shop.json("deploy", "show", shop.records()[-1]["number"])["steps"] == []
 
@@ -94,42 +96,44 @@ def test_verify_needs_no_approval_and_changes_nothing(shop):
 
 
 def test_only_the_operator_can_read_secrets(shop):
-    folder = shop.folder / "secrets"
-    assert stat.S_IMODE(folder.stat().st_mode) == 0o700
-    assert all(stat.S_IMODE(file.stat().st_mode) == (0o700 if file.is_dir() else 0o600) for file in folder.rglob("*"))
+    directory = shop.directory / "secrets"
+    assert stat.S_IMODE(directory.stat().st_mode) == 0o700
+    assert all(
+        stat.S_IMODE(file.stat().st_mode) == (0o700 if file.is_dir() else 0o600) for file in directory.rglob("*")
+    )
     assert len(shop.secrets()) > 8
-    for file in (shop.folder / "deployments").rglob("*.json"):
-        shop.assert_tells_no_secret(file.read_text())
-    shop("deploy", "diagnose", "--output-file", shop.folder / "diagnosis.tar.gz")
-    told = subprocess.run(
-        ["tar", "-xzOf", shop.folder / "diagnosis.tar.gz"], capture_output=True, text=True, check=True
+    for file in (shop.directory / "deployments").rglob("*.json"):
+        shop.assert_no_secret_leak(file.read_text())
+    shop("deploy", "diagnose", "--output-file", shop.directory / "diagnosis.tar.gz")
+    output = subprocess.run(
+        ["tar", "-xzOf", shop.directory / "diagnosis.tar.gz"], capture_output=True, text=True, check=True
     ).stdout
-    assert "config_center_revision" in told
-    shop.assert_tells_no_secret(told)
+    assert "config_center_revision" in output
+    shop.assert_no_secret_leak(output)
 
 
 def test_node_is_restricted(shop):
-    told = shop.bed.run(shop.nodes()[0], "systemd-analyze security config-center | tail -1")
-    assert float(told.split(":")[1].split()[0]) <= 2.0, told
+    reported = shop.testbed.run(shop.nodes()[0], "systemd-analyze security config-center | tail -1")
+    assert float(reported.split(":")[1].split()[0]) <= 2.0, reported
 
 
 def test_shows_manual_changes_and_asks_before_overwriting_them(shop):
     file = "/etc/haproxy/haproxy.cfg"
-    shop.bed.run("lb1", f"echo '# by hand' >>{file}")
+    shop.testbed.run("lb1", f"echo '# by hand' >>{file}")
     [change] = shop.json("deploy", "plan")["changes"]
     assert change["state"] == "changed by hand" and "-# by hand" in change["message"]
     assert f"lb1: file {file}" in shop("deploy", "apply", expect=1)
-    assert "# by hand" in shop.bed.run("lb1", f"cat {file}")
+    assert "# by hand" in shop.testbed.run("lb1", f"cat {file}")
     shop("deploy", "apply", "--overwrite", "--no-verify")
-    assert "# by hand" not in shop.bed.run("lb1", f"cat {file}")
-    assert shop.to_do() == []
+    assert "# by hand" not in shop.testbed.run("lb1", f"cat {file}")
+    assert shop.pending_steps() == []
 
 
 def test_runs_one_operation_at_a_time(shop):
     restart = shop.start("deploy", "restart", "--component", "exporters")
     assert restart.stdout.readline().startswith("done")
-    refused = shop("deploy", "restart", "--component", "exporters", expect=1)
-    assert "restart" in refused and has_reason(refused, "deployment_locked")
+    rejected = shop("deploy", "restart", "--component", "exporters", expect=1)
+    assert "restart" in rejected and has_reason(rejected, "deployment_locked")
     broken = shop("deploy", "unlock", "--yes")
     output, _ = restart.communicate(timeout=120)
     assert "removed the lock held by" in broken and restart.returncode == 0, output
@@ -141,7 +145,7 @@ def test_reloads_settings_without_a_restart(shop):
 
     def since():
         return {
-            name: shop.bed.run(host, f"systemctl show -P ExecMainStartTimestampMonotonic {name}")
+            name: shop.testbed.run(host, f"systemctl show -P ExecMainStartTimestampMonotonic {name}")
             for host, name in (("lb1", "haproxy"), (node, "config-center"), ("db1", "'postgresql@*-main.service'"))
         }
 
@@ -154,29 +158,34 @@ def test_reloads_settings_without_a_restart(shop):
 def test_restarts_for_settings_that_cannot_be_reloaded(shop):
     """HAProxy's limits are in its unit, so a reload is not enough."""
     unit = "/etc/systemd/system/haproxy.service.d/config-center.conf"
-    shop.bed.run("lb1", f"sed -i 's/^/# /' {unit}")
-    shop.bed.run("lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
-    assert {"host": "lb1", "message": message_for("service_outdated", command="restart")}.items() <= next(
+    shop.testbed.run("lb1", f"sed -i 's/^/# /' {unit}")
+    shop.testbed.run(
+        "lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service"
+    )
+    assert {"host": "lb1", "message": format_message("service_outdated", command="restart")}.items() <= next(
         change for change in shop.json("deploy", "plan")["changes"] if change["step"] == "service haproxy.service"
     ).items()
     shop("deploy", "apply", "--overwrite", "--no-verify")
-    assert shop.to_do() == []
+    assert shop.pending_steps() == []
 
 
 def test_raises_the_memory_limit_of_redis(shop):
     """Redis rewrites its own file, so the file is not replaced."""
     shop.replace("sentinels: [cache1, cache2, monitor1]", "sentinels: [cache1, cache2, monitor1], max_memory: 600mb")
-    assert shop.to_do() == [("cache1", message_for("step_cache_memory")), ("cache2", message_for("step_cache_memory"))]
+    assert shop.pending_steps() == [
+        ("cache1", format_message("step_cache_memory")),
+        ("cache2", format_message("step_cache_memory")),
+    ]
     shop("deploy", "apply", "--no-verify")
-    assert shop.bed.run("cache2", "grep ^maxmemory' ' /etc/redis/redis.conf").split() == ["maxmemory", "600mb"]
-    assert shop.to_do() == []
+    assert shop.testbed.run("cache2", "grep ^maxmemory' ' /etc/redis/redis.conf").split() == ["maxmemory", "600mb"]
+    assert shop.pending_steps() == []
 
 
 def test_stops_and_starts_services_by_component_and_host(shop):
     first, second, third = shop.nodes()
     shop("deploy", "stop", "--component", "app", "--host", third, "--yes")
     checks = shop.json("deploy", "verify", "--component", "app", expect=1)["checks"]
-    states = {each["host"]: each["result"] == "pass" for each in checks if "config-center.service" in each["check"]}
+    states = {check["host"]: check["result"] == "pass" for check in checks if "config-center.service" in check["check"]}
     assert states == {first: True, second: True, third: False}
     shop("deploy", "start")
     assert shop.json("deploy", "verify")["passed"]
@@ -184,22 +193,22 @@ def test_stops_and_starts_services_by_component_and_host(shop):
 
 def test_upgrade_fails_no_request(shop, packages, load):
     with load() as clients:
-        began = time.monotonic()
-        told = upgrade(shop, packages)
-        print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
-    assert told.count(message_for("other_voters_in_step")) == 3, told
+        started_at = time.monotonic()
+        reported = upgrade(shop, packages)
+        print(f"upgrade of three nodes: {time.monotonic() - started_at:.1f} s", flush=True)
+    assert reported.count(format_message("other_voters_in_step")) == 3, reported
     assert clients.failures == [] and clients.count > 50
     assert shop.json("deploy", "verify")["passed"]
 
 
 def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_path):
-    password = (shop.folder / "secrets" / "admin").read_text().strip()
+    password = (shop.directory / "secrets" / "admin").read_text().strip()
     token = shop.log_in()
 
     def request(method, path, body):
         return shop.request(method, path + ("?consistency=strong" if method == "GET" else ""), body, token=token)[1]
 
-    with NacosFollower(tmp_path, "3.2.1", f"https://{VIRTUAL}:443", password, shop.ca_file, request) as follower:
+    with NacosFollower(tmp_path, "3.2.1", f"https://{VIRTUAL_IP}:443", password, shop.ca_file, request) as follower:
         upgrade(shop, packages)
     assert follower.count > 10
     records = json.loads(shop.request("GET", "/v1/audit?action=config.publish")[1])["items"]
@@ -209,11 +218,11 @@ def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_pat
 def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load):
     before = shop.release()
     with load() as clients:
-        told = shop("deploy", "apply", "--package", packages.broken, expect=1)
-    assert "this version is broken" in told and "all steps were undone" in told
+        output = shop("deploy", "apply", "--package", packages.broken, expect=1)
+    assert "this version is broken" in output and "all steps were undone" in output
     assert clients.failures == [] and clients.count > 50
-    assert shop.to_do() == []
-    assert shop.records()[-1]["result"] == "failed" and before in shop.bed.run(
+    assert shop.pending_steps() == []
+    assert shop.records()[-1]["result"] == "failed" and before in shop.testbed.run(
         shop.nodes()[0], "readlink /opt/config-center/current"
     )
     assert shop.json("deploy", "verify")["passed"]
@@ -223,35 +232,35 @@ def test_rollback_fails_no_request(shop, packages, load):
     before = shop.release()
     upgrade(shop, packages)
     with load() as clients:
-        began = time.monotonic()
+        started_at = time.monotonic()
         shop("deploy", "rollback", "--yes")
-        print(f"rollback with its verification: {time.monotonic() - began:.1f} s", flush=True)
+        print(f"rollback with its verification: {time.monotonic() - started_at:.1f} s", flush=True)
     assert clients.failures == []
-    assert before in shop.bed.run(shop.nodes()[1], "readlink /opt/config-center/current")
-    assert shop.to_do() == []
+    assert before in shop.testbed.run(shop.nodes()[1], "readlink /opt/config-center/current")
+    assert shop.pending_steps() == []
 
 
 def test_rollback_with_data_reports_what_is_lost(shop, packages):
     """Settings and program are rolled back, and the data is restored from the backup before the upgrade."""
-    kept, changed, new = (f"/v1/configs/dev/data/default/{name}.txt" for name in ("kept", "changed", "new"))
+    retained, changed, new = (f"/v1/configs/dev/data/default/{name}.txt" for name in ("kept", "changed", "new"))
     shop("deploy", "apply", "--package", packages.broken, expect=1)  # the backup of this attempt is too old
-    for path in (kept, changed):
+    for path in (retained, changed):
         shop.request("PUT", path, b"before")
     upgrade(shop, packages)
-    _, before = shop.request("GET", kept)
+    _, before = shop.request("GET", retained)
     shop.request("PUT", changed, b"after")
-    newest, _ = shop.request("PUT", new, b"after")
+    latest, _ = shop.request("PUT", new, b"after")
     assert "dev/data/default/changed.txt" in shop("deploy", "rollback", "--restore-data", expect=2)
-    began = time.monotonic()
-    told = shop("deploy", "rollback", "--restore-data", "--yes")
-    print(f"rollback with the data, verified: {time.monotonic() - began:.1f} s", flush=True)
-    assert "2 configs" in told and "dev/data/default/new.txt" in told and "dev/data/default/kept.txt" not in told
-    assert shop.to_do() == []
-    assert shop.request("GET", kept)[1] == before
+    started_at = time.monotonic()
+    output = shop("deploy", "rollback", "--restore-data", "--yes")
+    print(f"rollback with the data, verified: {time.monotonic() - started_at:.1f} s", flush=True)
+    assert "2 configs" in output and "dev/data/default/new.txt" in output and "dev/data/default/kept.txt" not in output
+    assert shop.pending_steps() == []
+    assert shop.request("GET", retained)[1] == before
     assert shop.request("GET", changed)[1] == b"before"
     assert shop.request("GET", new, expect=404)
-    revision, _ = shop.request("PUT", kept, b"afterwards")
-    assert revision > newest, "the revision never goes back"
+    revision, _ = shop.request("PUT", retained, b"afterwards")
+    assert revision > latest, "the revision never goes back"
 
 
 def test_data_that_cannot_be_restored_is_kept(shop, packages):
@@ -259,17 +268,17 @@ def test_data_that_cannot_be_restored_is_kept(shop, packages):
     upgrade(shop, packages)
     shop.request("PUT", path, b"stays")
     limits = "/etc/security/limits.d/test.conf"  # of files that the node's user writes when it is no service
-    with shop.bed.so(node, f"echo 'config-center hard fsize 50' >{limits}", f"rm {limits}"):
-        told = shop("deploy", "rollback", "--restore-data", "--yes", expect=1)
-    assert f"{node}, data from" in told and "all steps were undone" in told
+    with shop.testbed.temporary_change(node, f"echo 'config-center hard fsize 50' >{limits}", f"rm {limits}"):
+        output = shop("deploy", "rollback", "--restore-data", "--yes", expect=1)
+    assert f"{node}, data from" in output and "all steps were undone" in output
     assert shop.json("deploy", "plan")["changes"] == []
     assert shop.json("deploy", "verify")["passed"]  # also waits until the load balancers see the nodes
     assert shop.request("GET", path)[1] == b"stays"
 
 
 def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
-    holder = "lb1" if VIRTUAL in shop.bed.run("lb1", "ip -o addr") else "lb2"
-    shop.bed("crash", holder)
+    holder = "lb1" if VIRTUAL_IP in shop.testbed.run("lb1", "ip -o addr") else "lb2"
+    shop.testbed("crash", holder)
     crashed = time.monotonic()
     while True:
         assert time.monotonic() < crashed + 20, "no host took the address"
@@ -281,7 +290,7 @@ def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
         if clients.count > 10 and not clients.failures:
             break
     print(f"the address works again after {time.monotonic() - crashed - 1:.1f} s", flush=True)
-    shop.bed("start", holder)
+    shop.testbed("start", holder)
     assert shop.json("deploy", "verify")["passed"]
 
 
@@ -289,24 +298,27 @@ def test_installs_security_updates_host_by_host(shop, load, tmp_path):
     """Newer packages of the primary, of a replica and of a node's host."""
     database, node = shop.component("database"), shop.nodes()[0]
     primary, replica = database["primary"], database["replicas"][0]
-    server = "postgresql-" + shop.bed.run(primary, "basename /etc/postgresql/[0-9]*").strip()
+    server = "postgresql-" + shop.testbed.run(primary, "basename /etc/postgresql/[0-9]*").strip()
     offers = {primary: server, replica: server, node: "prometheus-node-exporter"}
-    with shop.bed.only_newer(offers, tmp_path):
+    with shop.testbed.offer_security_updates(offers, tmp_path):
         found = shop.json("deploy", "maintenance", "run", "--dry-run", "--only", "updates")["due"]
-        assert {each["host"]: each["message"].split()[0] for each in found} == offers
+        assert {item["host"]: item["message"].split()[0] for item in found} == offers
         with load() as clients:
-            told = shop("deploy", "maintenance", "run", "--yes")
+            output = shop("deploy", "maintenance", "run", "--yes")
         assert clients.failures == []
         done = [
             line.split()[1]
-            for line in told.splitlines()
-            if line.startswith("done") and message_for("step_security_updates") in line
+            for line in output.splitlines()
+            if line.startswith("done") and format_message("step_security_updates") in line
         ]
         assert done == [replica, node, primary]
         for host, package in offers.items():
-            assert "+newer" in shop.bed.run(host, f"dpkg-query -W {package}")
-        assert shop.json("deploy", "maintenance", "status", "--only", "updates")["due"] == [] and shop.to_do() == []
-    assert "of_hosts_last_success" in shop.bed.run(
+            assert "+newer" in shop.testbed.run(host, f"dpkg-query -W {package}")
+        assert (
+            shop.json("deploy", "maintenance", "status", "--only", "updates")["due"] == []
+            and shop.pending_steps() == []
+        )
+    assert "of_hosts_last_success" in shop.testbed.run(
         primary, "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom"
     )
 
@@ -319,23 +331,25 @@ def test_adds_and_removes_nodes_under_load(shop, load):
         shop("deploy", "scale", "in", "--host", f"{nodes[0]},{added[0]}", "--yes")
     assert clients.failures == []
     assert shop.nodes() == nodes[1:] + added[1:] and "# the archive" in shop.file.read_text()
-    assert shop.to_do() == []
+    assert shop.pending_steps() == []
 
 
 def test_added_node_is_saved_also_if_the_verification_fails(shop):
     """The verification fails, because a target that the operator has added to Prometheus is down."""
     nodes, added = shop.nodes(), spare_hosts(shop)
     targets = "/etc/prometheus/custom.d/down.targets.json"
-    with shop.bed.so("monitor1", f"""echo '[{{"targets": ["127.0.0.1:1"]}}]' >{targets}""", f"rm {targets}"):
+    with shop.testbed.temporary_change(
+        "monitor1", f"""echo '[{{"targets": ["127.0.0.1:1"]}}]' >{targets}""", f"rm {targets}"
+    ):
         assert "http://127.0.0.1:1/metrics" in shop("deploy", "scale", "out", "--host", ",".join(added), expect=1)
-    assert shop.nodes() == nodes + added and shop.to_do() == []
+    assert shop.nodes() == nodes + added and shop.pending_steps() == []
     shop("deploy", "scale", "in", "--host", ",".join(added), "--yes")
 
 
 def test_restores_a_node_that_lost_its_disk(shop):
     node = shop.nodes()[1]
-    shop.bed.run(node, "systemctl stop config-center; rm -rf /var/lib/config-center /opt/config-center")
-    assert (node, "service config-center.service") in shop.to_do()
+    shop.testbed.run(node, "systemctl stop config-center; rm -rf /var/lib/config-center /opt/config-center")
+    assert (node, "service config-center.service") in shop.pending_steps()
     shop("deploy", "apply")
 
 
@@ -346,19 +360,21 @@ def test_switches_the_primary_of_the_database(shop, load):
         shop("deploy", "failover", "database", "--to", new, "--yes")
     assert clients.failures == []
     assert f"primary: {new}, replicas: [{old}, {other}]}}  # the archive" in shop.file.read_text()
-    assert shop.json("deploy", "verify")["passed"] and shop.to_do() == []
-    assert shop.bed.run(old, "ls /var/lib/postgresql/*/main/pg_replslot").split() == [], "its slots would keep the WAL"
+    assert shop.json("deploy", "verify")["passed"] and shop.pending_steps() == []
+    assert shop.testbed.run(old, "ls /var/lib/postgresql/*/main/pg_replslot").split() == [], (
+        "its slots would keep the WAL"
+    )
 
 
 def test_fails_over_when_the_primary_of_the_database_is_lost(shop, load):
     primary = shop.component("database")["primary"]
-    shop.bed("crash", primary)
+    shop.testbed("crash", primary)
     with load() as clients:
         shop("deploy", "failover", "database", "--lost", "--yes")
     assert clients.failures == []
-    shop.bed("start", primary)
+    shop.testbed("start", primary)
     shop("deploy", "apply")
-    assert shop.to_do() == []
+    assert shop.pending_steps() == []
 
 
 def test_switches_the_primary_of_the_cache(shop):
@@ -367,17 +383,19 @@ def test_switches_the_primary_of_the_cache(shop):
 
 
 def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
-    login = base64.b64encode(b"admin:" + (shop.folder / "secrets/monitoring").read_bytes().strip()).decode()
+    login = base64.b64encode(b"admin:" + (shop.directory / "secrets/monitoring").read_bytes().strip()).decode()
 
     @functools.cache
     def page(url):
-        request = urllib.request.Request(url, headers={} if VIRTUAL in url else {"Authorization": f"Basic {login}"})
+        request = urllib.request.Request(url, headers={} if VIRTUAL_IP in url else {"Authorization": f"Basic {login}"})
         direct = urllib.request.ProxyHandler({})
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=shop.ca_file))
-        with urllib.request.build_opener(direct, tls).open(request, timeout=30) as answer:
-            return answer.read().decode()
+        with urllib.request.build_opener(direct, tls).open(request, timeout=30) as response:
+            return response.read().decode()
 
-    groups = json.loads(page(f"https://{shop.bed.address('monitor1')}:9090/api/v1/rules?type=alert"))["data"]["groups"]
+    groups = json.loads(page(f"https://{shop.testbed.address('monitor1')}:9090/api/v1/rules?type=alert"))["data"][
+        "groups"
+    ]
     alerts = [rule for group in groups for rule in group["rules"]]
     assert len(alerts) > 70
 
@@ -399,16 +417,16 @@ def test_every_command_of_the_runbooks_runs(shop, packages):
     with operator.busy_installation():
         errors = operator.run_all()
         assert not errors, "\n\n".join(errors)
-    assert shop.to_do() == []
+    assert shop.pending_steps() == []
 
 
 def test_removes_and_deploys_again_with_the_other_package_format(shop, packages):
     assert 'installation is shop, not "other"' in shop("deploy", "destroy", "--name", "other", expect=2)
     shop("deploy", "destroy", "--name", "shop")
     for host in ("lb1", shop.nodes()[0], "db1", "cache1", "monitor1"):
-        assert shop.bed.run(host, "ls -A /opt /var/lib/config-center-deployment").split() == [
+        assert shop.testbed.run(host, "ls -A /opt /var/lib/config-center-deployment").split() == [
             "/opt:",
             "/var/lib/config-center-deployment:",
         ]
-    assert "config-center" not in shop.bed.run("db1", "cat /etc/postgresql/*/main/pg_hba.conf")
+    assert "config-center" not in shop.testbed.run("db1", "cat /etc/postgresql/*/main/pg_hba.conf")
     shop("deploy", "apply", "--package", packages.archive)

@@ -23,7 +23,7 @@ def output(*command):
 
 
 @pytest.fixture
-def repository(bed, packages, tmp_path):
+def repository(testbed, packages, tmp_path):
     """Its URL, the fingerprint of the key that signs it, and that of another key in the same key file."""
     root, home = tmp_path / "repository", tmp_path / "gnupg"
     index = root / "dists/stable/main/binary-all/Packages"
@@ -57,11 +57,13 @@ def repository(bed, packages, tmp_path):
         server.shutdown()
 
 
-def test_installs_only_what_the_pinned_key_has_signed_and_check_tells_early(bed, packages, repository, tmp_path):
+def test_installs_only_what_the_pinned_key_has_signed_and_check_reports_early(testbed, packages, repository, tmp_path):
     url, signer, other = repository
 
     def shop(source):
-        return Installation(bed, tmp_path, f"  app: {{hosts: [monitor1]}}\n  grafana: {{host: monitor1, {source}}}\n")
+        return Installation(
+            testbed, tmp_path, f"  app: {{hosts: [monitor1]}}\n  grafana: {{host: monitor1, {source}}}\n"
+        )
 
     assert has_reason(
         shop("package: nowhere.deb")("deploy", "check", expect=1), "grafana_file_missing", path="nowhere.deb"
@@ -71,13 +73,13 @@ def test_installs_only_what_the_pinned_key_has_signed_and_check_tells_early(bed,
         "grafana_repository_unreachable",
         repository=f"http://{NETWORK}.1:1",
     )
-    wrong = shop(f"repository: '{url}', key_fingerprint: {other}")
+    invalid = shop(f"repository: '{url}', key_fingerprint: {other}")
     assert has_reason(
-        wrong("deploy", "apply", "--package", packages.good, "--no-check", expect=1),
+        invalid("deploy", "apply", "--package", packages.good, "--no-check", expect=1),
         "grafana_repository_not_signed",
         fingerprint=other,
     )
-    assert "grafana" not in bed.run("monitor1", "dpkg-query -W; ls /etc/apt/sources.list.d")
+    assert "grafana" not in testbed.run("monitor1", "dpkg-query -W; ls /etc/apt/sources.list.d")
     right = shop(f"repository: '{url}', key_fingerprint: {signer}")
     right("deploy", "apply", "--package", packages.good)
-    assert right.to_do() == []
+    assert right.pending_steps() == []

@@ -15,28 +15,28 @@ import time
 
 import pytest
 
-from harness.agent import Running, wait_for_state
-from harness.authority import Authority
-from harness.client import Client, config, log_in
+from harness.agent import BackgroundCommand, wait_for_state
+from harness.authority import CertificateAuthority
+from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
-from harness.machine import fill, mounted_disk
+from harness.machine import fill_disk, mounted_disk
 from harness.node import BINARY, TIMEOUT_FACTOR, free_port, wait_until
 from harness.ports import Ports
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 pytestmark = pytest.mark.ci
 
 
 @pytest.fixture
-def away(reader):
+def offline_cli(reader):
     """The same command line while no server answers."""
 
-    def call(*arguments, **more):
+    def call(*arguments, **kwargs):
         node = reader.node
         node.signal(signal.SIGSTOP)
         try:
-            return reader(*arguments, **more)
+            return reader(*arguments, **kwargs)
         finally:
             node.signal(signal.SIGCONT)
 
@@ -46,19 +46,19 @@ def away(reader):
 # --- run ---
 
 
-def variables_in(text):
+def parse_variables(text):
     return dict(line.split("=", 1) for line in text.splitlines() if "=" in line)
 
 
-def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app):
+def test_run_starts_a_program_with_configs_as_variables(reader, admin, address, app):
     admin.publish(f"dev/{app}/default/base.properties", b"server.port=1\ndb-url=jdbc:${server.port}\n")
-    admin.publish(key, b"server:\n  port: 80\nhosts:\n- name: one\n- name: two\n")
-    seen = variables_in(
-        reader("run", "--from", f"dev/{app}/default/base.properties", "--from", key, "--", "env").stdout
+    admin.publish(address, b"server:\n  port: 80\nhosts:\n- name: one\n- name: two\n")
+    seen = parse_variables(
+        reader("run", "--from", f"dev/{app}/default/base.properties", "--from", address, "--", "env").stdout
     )
     assert (seen["SERVER_PORT"], seen["DBURL"], seen["HOSTS_1_NAME"]) == ("80", "jdbc:80", "two")
     # The last given config takes precedence.
-    seen = variables_in(
+    seen = parse_variables(
         reader(
             "run",
             "--from",
@@ -86,28 +86,28 @@ def test_run_gives_the_values_that_the_server_merges(reader, admin, app):
     expected = {name.upper().replace(".", "_").replace("[", "_").strip("]"): value for name, value in merged.items()}
     assert (expected["DB"], expected["QUEUE"], expected["URL"]) == ("prod", "q", "//local")
     run = ["run", "--from", f"dev/{app}/default/", "--profile", "prod", "--variable-prefix", "X_", "--", "env"]
-    seen = variables_in(reader(*run).stdout)
+    seen = parse_variables(reader(*run).stdout)
     assert {name[2:]: value for name, value in seen.items() if name.startswith("X_")} == expected
     reader.variables["DB_HOST"] = "db.example.com"
-    assert variables_in(reader(*run).stdout)["X_URL"] == "//db.example.com"
+    assert parse_variables(reader(*run).stdout)["X_URL"] == "//db.example.com"
 
 
-def test_program_replaces_the_process_of_run(reader, admin, key):
-    admin.publish(key, b"a: 1\n")
-    assert reader("run", "--from", key, "--", "sh", "-c", "exit 7", expect=7).stdout == ""
-    assert "No such file" in reader("run", "--from", key, "--", "no-such-program", expect=127).stderr
-    reader("run", "--from", key, "--", "/etc/passwd", expect=126)
-    done = reader("run", "--from", key, "--", "sh", "-c", "ls /proc/self/fd | wc -l")
-    assert int(done.stdout) <= 4, "the connection to the server is closed"
+def test_program_replaces_the_process_of_run(reader, admin, address):
+    admin.publish(address, b"a: 1\n")
+    assert reader("run", "--from", address, "--", "sh", "-c", "exit 7", expect=7).stdout == ""
+    assert "No such file" in reader("run", "--from", address, "--", "no-such-program", expect=127).stderr
+    reader("run", "--from", address, "--", "/etc/passwd", expect=126)
+    result = reader("run", "--from", address, "--", "sh", "-c", "ls /proc/self/fd | wc -l")
+    assert int(result.stdout) <= 4, "the connection to the server is closed"
 
 
 def test_variables_of_an_env_file_stay_as_they_are(reader, admin, app):
-    folder = f"dev/{app}/default/"
-    admin.publish(folder + ".env", 'APP_NAME="My shop"\nexport TF_VAR_region=eu # where\nDIR=${BASE:-/var}\n')
-    admin.publish(folder + "application.yaml", "server.port: 80\ntitle: ${APP_NAME}\n")
-    admin.publish(folder + "old.env", "OLD=1\n", format="text")
-    ran = reader("run", "--from", folder, "--", "env")
-    assert variables_in(ran.stdout).items() >= {
+    directory = f"dev/{app}/default/"
+    admin.publish(directory + ".env", 'APP_NAME="My shop"\nexport TF_VAR_region=eu # where\nDIR=${BASE:-/var}\n')
+    admin.publish(directory + "application.yaml", "server.port: 80\ntitle: ${APP_NAME}\n")
+    admin.publish(directory + "old.env", "OLD=1\n", format="text")
+    ran = reader("run", "--from", directory, "--", "env")
+    assert parse_variables(ran.stdout).items() >= {
         ("APP_NAME", "My shop"),
         ("TF_VAR_region", "eu"),
         ("DIR", "${BASE:-/var}"),
@@ -125,20 +125,22 @@ def test_variables_of_an_env_file_stay_as_they_are(reader, admin, app):
         ("unchanged", {"Logging.MinLevel", "http_proxy"}),
     ],
 )
-def test_names_of_variables_have_a_style(reader, admin, key, style, names):
-    admin.publish(key, "Logging: {MinLevel: mark}\nhosts: [mark]\nhttp_proxy: mark\n")
-    seen = variables_in(reader("run", "--override", "--from", key, "--variable-style", style, "--", "env").stdout)
+def test_names_of_variables_have_a_style(reader, admin, address, style, names):
+    admin.publish(address, "Logging: {MinLevel: mark}\nhosts: [mark]\nhttp_proxy: mark\n")
+    seen = parse_variables(
+        reader("run", "--override", "--from", address, "--variable-style", style, "--", "env").stdout
+    )
     assert {name for name, value in seen.items() if value == "mark"} == names
 
 
-def test_placeholders_and_names_can_be_left_alone(reader, admin, key):
-    admin.publish(key, 'host: ${env:HOST}\ndir: ${DIR:-/var/log}\n"a\\nb": 1\n')
+def test_placeholders_and_names_can_be_left_alone(reader, admin, address):
+    admin.publish(address, 'host: ${env:HOST}\ndir: ${DIR:-/var/log}\n"a\\nb": 1\n')
     assert (
-        variables_in(reader("run", "--from", key, "--keep-placeholders", "--", "env").stdout)["DIR"]
+        parse_variables(reader("run", "--from", address, "--keep-placeholders", "--", "env").stdout)["DIR"]
         == "${DIR:-/var/log}"
     )
     settings = reader.home / "agent.yaml"
-    same = {"configs": [key], "keep_placeholders": True}
+    same = {"configs": [address], "keep_placeholders": True}
     files = [
         {"path": str(reader.home / "out.json"), "format": "json", **same},
         {"path": str(reader.home / "out.env"), "format": "env", "variable_style": "unchanged", **same},
@@ -149,16 +151,22 @@ def test_placeholders_and_names_can_be_left_alone(reader, admin, key):
     assert (reader.home / "out.env").read_text() == "dir='${DIR:-/var/log}'\nhost='${env:HOST}'\n"
 
 
-def test_run_keeps_existing_variables_unless_requested(reader, admin, key):
-    admin.publish(key, b"home: /shop\npath: /bin\nld.preload: /tmp/x.so\n")
-    kept = reader("run", "--from", key, "--", "env")
-    assert variables_in(kept.stdout)["HOME"] == str(reader.home)
-    assert "HOME, PATH" in kept.stderr and "LD_PRELOAD is not set" in kept.stderr and "LD_PRELOAD" not in kept.stdout
-    assert variables_in(reader("run", "--override", "--from", key, "--", "env").stdout)["HOME"] == "/shop"
+def test_run_keeps_existing_variables_unless_requested(reader, admin, address):
+    admin.publish(address, b"home: /shop\npath: /bin\nld.preload: /tmp/x.so\n")
+    retained = reader("run", "--from", address, "--", "env")
+    assert parse_variables(retained.stdout)["HOME"] == str(reader.home)
+    assert (
+        "HOME, PATH" in retained.stderr
+        and "LD_PRELOAD is not set" in retained.stderr
+        and "LD_PRELOAD" not in retained.stdout
+    )
+    assert parse_variables(reader("run", "--override", "--from", address, "--", "env").stdout)["HOME"] == "/shop"
 
 
-def test_run_reports_unreadable_configs(reader, admin, key, app):
-    assert has_reason(reader("run", "--from", key, "--", "env", expect=1).stderr, "agent_config_not_found", name=key)
+def test_run_reports_unreadable_configs(reader, admin, address, app):
+    assert has_reason(
+        reader("run", "--from", address, "--", "env", expect=1).stderr, "agent_config_not_found", name=address
+    )
     admin.publish(f"dev/{app}/default/motd.txt", b"hello")
     assert has_reason(
         reader("run", "--from", f"dev/{app}/default/motd.txt", "--", "env", expect=1).stderr,
@@ -170,48 +178,48 @@ def test_run_reports_unreadable_configs(reader, admin, key, app):
         "key_for_other_applications",
     )
     reader.variables["CONFIG_CENTER_TOKEN"] = "cck_unknown"
-    reader("run", "--from", key, "--start-timeout", "1h", "--", "env", expect=1)
-    for wrong in (
+    reader("run", "--from", address, "--start-timeout", "1h", "--", "env", expect=1)
+    for invalid in (
         ["--", "env"],
-        ["--from", key],
+        ["--from", address],
         ["--from", "dev", "--", "env"],
-        ["--from", key, "--signal", "HUPP", "--", "env"],
+        ["--from", address, "--signal", "HUPP", "--", "env"],
     ):
-        reader("run", *wrong, expect=2)
+        reader("run", *invalid, expect=2)
 
 
-def test_run_uses_the_last_copy_while_no_server_answers(reader, away, admin, key):
-    admin.publish(key, b"port: 80\n")
-    arguments = ["run", "--start-timeout", "1ms", "--from", key, "--", "env"]
-    assert has_reason(away(*arguments, expect=1).stderr, "agent_copy_not_found")
-    reader("run", "--from", key, "--", "env")
+def test_run_uses_the_last_copy_while_no_server_answers(reader, offline_cli, admin, address):
+    admin.publish(address, b"port: 80\n")
+    arguments = ["run", "--start-timeout", "1ms", "--from", address, "--", "env"]
+    assert has_reason(offline_cli(*arguments, expect=1).stderr, "agent_copy_not_found")
+    reader("run", "--from", address, "--", "env")
     copies = list((reader.home / ".cache/config-center").iterdir())
     assert [oct(copy.stat().st_mode & 0o777) for copy in copies] == ["0o600"]
-    done = away(*arguments)
-    assert variables_in(done.stdout)["PORT"] == "80" and "no server responds" in done.stderr
-    assert has_reason(away("run", "--no-copy", *arguments[1:], expect=1).stderr, "agent_copy_disabled")
+    result = offline_cli(*arguments)
+    assert parse_variables(result.stdout)["PORT"] == "80" and "no server responds" in result.stderr
+    assert has_reason(offline_cli("run", "--no-copy", *arguments[1:], expect=1).stderr, "agent_copy_disabled")
     copies[0].write_text("{")
-    assert has_reason(away(*arguments, expect=1).stderr, "agent_copy_damaged")
+    assert has_reason(offline_cli(*arguments, expect=1).stderr, "agent_copy_damaged")
 
 
-def test_run_finds_its_copy_with_another_list_of_servers(reader, admin, key):
-    admin.publish(key, b"port: 80\n")
-    reader("run", "--from", key, "--", "true")
+def test_run_finds_its_copy_with_another_list_of_servers(reader, admin, address):
+    admin.publish(address, b"port: 80\n")
+    reader("run", "--from", address, "--", "true")
     elsewhere = f"http://127.0.0.1:{free_port()}"
-    done = reader("run", "--server", elsewhere, "--start-timeout", "1ms", "--from", key, "--", "env")
-    assert variables_in(done.stdout)["PORT"] == "80"
+    result = reader("run", "--server", elsewhere, "--start-timeout", "1ms", "--from", address, "--", "env")
+    assert parse_variables(result.stdout)["PORT"] == "80"
 
 
 @contextlib.contextmanager
-def refusing(*refusals):
+def rejecting_server(*rejections):
     """A server that sends each (status, headers, reason) once, and the last one from then on → its URL, and the times of
     the requests."""
-    asked = []
+    requested = []
 
-    class Refusing(http.server.BaseHTTPRequestHandler):
-        def answer(self):
-            status, headers, reason = refusals[min(len(asked), len(refusals) - 1)]
-            asked.append(time.monotonic())
+    class RejectingHandler(http.server.BaseHTTPRequestHandler):
+        def respond(self):
+            status, headers, reason = rejections[min(len(requested), len(rejections) - 1)]
+            requested.append(time.monotonic())
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
             code = {401: "unauthenticated", 403: "permission_denied", 503: "unavailable"}[status]
             body = json.dumps({"error": {"code": code, "reason": reason, "values": {}, "message": reason}}).encode()
@@ -222,146 +230,148 @@ def refusing(*refusals):
             if self.command != "HEAD":
                 self.wfile.write(body)
 
-        do_GET = do_HEAD = do_POST = answer
+        do_GET = do_HEAD = do_POST = respond
 
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Refusing) as server:
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), RejectingHandler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
-            yield f"http://127.0.0.1:{server.server_port}", asked
+            yield f"http://127.0.0.1:{server.server_port}", requested
         finally:
             server.shutdown()
 
 
 @pytest.mark.parametrize("arguments", [("get", "KEY"), ("run", "--from", "KEY", "--", "true"), ("watch", "KEY")])
-def test_clients_wait_for_retry_after(command, key, arguments):
-    with refusing((503, {"Retry-After": "1"}, "busy"), (403, {}, "the_end")) as (url, asked):
-        command("--server", url, *(key if word == "KEY" else word for word in arguments), expect=1)
-    assert asked[1] - asked[0] >= 1
+def test_clients_wait_for_retry_after(command, address, arguments):
+    with rejecting_server((503, {"Retry-After": "1"}, "busy"), (403, {}, "the_end")) as (url, requested):
+        command("--server", url, *(address if word == "KEY" else word for word in arguments), expect=1)
+    assert requested[1] - requested[0] >= 1
 
 
 @pytest.mark.parametrize(("reason", "persists"), [("node_left_behind", True), ("busy", False)])
-def test_command_line_tries_longer_at_nodes_that_are_behind(command, key, reason, persists):
+def test_command_line_tries_longer_at_nodes_that_are_behind(command, address, reason, persists):
     """Other refusals are repeated for two seconds."""
-    with refusing((503, {"Retry-After": "2"}, reason), (503, {"Retry-After": "1"}, reason), (403, {}, "the_end")) as (
+    with rejecting_server(
+        (503, {"Retry-After": "2"}, reason), (503, {"Retry-After": "1"}, reason), (403, {}, "the_end")
+    ) as (
         url,
         _,
     ):
-        assert ("the_end" in command("--server", url, "get", key, expect=1).stderr) == persists
+        assert ("the_end" in command("--server", url, "get", address, expect=1).stderr) == persists
 
 
 @pytest.mark.parametrize("status", [401, 403])
-def test_refusal_by_a_stale_server_is_not_final(reader, admin, key, status):
-    admin.publish(key, b"port: 80\n")
-    reader("run", "--from", key, "--", "true")
-    with refusing((status, {"X-Config-Stale": "true"}, "unknown_key")) as (url, _):
-        done = reader("run", "--server", url, "--start-timeout", "1ms", "--from", key, "--", "env")
-        assert variables_in(done.stdout)["PORT"] == "80"
-        with contextlib.closing(Running(reader, "watch", "--server", url, key)) as watch:
+def test_refusal_by_a_stale_server_is_not_final(reader, admin, address, status):
+    admin.publish(address, b"port: 80\n")
+    reader("run", "--from", address, "--", "true")
+    with rejecting_server((status, {"X-Config-Stale": "true"}, "unknown_key")) as (url, _):
+        result = reader("run", "--server", url, "--start-timeout", "1ms", "--from", address, "--", "env")
+        assert parse_variables(result.stdout)["PORT"] == "80"
+        with contextlib.closing(BackgroundCommand(reader, "watch", "--server", url, address)) as watch:
             watch.wait_for(lambda: "retrying in" in watch.log(), "the watch goes on")
 
 
-def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin, key):
-    admin.publish(key, b"port: 80\n")
+def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin, address):
+    admin.publish(address, b"port: 80\n")
     for variables in ({}, {"CONFIG_CENTER_LABELS": "canary"}, {"CONFIG_CENTER_INSTANCE": "two"}):
         reader.variables.update(variables)
-        reader("run", "--from", key, "--", "true")
+        reader("run", "--from", address, "--", "true")
     assert len(list((reader.home / ".cache/config-center").iterdir())) == 3
 
 
-def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
-    admin.publish(key, b"port: 1\n")
+def test_run_restarts_the_program_when_its_variables_change(start, admin, address):
+    admin.publish(address, b"port: 1\n")
     running = start(
         "run",
         "--restart",
         "--from",
-        key,
+        address,
         "--",
         "sh",
         "-c",
         'trap "echo stopped; exit 3" TERM; echo port $PORT; while :; do sleep 0.01; done',
     )
     running.wait_for(lambda: "port 1\n" in running.output(), "it runs")
-    admin.publish(key, b"# the same\nport: 1\n")
-    admin.publish(key, b"port: 2\n")
+    admin.publish(address, b"# the same\nport: 1\n")
+    admin.publish(address, b"port: 2\n")
     running.wait_for(lambda: running.output() == "port 1\nstopped\nport 2\n", "it runs with the new value")
-    admin.delete(config(key), expect=200)
-    running.says("the program keeps its variables")
+    admin.delete(config_path(address), expect=200)
+    running.wait_for_log("the program keeps its variables")
     assert running.end() == 3  # the status of the program
     assert running.output() == "port 1\nstopped\nport 2\nstopped\n"
 
 
-def test_run_goes_back_to_the_last_good_content_also_after_its_own_restart(start, admin, key):
-    admin.publish(key, b"pool: 1\n")
+def test_run_goes_back_to_the_last_good_content_also_after_its_own_restart(start, admin, address):
+    admin.publish(address, b"pool: 1\n")
     program = "echo $POOL; [ $POOL != 0 ] || exit 9; exec sleep 1000"
-    running = start("run", "--restart", "--from", key, "--", "sh", "-c", program)
-    wait_for_state(running, admin, key, "applied")
-    admin.publish(key, b"pool: 0\n")
-    assert "status 9" in wait_for_state(running, admin, key, "refused")["refusal"]["reason"]
+    running = start("run", "--restart", "--from", address, "--", "sh", "-c", program)
+    wait_for_state(running, admin, address, "applied")
+    admin.publish(address, b"pool: 0\n")
+    assert "status 9" in wait_for_state(running, admin, address, "refused")["refusal"]["reason"]
     running.wait_for(lambda: running.output().split() == ["1", "0", "1"], "it goes back")
     running.end()
     running.start()
     running.wait_for(lambda: running.output().split()[3:] == ["0", "1"], "it goes back to its copy")
-    admin.publish(key, b"pool: 0 # the same\n")
-    admin.publish(key, b"pool: 2\n")
+    admin.publish(address, b"pool: 0 # the same\n")
+    admin.publish(address, b"pool: 2\n")
     running.wait_for(lambda: running.output().split()[3:] == ["0", "1", "2"], "it takes only the next content")
 
 
-def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, key):
-    admin.publish(key, b"pool: 0\n")
-    reader("run", "--restart", "--from", key, "--", "sh", "-c", "exit 9", expect=9)
-    (instance,) = admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"]
+def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, address):
+    admin.publish(address, b"pool: 0\n")
+    reader("run", "--restart", "--from", address, "--", "sh", "-c", "exit 9", expect=9)
+    (instance,) = admin.get("/v1/instances", query={"address": address}, expect=200).json()["items"]
     assert instance["state"] == "refused"
 
 
-def test_run_with_a_signal_reports_only_refusals(start, admin, key):
-    admin.publish(key, b"a: 1\n")
-    running = start("run", "--signal", "CONT", "--from", key, "--", "sleep", "1000")
-    wait_for_state(running, admin, key, "running")
-    admin.publish(key, b"no keys", format="text")
-    wait_for_state(running, admin, key, "refused")
-    revision = admin.publish(key, b"a: 2\n", format="yaml")["revision"]
+def test_run_with_a_signal_reports_only_refusals(start, admin, address):
+    admin.publish(address, b"a: 1\n")
+    running = start("run", "--signal", "CONT", "--from", address, "--", "sleep", "1000")
+    wait_for_state(running, admin, address, "running")
+    admin.publish(address, b"no keys", format="text")
+    wait_for_state(running, admin, address, "refused")
+    revision = admin.publish(address, b"a: 2\n", format="yaml")["revision"]
     # The program of another `run` has started later, and has passed its trial.
-    other = key.replace("application", "other")
+    other = address.replace("application", "other")
     admin.publish(other, b"a: 1\n")
     wait_for_state(start("run", "--restart", "--from", other, "--", "sleep", "1000"), admin, other, "applied")
-    wait_for_state(running, admin, key, "running", revision)
+    wait_for_state(running, admin, address, "running", revision)
 
 
-def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key):
-    admin.publish(key, b"port: 1\n")
+def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, address):
+    admin.publish(address, b"port: 1\n")
     running = start(
         "run",
         "--restart",
         "--stop-timeout",
         "10ms",
         "--from",
-        key,
+        address,
         "--",
         "sh",
         "-c",
         'trap "" TERM; echo port $PORT; exec sleep 1000',
     )
     running.wait_for(lambda: "port 1\n" in running.output(), "it runs")
-    admin.publish(key, b"port: 2\n")
+    admin.publish(address, b"port: 2\n")
     running.wait_for(lambda: running.output() == "port 1\nport 2\n", "it runs again")
     assert running.end(signal.SIGQUIT) == 128 + signal.SIGQUIT
 
 
-def test_run_forwards_signals_and_restarts_once_per_change(start, admin, key):
-    admin.publish(key, b"port: 1\n")
+def test_run_forwards_signals_and_restarts_once_per_change(start, admin, address):
+    admin.publish(address, b"port: 1\n")
     running = start(
         "run",
         "--signal",
         "USR2",
         "--from",
-        key,
+        address,
         "--",
         "sh",
         "-c",
         'trap "echo changed" USR2; trap "echo hello" HUP; echo runs; while :; do sleep 0.01; done',
     )
     running.wait_for(lambda: running.output() == "runs\n", "it runs")
-    admin.publish(key, b"port: 2\n")
+    admin.publish(address, b"port: 2\n")
     running.wait_for(lambda: running.output() == "runs\nchanged\n", "it is told")
     running.process.send_signal(signal.SIGHUP)
     running.wait_for(lambda: running.output() == "runs\nchanged\nhello\n", "a signal is passed on")
@@ -376,14 +386,14 @@ def is_running(process):
 
 
 @pytest.mark.parametrize("service", ["", 'trap "" TERM;'], ids=["stops", "must be killed"])
-def test_run_stops_the_service_of_a_start_script(start, admin, key, service):
-    admin.publish(key, b"port: 1\n")
+def test_run_stops_the_service_of_a_start_script(start, admin, address, service):
+    admin.publish(address, b"port: 1\n")
     script = f"sh -c '{service} echo $$; exec sleep 1000'; echo ended"
     running = start(
-        "run", "--restart", "--stop-timeout", "10ms" if service else "1h", "--from", key, "--", "sh", "-c", script
+        "run", "--restart", "--stop-timeout", "10ms" if service else "1h", "--from", address, "--", "sh", "-c", script
     )
     running.wait_for(lambda: running.output().count("\n") == 1, "it runs")
-    admin.publish(key, b"port: 2\n")
+    admin.publish(address, b"port: 2\n")
     running.wait_for(lambda: running.output().count("\n") == 2, "it runs again")
     old, new = running.output().split()
     assert not is_running(old) and is_running(new)
@@ -391,9 +401,9 @@ def test_run_stops_the_service_of_a_start_script(start, admin, key, service):
     assert not is_running(new)
 
 
-def test_run_leaves_no_process_when_the_program_ends_or_run_is_killed(reader, start, admin, key):
-    admin.publish(key, b"port: 1\n")
-    run = ["run", "--restart", "--from", key, "--", "sh", "-c"]
+def test_run_leaves_no_process_when_the_program_ends_or_run_is_killed(reader, start, admin, address):
+    admin.publish(address, b"port: 1\n")
+    run = ["run", "--restart", "--from", address, "--", "sh", "-c"]
     assert not is_running(reader(*run, "sleep 1000 & echo $!; exit 4", expect=4).stdout.strip())
     running = start(*run, "echo $$; exec sleep 1000")
     running.wait_for(lambda: running.output().endswith("\n"), "it runs")
@@ -419,13 +429,13 @@ class Shell:
     def type(self, keys, until):
         """Returns the output before `until`."""
 
-        def shown():
+        def has_output():
             while select.select([self.keyboard], [], [], 0)[0]:
                 self.unread += os.read(self.keyboard, 4096).decode()
             return until in self.unread
 
         os.write(self.keyboard, keys.encode())
-        wait_until(shown, f"{until!r} after {keys!r}")
+        wait_until(has_output, f"{until!r} after {keys!r}")
         before, _, self.unread = self.unread.partition(until)
         return before
 
@@ -450,17 +460,17 @@ os._exit(5)
 
 
 @pytest.mark.parametrize("kind", ["reads", "only writes"])
-def test_program_uses_the_terminal_as_without_run(reader, admin, key, tmp_path, kind):
-    admin.publish(key, b"port: 1\n")
+def test_program_uses_the_terminal_as_without_run(reader, admin, address, tmp_path, kind):
+    admin.publish(address, b"port: 1\n")
     (tmp_path / "program.py").write_text(INTERACTIVE_PROGRAM)
-    run = [BINARY, "run", "--restart", "--from", key, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
+    run = [BINARY, "run", "--restart", "--from", address, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
     shell = Shell(reader)
     try:
         shell.type("", until="prompt>")
         shell.type(shlex.join(map(str, run)) + "\n", until="runs with 1")
         if kind == "reads":
             shell.type("a\n", until="read a with 1")
-        admin.publish(key, b"port: 2\n")
+        admin.publish(address, b"port: 2\n")
         shell.type("", until="runs with 2")
         if kind == "reads":
             shell.type("b\n", until="read b with 2")
@@ -479,22 +489,22 @@ def test_program_uses_the_terminal_as_without_run(reader, admin, key, tmp_path, 
 # --- agent ---
 
 
-def settings(folder, text, **values):
-    file = folder / "agent.yaml"
-    for name, value in {"folder": folder, **values}.items():
+def settings(directory, text, **values):
+    file = directory / "agent.yaml"
+    for name, value in {"folder": directory, **values}.items():
         text = text.replace(f"<{name}>", str(value))
     file.write_text(text)
     return file
 
 
-def test_agent_writes_files_once(reader, admin, key, app, tmp_path):
-    admin.publish(key, b"port: 80\n")
+def test_agent_writes_files_once(reader, admin, address, app, tmp_path):
+    admin.publish(address, b"port: 80\n")
     admin.publish(f"dev/{app}/default/secret.txt", b"x", secret="true")
-    done = reader(
+    result = reader(
         "agent",
         "--once",
         "--file",
-        f"{key}={tmp_path}/a.yaml",
+        f"{address}={tmp_path}/a.yaml",
         "--file",
         f"dev/{app}/default/secret.txt=relative",
         "--command",
@@ -503,33 +513,33 @@ def test_agent_writes_files_once(reader, admin, key, app, tmp_path):
     assert (tmp_path / "a.yaml").read_bytes() == b"port: 80\n" and (reader.home / "relative").read_bytes() == b"x"
     assert oct((reader.home / "relative").stat().st_mode & 0o777) == "0o600"
     assert (tmp_path / "told").read_text() == "told\n", "once for all files"
-    assert "file replaced" in done.stderr
-    assert reader("agent", "--once", "--file", f"{key}={tmp_path}/a.yaml").stderr == "", "nothing is to do"
+    assert "file replaced" in result.stderr
+    assert reader("agent", "--once", "--file", f"{address}={tmp_path}/a.yaml").stderr == "", "nothing is to do"
     assert has_reason(
-        reader("agent", "--once", "--file", f"{key}x={tmp_path}/b.yaml", expect=1).stderr, "agent_config_not_found"
+        reader("agent", "--once", "--file", f"{address}x={tmp_path}/b.yaml", expect=1).stderr, "agent_config_not_found"
     )
-    for wrong in (
+    for invalid in (
         [],
-        ["--file", key],
-        ["--file", f"{key}=a", "--config", "b"],
+        ["--file", address],
+        ["--file", f"{address}=a", "--config", "b"],
         ["--config", settings(tmp_path, "files: 1")],
     ):
-        reader("agent", *wrong, expect=2)
+        reader("agent", *invalid, expect=2)
 
 
-def test_agent_writes_no_value_that_it_may_not_decrypt(node, admin, key, app, tmp_path):
-    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"correct horse", expect=200).json()["encrypted"]
-    admin.publish(key, f"password: {sealed}\n")
+def test_agent_writes_no_value_that_it_may_not_decrypt(node, admin, address, app, tmp_path):
+    encrypted = admin.post(f"/v1/encrypt/dev/{app}", b"correct horse", expect=200).json()["encrypted"]
+    admin.publish(address, f"password: {encrypted}\n")
     token = admin.post("/v1/keys", {"application": app, "secrets": False}, expect=201).json()["key"]
     command = Command(tmp_path / "other-home", node, CONFIG_CENTER_TOKEN=token)
-    refused = command("agent", "--once", "--file", f"{key}={tmp_path}/a.yaml", expect=1)
-    assert has_reason(refused.stderr, "agent_value_denied") and not (tmp_path / "a.yaml").exists()
+    rejected = command("agent", "--once", "--file", f"{address}={tmp_path}/a.yaml", expect=1)
+    assert has_reason(rejected.stderr, "agent_value_denied") and not (tmp_path / "a.yaml").exists()
 
 
 def test_agent_updates_files_and_runs_a_command_once_per_change(start, admin, app, tmp_path):
     admin.post(
         f"/v1/import/dev/{app}",
-        zipped({"default/one.conf": b"1", "default/two.conf": b"1"}),
+        make_zip({"default/one.conf": b"1", "default/two.conf": b"1"}),
         headers={"Content-Type": "application/zip"},
         expect=200,
     )
@@ -542,57 +552,57 @@ files:
 """,
         app=app,
     )
-    told = tmp_path / "told"
+    reported = tmp_path / "told"
     running = start("agent", "--config", file)
-    running.wait_for(lambda: told.exists() and told.read_text() == "11", "it is told of the first content")
+    running.wait_for(lambda: reported.exists() and reported.read_text() == "11", "it is told of the first content")
     admin.post(
         f"/v1/import/dev/{app}",
-        zipped({"default/one.conf": b"2", "default/two.conf": b"2"}),
+        make_zip({"default/one.conf": b"2", "default/two.conf": b"2"}),
         headers={"Content-Type": "application/zip"},
         expect=200,
     )
-    running.wait_for(lambda: told.read_text() == "1122", "it is told once, when both are there")
+    running.wait_for(lambda: reported.read_text() == "1122", "it is told once, when both are there")
     assert oct((tmp_path / "one").stat().st_mode & 0o777) == "0o640"
-    admin.delete(config(f"dev/{app}/default/one.conf"), expect=200)
-    running.logs_error("agent_config_not_found")
+    admin.delete(config_path(f"dev/{app}/default/one.conf"), expect=200)
+    running.wait_for_error("agent_config_not_found")
     assert (tmp_path / "one").read_text() == "2", "what is deleted stays on disk"
     assert running.end() == 0
 
 
-def test_agent_runs_both_commands_of_a_file_that_is_there_twice(reader, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
+def test_agent_runs_both_commands_of_a_file_that_is_there_twice(reader, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
     one, two = ("{path: <folder>/a, config: <key>, command: touch <folder>/%s}" % name for name in ("first", "second"))
-    reader("agent", "--once", "--config", settings(tmp_path, f"files: [{one}, {two}]", key=key))
+    reader("agent", "--once", "--config", settings(tmp_path, f"files: [{one}, {two}]", key=address))
     assert (tmp_path / "a").read_bytes() == b"a: 1\n"
     assert (tmp_path / "first").exists() and (tmp_path / "second").exists()
 
 
-def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, key, tmp_path):
-    admin.publish(key, b"a: good\n")
+def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, address, tmp_path):
+    admin.publish(address, b"a: good\n")
     target = tmp_path / "a.yaml"
     running = start(
         "agent",
         "--file",
-        f"{key}={target}",
+        f"{address}={target}",
         "--check",
         'grep good "$CONFIG_CENTER_FILE" || { echo it is bad; exit 9; }',
     )
     running.wait_for(lambda: target.exists(), "the file is there")
-    admin.publish(key, b"a: wrong\n")
-    running.says("exit status 9: it is bad")
+    admin.publish(address, b"a: wrong\n")
+    running.wait_for_log("exit status 9: it is bad")
     # The rejected file is deleted after the message, and exists again during each retry.
     running.wait_for(
         lambda: [path.name for path in tmp_path.glob("*a.yaml*")] == ["a.yaml"], "nothing is left beside the file"
     )
     assert target.read_text() == "a: good\n"
-    admin.publish(key, b"a: good again\n")
+    admin.publish(address, b"a: good again\n")
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
 
 
-def test_agent_reports_checks_and_commands_for_the_config_that_has_changed(start, admin, key, app, tmp_path):
+def test_agent_reports_checks_and_commands_for_the_config_that_has_changed(start, admin, address, app, tmp_path):
     other, go = f"dev/{app}/default/other.yaml", tmp_path / "go"
     go.touch()
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     admin.publish(other, b"b: 1\n")
     text = """
 files:
@@ -603,40 +613,44 @@ files:
   command: '! grep fatal <folder>/a'
 """
     agent = start("agent", "--config", settings(tmp_path, text, app=app))
-    assert wait_for_state(agent, admin, key, "applied")["instance"] == socket.gethostname().removeprefix("localhost")
+    assert wait_for_state(agent, admin, address, "applied")["instance"] == socket.gethostname().removeprefix(
+        "localhost"
+    )
     go.unlink()
-    wait_for_state(agent, admin, key, "running", admin.publish(key, b"a: invalid\n")["revision"])
+    wait_for_state(agent, admin, address, "running", admin.publish(address, b"a: invalid\n")["revision"])
     go.touch()
-    reason = wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
     assert "a=invalid" in reason and "a token" not in reason
     wait_for_state(agent, admin, other, "applied")
-    wait_for_state(agent, admin, key, "applied", admin.publish(key, b"a: 2\n")["revision"])
+    wait_for_state(agent, admin, address, "applied", admin.publish(address, b"a: 2\n")["revision"])
 
-    # The output could quote the secret, which the readers of `key` need not know.
+    # The output could quote the secret, which the readers of `address` need not know.
     wait_for_state(agent, admin, other, "applied", admin.publish(other, b"b: 2\n", secret="true")["revision"])
-    admin.publish(key, b"a: fatal\n")
-    reason = wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    admin.publish(address, b"a: fatal\n")
+    reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
     assert "reload failed" in reason and "a=fatal" not in reason
 
 
-def test_agent_reports_again_after_a_restart_of_the_node(make_node, tmp_path, key):
+def test_agent_reports_again_after_a_restart_of_the_node(make_node, tmp_path, address):
     node = make_node(server_port=free_port())
     admin = log_in(node)
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token, CONFIG_CENTER_INSTANCE="one")
-    with contextlib.closing(Running(command, "agent", "--file", f"{key}={tmp_path}/a", "--check", "false")) as agent:
-        wait_for_state(agent, admin, key, "refused")
+    with contextlib.closing(
+        BackgroundCommand(command, "agent", "--file", f"{address}={tmp_path}/a", "--check", "false")
+    ) as agent:
+        wait_for_state(agent, admin, address, "refused")
         node.stop()
         node.start()
-        wait_for_state(agent, log_in(node), key, "refused")
+        wait_for_state(agent, log_in(node), address, "refused")
 
 
-def test_watch_reports_the_result_of_its_command(start, admin, key):
-    admin.publish(key, b"a: good\n")
-    watch = start("watch", key, "--initial", "--exec", "grep -q good")
-    wait_for_state(watch, admin, key, "applied")
-    admin.publish(key, b"a: bad\n")
-    assert "status 1" in wait_for_state(watch, admin, key, "refused")["refusal"]["reason"]
+def test_watch_reports_the_result_of_its_command(start, admin, address):
+    admin.publish(address, b"a: good\n")
+    watch = start("watch", address, "--initial", "--exec", "grep -q good")
+    wait_for_state(watch, admin, address, "applied")
+    admin.publish(address, b"a: bad\n")
+    assert "status 1" in wait_for_state(watch, admin, address, "refused")["refusal"]["reason"]
 
 
 @pytest.mark.parametrize("reason", ["one revision", "one command"])
@@ -644,7 +658,7 @@ def test_agent_replaces_files_that_belong_together_or_none(reader, admin, app, t
     def release(**contents):
         files = {f"default/{name}": content for name, content in contents.items()}
         for part in [files] if reason == "one revision" else [{name: files[name]} for name in files]:
-            admin.post(f"/v1/import/dev/{app}", zipped(part), headers={"Content-Type": "application/zip"}, expect=200)
+            admin.post(f"/v1/import/dev/{app}", make_zip(part), headers={"Content-Type": "application/zip"}, expect=200)
 
     def contents():
         return [(tmp_path / name).read_text() for name in ("crt", "key.pem", "other")]
@@ -671,11 +685,11 @@ files:
         assert (tmp_path / "reloads").read_text() == "\n\n"
 
 
-def test_agent_restores_files_if_a_later_one_cannot_be_replaced(reader, admin, key, tmp_path):
-    admin.publish(key, b"a: 2\n")
+def test_agent_restores_files_if_a_later_one_cannot_be_replaced(reader, admin, address, tmp_path):
+    admin.publish(address, b"a: 2\n")
     (tmp_path / "one").write_text("old")
     (tmp_path / "two").mkdir()
-    files = [f"--file={key}={tmp_path}/{name}" for name in ("one", "new", "two")]
+    files = [f"--file={address}={tmp_path}/{name}" for name in ("one", "new", "two")]
     reader("agent", "--once", *files, "--command", f"touch {tmp_path}/told", expect=1)
     assert (tmp_path / "one").read_text() == "old"
     assert not (tmp_path / "new").exists() and not (tmp_path / "told").exists()
@@ -692,8 +706,8 @@ def test_merged_json_has_the_data_of_the_configs(reader, admin, app, tmp_path):
     admin.get(f"/v1/merged/dev/{app}/default?as=xml", expect=400)
 
 
-def test_templates_and_formats(reader, start, admin, key, app, tmp_path):
-    admin.publish(key, b"port: 80\nhosts: [one, two]\n")
+def test_templates_and_formats(reader, start, admin, address, app, tmp_path):
+    admin.publish(address, b"port: 80\nhosts: [one, two]\n")
     template = tmp_path / "nginx.template"
     template.write_text("listen {{prot}};\n")
     file = settings(
@@ -707,7 +721,7 @@ files:
         app=app,
     )
     running = start("agent", "--config", file)
-    running.logs_error("template_key_not_found", name="prot")
+    running.wait_for_error("template_key_not_found", name="prot")
     running.wait_for(lambda: (tmp_path / "shop.json").exists(), "the other files are written")
     assert not (tmp_path / "nginx.conf").exists()
     assert (tmp_path / "shop.env").read_text() == 'HOSTS_0="one"\nHOSTS_1="two"\nPORT="80"\n'
@@ -719,12 +733,12 @@ files:
     assert (tmp_path / "nginx.conf").read_text() == "listen 80;\nserver one;\nserver two;\n"
 
 
-def test_agent_repeats_a_failed_command_also_after_a_restart(start, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
+def test_agent_repeats_a_failed_command_also_after_a_restart(start, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
     running = start(
-        "agent", "--file", f"{key}={tmp_path}/a", "--command", f"cat {tmp_path}/ready && touch {tmp_path}/told"
+        "agent", "--file", f"{address}={tmp_path}/a", "--command", f"cat {tmp_path}/ready && touch {tmp_path}/told"
     )
-    running.says("command failed")
+    running.wait_for_log("command failed")
     running.end(signal.SIGKILL)
     (tmp_path / "ready").write_text("")
     running.start()
@@ -737,22 +751,22 @@ def test_agent_starts_with_the_last_copy_and_catches_up(make_node, tmp_path, app
     admin.token = admin.post(
         "/v1/login", {"username": "admin", "password": node.variables["CONFIG_CENTER_ADMIN_PASSWORD"]}, expect=200
     ).json()["token"]
-    key = f"dev/{app}/default/a"
-    admin.publish(key, b"1")
+    address = f"dev/{app}/default/a"
+    admin.publish(address, b"1")
     ports = Ports()
     servers = f"http://127.0.0.1:{ports.take()},{node.url}"  # the first port is closed
     command = Command(tmp_path / "home", CONFIG_CENTER_SERVER=servers, CONFIG_CENTER_TOKEN=admin.token)
     target = tmp_path / "a"
-    arguments = ["agent", "--file", f"{key}={target}"]
+    arguments = ["agent", "--file", f"{address}={target}"]
     command(*arguments, "--once")
     target.unlink()
     node.stop()
-    running = Running(command, *arguments, "--start-timeout", "1ms")
+    running = BackgroundCommand(command, *arguments, "--start-timeout", "1ms")
     try:
         running.wait_for(lambda: target.exists() and target.read_text() == "1", "the file comes from the copy")
-        running.says("no server responds")
+        running.wait_for_log("no server responds")
         node.start()
-        admin.publish(key, b"2")
+        admin.publish(address, b"2")
         running.wait_for(lambda: target.read_text() == "2", "it catches up")
         assert running.end() == 0
     finally:
@@ -760,9 +774,9 @@ def test_agent_starts_with_the_last_copy_and_catches_up(make_node, tmp_path, app
         ports.close()
 
 
-def test_agent_uses_the_next_server_if_a_certificate_is_not_trusted(make_node, reader, node, admin, key, tmp_path):
-    admin.publish(key, b"1")
-    certificate, private_key = Authority(tmp_path / "authority").issue("server")
+def test_agent_uses_the_next_server_if_a_certificate_is_not_trusted(make_node, reader, node, admin, address, tmp_path):
+    admin.publish(address, b"1")
+    certificate, private_key = CertificateAuthority(tmp_path / "authority").issue("server")
     other = make_node(server_tls_certificate_file=certificate, server_tls_key_file=private_key)
     # The first server is chosen at random.
     command = Command(
@@ -770,32 +784,32 @@ def test_agent_uses_the_next_server_if_a_certificate_is_not_trusted(make_node, r
         CONFIG_CENTER_SERVER=",".join([f"https://127.0.0.1:{other.port}"] * 9 + [node.url]),
         CONFIG_CENTER_TOKEN=reader.variables["CONFIG_CENTER_TOKEN"],
     )
-    command("agent", "--once", "--file", f"{key}={tmp_path}/a")
+    command("agent", "--once", "--file", f"{address}={tmp_path}/a")
     assert (tmp_path / "a").read_bytes() == b"1"
 
 
-def test_agent_waits_for_a_server_without_a_copy(start, node, admin, key, tmp_path):
-    admin.publish(key, b"1")
+def test_agent_waits_for_a_server_without_a_copy(start, node, admin, address, tmp_path):
+    admin.publish(address, b"1")
     node.signal(signal.SIGSTOP)
     try:
-        running = start("agent", "--file", f"{key}={tmp_path}/a", "--start-timeout", "1ms")
-        running.says("no server responds; files are not updated")
+        running = start("agent", "--file", f"{address}={tmp_path}/a", "--start-timeout", "1ms")
+        running.wait_for_log("no server responds; files are not updated")
     finally:
         node.signal(signal.SIGCONT)
     running.wait_for(lambda: (tmp_path / "a").exists(), "the file is there")
 
 
 @pytest.mark.root
-def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_folder(start, admin, key, tmp_path):
+def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_directory(start, admin, address, tmp_path):
     with mounted_disk(tmp_path / "disk", "1m") as disk:
-        admin.publish(key, b"a: 1\n")
-        running = start("agent", "--file", f"{key}={disk}/a.yaml", "--file", f"{key}={tmp_path}/later/a.yaml")
-        running.says("No such file or directory")
+        admin.publish(address, b"a: 1\n")
+        running = start("agent", "--file", f"{address}={disk}/a.yaml", "--file", f"{address}={tmp_path}/later/a.yaml")
+        running.wait_for_log("No such file or directory")
         running.wait_for(lambda: (disk / "a.yaml").exists(), "the file is there")
-        filler = fill(disk, leave=0)
+        filler = fill_disk(disk, leave=0)
         long = b"a: " + b"x" * 100_000 + b"\n"
-        admin.publish(key, long)
-        running.says("No space left on device")
+        admin.publish(address, long)
+        running.wait_for_log("No space left on device")
         assert (disk / "a.yaml").read_bytes() == b"a: 1\n"
         filler.unlink()
         (tmp_path / "later").mkdir()
@@ -805,40 +819,40 @@ def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_folder(start, adm
         running.end()
 
 
-def test_agent_reloads_its_settings_after_a_signal(start, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
+def test_agent_reloads_its_settings_after_a_signal(start, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
     text = "files: [{path: <folder>/<name>, config: <key>}]"
-    running = start("agent", "--config", settings(tmp_path, text, key=key, name="one"))
+    running = start("agent", "--config", settings(tmp_path, text, key=address, name="one"))
     running.wait_for(lambda: (tmp_path / "one").exists(), "the first file is there")
     settings(tmp_path, "files: [{pth: a}]")
     running.process.send_signal(signal.SIGHUP)
-    running.says("cannot use the new settings; keeping the old ones")
-    settings(tmp_path, text, key=key, name="two")
+    running.wait_for_log("cannot use the new settings; keeping the old ones")
+    settings(tmp_path, text, key=address, name="two")
     running.process.send_signal(signal.SIGHUP)
     running.wait_for(lambda: (tmp_path / "two").exists(), "the second file is there")
     assert running.end() == 0
 
 
-def test_agent_keeps_its_settings_if_it_may_not_read_a_new_config(start, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
+def test_agent_keeps_its_settings_if_it_may_not_read_a_new_config(start, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
     one, two = "{path: <folder>/one, config: <key>}", "{path: <folder>/two, config: dev/another/default/a}"
-    running = start("agent", "--config", settings(tmp_path, f"files: [{one}]", key=key))
+    running = start("agent", "--config", settings(tmp_path, f"files: [{one}]", key=address))
     running.wait_for(lambda: (tmp_path / "one").exists(), "the first file is there")
-    settings(tmp_path, f"files: [{one}, {two}]", key=key)
+    settings(tmp_path, f"files: [{one}, {two}]", key=address)
     running.process.send_signal(signal.SIGHUP)
-    running.says("cannot use the new settings; keeping the old ones")
-    admin.publish(key, b"a: 2\n")
+    running.wait_for_log("cannot use the new settings; keeping the old ones")
+    admin.publish(address, b"a: 2\n")
     running.wait_for(lambda: (tmp_path / "one").read_text() == "a: 2\n", "the first file is still updated")
     assert running.end() == 0
 
 
-def test_agent_repeats_a_failed_command_also_with_other_settings(start, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    admin.publish(f"{key}.txt", b"1")
+def test_agent_repeats_a_failed_command_also_with_other_settings(start, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    admin.publish(f"{address}.txt", b"1")
     one = '{path: <folder>/one, config: <key>, command: "cat <folder>/ready && touch <folder>/told"}'
-    running = start("agent", "--config", settings(tmp_path, f"files: [{one}]", key=key))
-    running.says("command failed")
-    settings(tmp_path, f"files: [{one}, {{path: <folder>/two, config: <key>.txt}}]", key=key)
+    running = start("agent", "--config", settings(tmp_path, f"files: [{one}]", key=address))
+    running.wait_for_log("command failed")
+    settings(tmp_path, f"files: [{one}, {{path: <folder>/two, config: <key>.txt}}]", key=address)
     running.process.send_signal(signal.SIGHUP)
     running.wait_for(lambda: (tmp_path / "two").exists(), "the new settings are used")
     (tmp_path / "ready").write_text("")
@@ -849,46 +863,56 @@ def test_agent_repeats_a_failed_command_also_with_other_settings(start, admin, k
 
 
 @pytest.mark.root
-def test_new_file_gets_the_group_of_a_set_group_id_folder(reader, admin, key, tmp_path):
-    admin.publish(key, b"password: 1\n", secret="true")
+def test_new_file_gets_the_group_of_a_set_group_id_directory(reader, admin, address, tmp_path):
+    admin.publish(address, b"password: 1\n", secret="true")
     shared = tmp_path / "shared"
     shared.mkdir()
     os.chown(shared, -1, 2000)
     shared.chmod(0o2775)
-    reader("agent", "--once", "--file", f"{key}={shared}/a", "--mode", "0640")
+    reader("agent", "--once", "--file", f"{address}={shared}/a", "--mode", "0640")
     assert ((shared / "a").stat().st_gid, (shared / "a").stat().st_mode & 0o7777) == (2000, 0o640)
     assert has_reason(
-        reader("agent", "--file", f"{key}={shared}/a", "--mode", "rw", expect=2).stderr, "agent_setting_not_mode"
+        reader("agent", "--file", f"{address}={shared}/a", "--mode", "rw", expect=2).stderr, "agent_setting_not_mode"
     )
 
 
-def test_agent_is_ready_when_all_files_are_written(reader, start, admin, key, tmp_path):
+def test_agent_is_ready_when_all_files_are_written(reader, start, admin, address, tmp_path):
     ready, notified = tmp_path / "ready", tmp_path / "notified"
-    agent = start("agent", "--file", f"{key}={tmp_path}/a", "--ready-file", ready, "--command", f"echo >> {notified}")
-    agent.logs_error("agent_config_not_found")
+    agent = start(
+        "agent", "--file", f"{address}={tmp_path}/a", "--ready-file", ready, "--command", f"echo >> {notified}"
+    )
+    agent.wait_for_error("agent_config_not_found")
     assert "not ready" in reader("agent", "--is-ready", ready, expect=1).stderr
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     agent.wait_for(ready.exists, "the ready file")
     reader("agent", "--is-ready", ready)
     assert (tmp_path / "a").read_text() == "a: 1\n" and not notified.exists()
     # The application runs now. So a change that the agent finds at its next start is notified.
     agent.end()
-    admin.publish(key, b"a: 2\n")
+    admin.publish(address, b"a: 2\n")
     agent.start()
     agent.wait_for(notified.exists, "the command")
 
 
-def test_agent_is_ready_with_the_last_copy(reader, away, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    reader("agent", "--once", "--file", f"{key}={tmp_path}/a")
-    away("agent", "--once", "--file", f"{key}={tmp_path}/b", "--ready-file", tmp_path / "ready", "--start-timeout=1ms")
+def test_agent_is_ready_with_the_last_copy(reader, offline_cli, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    reader("agent", "--once", "--file", f"{address}={tmp_path}/a")
+    offline_cli(
+        "agent",
+        "--once",
+        "--file",
+        f"{address}={tmp_path}/b",
+        "--ready-file",
+        tmp_path / "ready",
+        "--start-timeout=1ms",
+    )
     assert (tmp_path / "ready").exists() and (tmp_path / "b").read_text() == "a: 1\n"
 
 
-def test_agent_signals_a_process_by_name_and_not_its_workers(reader, admin, key, tmp_path):
+def test_agent_signals_a_process_by_name_and_not_its_workers(reader, admin, address, tmp_path):
     name = f"a) program with a long name {os.getpid()}"
-    write = ["agent", "--once", "--file", f"{key}={tmp_path}/a", "--signal", "HUP", "--process", name]
-    admin.publish(key, b"a: 1\n")
+    write = ["agent", "--once", "--file", f"{address}={tmp_path}/a", "--signal", "HUP", "--process", name]
+    admin.publish(address, b"a: 1\n")
     assert has_reason(reader(*write).stderr, "agent_process_not_found")
     # The main process blocks the signal, to wait for it. It would end the worker.
     script = """
@@ -905,7 +929,7 @@ print(os.waitpid(worker, 0)[1])
     with subprocess.Popen([f"/bin/{name}", "-c", script], executable="/usr/bin/python3", **pipes) as program:
         try:
             program.stdout.readline()
-            admin.publish(key, b"a: 2\n")
+            admin.publish(address, b"a: 2\n")
             reader(*write)
             assert program.communicate(timeout=60 * TIMEOUT_FACTOR)[0] == "0\n"
         finally:
@@ -913,37 +937,37 @@ print(os.waitpid(worker, 0)[1])
 
 
 @pytest.mark.parametrize("by", ["process", "pid_file"])
-def test_agent_refuses_a_content_whose_signal_ends_the_program(start, admin, key, tmp_path, by):
+def test_agent_refuses_a_content_whose_signal_ends_the_program(start, admin, address, tmp_path, by):
     name = f"program-{by}-{os.getpid()}"
     receiver = name if by == "process" else tmp_path / "pid"
     text = (
         f"{{ready_file: <folder>/ready, files: [{{path: <folder>/a, config: <key>, signal: USR1, {by}: {receiver}}}]}}"
     )
-    admin.publish(key, b"a: 1\n")
-    agent = start("agent", "--config", settings(tmp_path, text, key=key))
+    admin.publish(address, b"a: 1\n")
+    agent = start("agent", "--config", settings(tmp_path, text, key=address))
     agent.wait_for((tmp_path / "ready").exists, "the ready file")
     with subprocess.Popen([name, "-c", "read line"], executable="/bin/sh", stdin=subprocess.PIPE) as program:
         (tmp_path / "pid").write_text(str(program.pid))
-        admin.publish(key, b"a: 2\n")
+        admin.publish(address, b"a: 2\n")
         assert program.wait(60 * TIMEOUT_FACTOR) == -signal.SIGUSR1
-    assert "ended after the signal" in wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    assert "ended after the signal" in wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
 
 
 @pytest.mark.parametrize("action", ["url: 'http://127.0.0.1:<port>/'", "signal: HUP, pid_file: <folder>/none"])
-def test_agent_does_not_refuse_at_once_if_it_cannot_reach_the_program(start, admin, key, tmp_path, action):
-    other = key.replace("application", "other")
-    for each in (key, other):
-        admin.publish(each, b"a: 1\n")
+def test_agent_does_not_refuse_at_once_if_it_cannot_reach_the_program(start, admin, address, tmp_path, action):
+    other = address.replace("application", "other")
+    for config_address in (address, other):
+        admin.publish(config_address, b"a: 1\n")
     # The results of both commands are reported together.
     text = (
         f"files: [{{path: <folder>/a, config: <key>, {action}}}, {{path: <folder>/b, config: <other>, command: ':'}}]"
     )
-    agent = start("agent", "--config", settings(tmp_path, text, key=key, other=other, port=free_port()))
+    agent = start("agent", "--config", settings(tmp_path, text, key=address, other=other, port=free_port()))
     wait_for_state(agent, admin, other, "applied")
-    assert wait_for_state(agent, admin, key, "running").get("refusal") is None and "command failed" in agent.log()
+    assert wait_for_state(agent, admin, address, "running").get("refusal") is None and "command failed" in agent.log()
 
 
-def test_agent_repeats_a_request_until_it_succeeds(start, admin, key, tmp_path):
+def test_agent_repeats_a_request_until_it_succeeds(start, admin, address, tmp_path):
     received = []
 
     class Application(http.server.BaseHTTPRequestHandler):
@@ -952,21 +976,21 @@ def test_agent_repeats_a_request_until_it_succeeds(start, admin, key, tmp_path):
             self.send_response(503 if len(received) == 1 else 204)
             self.end_headers()
 
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     with http.server.HTTPServer(("127.0.0.1", 0), Application) as server:
         threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}/reload?token=hidden"
-        agent = start("agent", "--file", f"{key}={tmp_path}/a", "--url", url)
-        agent.says("command succeeded")
+        agent = start("agent", "--file", f"{address}={tmp_path}/a", "--url", url)
+        agent.wait_for_log("command succeeded")
         server.shutdown()
     assert received == [("/reload?token=hidden", None, "a: 1\n")] * 2
     assert "status 503" in agent.log() and "hidden" not in agent.log()
 
 
-def test_empty_variables_do_not_replace_the_settings_file(make_node, tmp_path, key):
-    node, authority = make_node(), Authority(tmp_path / "authority")
+def test_empty_variables_do_not_replace_the_settings_file(make_node, tmp_path, address):
+    node, authority = make_node(), CertificateAuthority(tmp_path / "authority")
     admin = log_in(node)
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     (tmp_path / "token").write_text(admin.token)
     certificate, private_key = authority.issue("node")
     node.stop()
@@ -985,7 +1009,7 @@ def test_empty_variables_do_not_replace_the_settings_file(make_node, tmp_path, k
         "cert_key_file": private_key,
         "copies": tmp_path / "copies",
         "start_timeout": f"{30 * TIMEOUT_FACTOR}s",
-        "files": [{"path": tmp_path / "written", "config": key}],
+        "files": [{"path": tmp_path / "written", "config": address}],
     }
     (tmp_path / "agent.yaml").write_text(json.dumps(settings, default=str))
     names = ("SERVER", "TOKEN", "TOKEN_FILE", "CA_FILE", "CERT_FILE", "CERT_KEY_FILE", "COPIES")

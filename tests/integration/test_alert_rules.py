@@ -7,10 +7,10 @@ import socket
 import pytest
 
 from harness import ROOT
-from harness.client import config, log_in
+from harness.client import config_path, log_in
 from harness.command import Command
-from harness.errors import message_for
-from harness.node import StartFailed, wait_until
+from harness.errors import format_message
+from harness.node import StartError, wait_until
 from harness.receivers import Endpoint
 
 RULES = """
@@ -44,7 +44,7 @@ def make_alerting(make_node, tmp_path):
     return make
 
 
-def told(endpoint, status, seconds=60):
+def wait_for_alert(endpoint, status, seconds=60):
     return endpoint.wait_at("/alerts", lambda body: body["status"] == status, f"it is told to be {status}", seconds)
 
 
@@ -52,7 +52,7 @@ def test_sends_the_start_and_end_of_an_alert_once(make_alerting, endpoint):
     node = make_alerting(endpoint.url)
     admin = log_in(node)
     admin.publish("dev/shop/default/a.txt", b"a")
-    firing = told(endpoint, "firing")
+    firing = wait_for_alert(endpoint, "firing")
     assert (firing["version"], firing["groupLabels"], firing["truncatedAlerts"]) == (
         "4",
         {"alertname": "SomethingPublished"},
@@ -69,10 +69,10 @@ def test_sends_the_start_and_end_of_an_alert_once(make_alerting, endpoint):
         "summary": f"{socket.gethostname()} has 1 configs",
         "runbook": "docs/runbooks/own.md",
     }
-    admin.delete(config("dev/shop/default/a.txt"), expect=200)
-    [ended] = told(endpoint, "resolved")["alerts"]
-    assert ended["status"] == "resolved" and ended["endsAt"] > ended["startsAt"] == alert["startsAt"]
-    assert ended["fingerprint"] == alert["fingerprint"]
+    admin.delete(config_path("dev/shop/default/a.txt"), expect=200)
+    [finished] = wait_for_alert(endpoint, "resolved")["alerts"]
+    assert finished["status"] == "resolved" and finished["endsAt"] > finished["startsAt"] == alert["startsAt"]
+    assert finished["fingerprint"] == alert["fingerprint"]
     assert [body["status"] for body in endpoint.at("/alerts")] == ["firing", "resolved"]
 
 
@@ -83,14 +83,14 @@ def test_repeats_rejected_alerts_in_order(make_alerting, endpoint, status):
     admin = log_in(node)
     admin.publish("dev/shop/default/a.txt", b"a")
     wait_until(
-        lambda: any(each["message"] == "a notification failed and is retried" for each in node.records()),
+        lambda: any(record["message"] == "a notification failed and is retried" for record in node.records()),
         "it is tried again",
         60,
     )
-    admin.delete(config("dev/shop/default/a.txt"), expect=200)
-    wait_until(lambda: any(each["message"] == "alert resolved" for each in node.records()), "it has ended", 60)
+    admin.delete(config_path("dev/shop/default/a.txt"), expect=200)
+    wait_until(lambda: any(record["message"] == "alert resolved" for record in node.records()), "it has ended", 60)
     endpoint.status = 200
-    told(endpoint, "resolved")
+    wait_for_alert(endpoint, "resolved")
     assert [body["status"] for body in endpoint.at("/alerts")] == ["firing", "resolved"]
 
 
@@ -108,27 +108,27 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
     node = make_alerting(endpoint.url, monitoring_enabled="false")
     admin = log_in(node)
     admin.publish("dev/shop/default/a.txt", b"a")
-    told(endpoint, "firing")
+    wait_for_alert(endpoint, "firing")
 
 
 @pytest.mark.parametrize(
-    "text, said",
+    "text, message",
     [
         (
             "webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]",
-            "line 2: rules.1.expr: " + message_for("metric_unknown", metric="nothing", suggestion=""),
+            "line 2: rules.1.expr: " + format_message("metric_unknown", metric="nothing", suggestion=""),
         ),
         ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
-        ("webhooks: {a: b}\nrules: []", "line 1: webhooks: " + message_for("field_not_list_of_values")),
+        ("webhooks: {a: b}\nrules: []", "line 1: webhooks: " + format_message("field_not_list_of_values")),
     ],
 )
-def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
+def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, message):
     file = tmp_path / "alerts.yml"
     file.write_text(text)
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(monitoring_alert_rules=file)
     output = failed.value.output.replace('\\"', '"')  # The log escapes quotation marks.
-    assert said in output and "monitoring.alert_rules" in output
+    assert message in output and "monitoring.alert_rules" in output
 
 
 def test_accepts_the_examples_of_the_documentation(tmp_path):
@@ -136,8 +136,8 @@ def test_accepts_the_examples_of_the_documentation(tmp_path):
     text = (ROOT / "docs/operators/monitoring.md").read_text().partition("## Without Prometheus")[2]
     settings, file = re.findall(r"```yaml\n(.*?)```", text, re.S)
     (tmp_path / "alerts.yml").write_text(file)
-    for each in (settings, f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n"):
-        (tmp_path / "config.yaml").write_text(each)
+    for item in (settings, f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n"):
+        (tmp_path / "config.yaml").write_text(item)
         (tmp_path / "config.yaml").chmod(0o600)
         command("node", "settings", "check", tmp_path / "config.yaml")
 
@@ -147,7 +147,7 @@ def test_rules_in_the_settings_link_to_the_runbook_of_their_name(make_node, endp
         monitoring_alert_rules="[{name: DiskLow, expr: config_center_disk_free_bytes / 2 > 1 and config_center_stale < 2}]",
         monitoring_alert_webhooks=f"{endpoint.url}/alerts",
     )
-    [alert] = told(endpoint, "firing")["alerts"]
+    [alert] = wait_for_alert(endpoint, "firing")["alerts"]
     assert alert["annotations"]["runbook_url"] == f"http://127.0.0.1:{node.port}/docs/runbooks.html#configcenterdisklow"
 
 
@@ -158,6 +158,6 @@ def test_log_contains_no_token_of_a_webhook(make_node, endpoint, tmp_path):
     file.write_text(RULES.format(url="").replace("webhooks: ['/alerts']", f"webhooks_file: {tmp_path}/webhooks"))
     node = make_node(monitoring_alert_rules=file)
     log_in(node).publish("dev/shop/default/a.txt", b"a")
-    [told, *_] = wait_until(lambda: [r for r in node.records() if "webhook" in r], "the log tells of the webhook")
-    assert told["webhook"] == endpoint.url
+    [reported, *_] = wait_until(lambda: [r for r in node.records() if "webhook" in r], "the log tells of the webhook")
+    assert reported["webhook"] == endpoint.url
     assert "token-" not in node.log()

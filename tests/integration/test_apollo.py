@@ -16,7 +16,7 @@ class Apollo:
     """A client of Apollo without credentials, or one that signs with `secret`; `signs` chooses how."""
 
     def __init__(self, node, secret=None, signs=lambda target: target, base="/apollo/dev", port=None):
-        self.http = Client(node, checked=False)
+        self.http = Client(node, validate=False)
         if port is not None:
             self.http.node = type("Port", (), {"host": node.host, "port": port})
         self.secret, self.signs, self.base = secret, signs, base
@@ -39,9 +39,9 @@ class Apollo:
         return self.get("/notifications/v2", expect, appId=app, notifications=json.dumps(notifications), **query)
 
 
-def revisions_of(answer):
+def parse_revisions(response):
     """Those in its release key, such as r127-5d41402a+r90-7c3e11f0."""
-    return [int(part[1:].split("-")[0]) for part in answer["releaseKey"].split("+")]
+    return [int(part[1:].split("-")[0]) for part in response["releaseKey"].split("+")]
 
 
 @pytest.fixture(scope="module")
@@ -68,15 +68,15 @@ def publish(admin, app):
     return do
 
 
-def in_background(call):
-    answers = []
-    thread = threading.Thread(target=lambda: answers.append(call()), daemon=True)
+def run_in_background(call):
+    responses = []
+    thread = threading.Thread(target=lambda: responses.append(call()), daemon=True)
     thread.start()
 
     def result():
         thread.join(60 * TIMEOUT_FACTOR)
-        assert answers, "no answer"
-        return answers[0]
+        assert responses, "no answer"
+        return responses[0]
 
     return result
 
@@ -115,19 +115,19 @@ def test_accepts_a_trailing_slash_in_the_address(node, publish, app):
 
 def test_namespace_is_a_config_without_its_extension(apollo, publish, app):
     revision = publish("application.properties", "greeting=你好, world\nempty=\n")
-    answer = apollo.configs(app, ip="10.0.0.1", label="", messages="")
-    assert answer.headers["Content-Type"] == "application/json"
-    assert revisions_of(answer.json()) == [revision]
-    assert answer.json() == {
+    response = apollo.configs(app, ip="10.0.0.1", label="", messages="")
+    assert response.headers["Content-Type"] == "application/json"
+    assert parse_revisions(response.json()) == [revision]
+    assert response.json() == {
         "appId": app,
         "cluster": "default",
         "namespaceName": "application",
         "configurations": {"greeting": "你好, world", "empty": ""},
-        "releaseKey": answer.json()["releaseKey"],
+        "releaseKey": response.json()["releaseKey"],
     }
-    asked = apollo.configs(app, "Application.properties", headers={"Accept": "text/html, */*; q=0.2"})
-    assert asked.json()["namespaceName"] == "Application.properties", "letter for letter"
-    assert asked.json()["configurations"]["empty"] == ""
+    requested = apollo.configs(app, "Application.properties", headers={"Accept": "text/html, */*; q=0.2"})
+    assert requested.json()["namespaceName"] == "Application.properties", "letter for letter"
+    assert requested.json()["configurations"]["empty"] == ""
     apollo.configs(app, "other", expect=404)
 
 
@@ -155,8 +155,8 @@ def test_cluster_falls_back_to_its_data_center_and_to_default(apollo, publish, a
     assert apollo.keys(app, cluster="north") == {"from": "default"}
     assert apollo.keys(app, cluster="north", dataCenter="east") == {"from": "east"}
     publish("application.properties", "from=north\n", cluster="north")
-    answer = apollo.configs(app, cluster="north", dataCenter="east").json()
-    assert (answer["cluster"], answer["configurations"]) == ("north", {"from": "north"})
+    response = apollo.configs(app, cluster="north", dataCenter="east").json()
+    assert (response["cluster"], response["configurations"]) == ("north", {"from": "north"})
 
 
 def test_known_release_key_returns_304(apollo, publish, app):
@@ -171,15 +171,18 @@ def test_known_release_key_returns_304(apollo, publish, app):
 def test_merges_public_namespaces_below_own_keys(apollo, publish, app):
     name = f"{app}.common"
     shared = publish(f"{name}.properties", "a=shared\nb=shared\n", of="application")
-    assert revisions_of(apollo.configs(app, name).json()) == [shared]
+    assert parse_revisions(apollo.configs(app, name).json()) == [shared]
     own = publish(f"{name}.yaml", "b: own\nc: own\n")
-    answer = apollo.configs(app, name).json()
-    assert answer["configurations"] == {"a": "shared", "b": "own", "c": "own"}
-    assert revisions_of(answer) == [own, shared]
-    apollo.configs(app, name, expect=304, releaseKey=answer["releaseKey"])
+    response = apollo.configs(app, name).json()
+    assert response["configurations"] == {"a": "shared", "b": "own", "c": "own"}
+    assert parse_revisions(response) == [own, shared]
+    apollo.configs(app, name, expect=304, releaseKey=response["releaseKey"])
     again = publish(f"{name}.properties", "a=new\n", of="application")
-    answer = apollo.configs(app, name, releaseKey=answer["releaseKey"]).json()
-    assert (answer["configurations"], revisions_of(answer)) == ({"a": "new", "b": "own", "c": "own"}, [own, again])
+    response = apollo.configs(app, name, releaseKey=response["releaseKey"]).json()
+    assert (response["configurations"], parse_revisions(response)) == (
+        {"a": "new", "b": "own", "c": "own"},
+        [own, again],
+    )
 
     publish(f"{name}.json", "{}", of="application")
     assert apollo.keys(app, f"{name}.json") == {"content": "{}"}
@@ -203,8 +206,8 @@ def test_config_files_have_three_forms(apollo, publish, app):
     publish("rules.yaml", "a: 1\n")
 
     def file(form, namespace="application"):
-        answer = apollo.http.get(f"/apollo/dev/configfiles{form}/{app}/default/{namespace}?&ip=10.0.0.1", expect=200)
-        return answer.headers["Content-Type"].split(";")[0], answer.text
+        response = apollo.http.get(f"/apollo/dev/configfiles{form}/{app}/default/{namespace}?&ip=10.0.0.1", expect=200)
+        return response.headers["Content-Type"].split(";")[0], response.text
 
     assert file("/json") == ("application/json", '{"a b":"x\\ny: z","中":"文"}')
     assert file("") == ("text/plain", "a\\ b=x\\ny\\: z\n中=文\n")
@@ -234,11 +237,11 @@ def test_slash_in_a_name_does_not_reach_another_application(apollo, admin, app):
 # --- waiting for changes ---
 
 
-def test_poll_without_an_id_is_answered_immediately(apollo, publish, app):
+def test_poll_without_an_id_gets_a_response_immediately(apollo, publish, app):
     revision = publish("application.properties", "a=1\n")
-    news = apollo.poll(app, {"application": -1, "none": -1}, cluster="north").json()
+    notifications = apollo.poll(app, {"application": -1, "none": -1}, cluster="north").json()
     label = f"{app}+default+application"
-    assert news == [
+    assert notifications == [
         {"namespaceName": "application", "notificationId": revision, "messages": {"details": {label: revision}}}
     ]
     one = apollo.get(
@@ -247,7 +250,7 @@ def test_poll_without_an_id_is_answered_immediately(apollo, publish, app):
     assert (one.json()["namespaceName"], one.json()["notificationId"]) == ("application", revision)
 
 
-def test_client_that_ignores_its_first_answer_gets_a_second(apollo, publish, app):
+def test_client_that_ignores_its_first_response_gets_a_second(apollo, publish, app):
     """ctrip-apollo, which starts with the ID 0, would miss a release between its first read and its first poll."""
     revision = publish("application.properties", "a=1\n")
     first = apollo.poll(app, {"application": 0}).json()[0]["notificationId"]
@@ -259,28 +262,30 @@ def test_publish_answers_waiting_polls(node, apollo, publish, app):
     seen = publish("application.properties", "a=1\n")
     public = f"{app}.common"
     ids = {"application": seen, public: -1, "rules.yaml": -1}
-    for name, cluster, of, told in [
+    for name, cluster, of, reported in [
         ("application.yaml", "default", app, "application"),
         ("rules.yaml", "north", app, "rules.yaml"),
         (f"{public}.properties", "default", "application", public),
     ]:
-        waiting = in_background(lambda: Apollo(node).poll(app, ids, cluster="north"))
+        waiting = run_in_background(lambda: Apollo(node).poll(app, ids, cluster="north"))
         wait_for_watchers(node, 1)
         publish("application.old.properties", f"a={name}\n")  # begins like a namespace, and is another
         content = "a: 1\n" if name.endswith("yaml") else "a=1\n"
-        ids[told] = publish(name, content, cluster=cluster, of=of)
-        assert [(one["namespaceName"], one["notificationId"]) for one in waiting().json()] == [(told, ids[told])]
+        ids[reported] = publish(name, content, cluster=cluster, of=of)
+        assert [(item["namespaceName"], item["notificationId"]) for item in waiting().json()] == [
+            (reported, ids[reported])
+        ]
 
 
 def test_a_listener_misses_nothing(node, apollo, publish, app):
     """Each notification is followed by a read, as clients do it, during publishes."""
     seen, value = publish("application.properties", "n=0\n"), 0
-    done = in_background(lambda: [publish("application.properties", f"n={i}\n") for i in range(1, 51)])
+    done = run_in_background(lambda: [publish("application.properties", f"n={i}\n") for i in range(1, 51)])
     while value < 50:
-        news = apollo.poll(app, {"application": seen}).json()[0]
-        assert news["notificationId"] > seen
-        seen = news["notificationId"]
-        now = int(apollo.keys(app, messages=json.dumps(news["messages"]), releaseKey="r1")["n"])
+        notifications = apollo.poll(app, {"application": seen}).json()[0]
+        assert notifications["notificationId"] > seen
+        seen = notifications["notificationId"]
+        now = int(apollo.keys(app, messages=json.dumps(notifications["messages"]), releaseKey="r1")["n"])
         assert now >= value, "never back"
         value = now
     done()
@@ -291,7 +296,7 @@ def test_deletion_notifies_clients_that_had_the_config(apollo, admin, publish, a
     deleted = admin.delete(f"/v1/configs/dev/{app}/default/application.properties", expect=200).json()["revision"]
     assert apollo.poll(app, {"application": seen}).json()[0]["notificationId"] == deleted
     publish("other.properties", "a=1\n")
-    names = [one["namespaceName"] for one in apollo.poll(app, {"application": -1, "other": -1}).json()]
+    names = [item["namespaceName"] for item in apollo.poll(app, {"application": -1, "other": -1}).json()]
     assert names == ["other"], "some clients take the 404 that would follow for a dead server"
 
 
@@ -313,7 +318,7 @@ def test_rejects_an_invalid_poll(apollo, app):
 def test_stopping_node_answers_304(make_node):
     node = make_node(security_anonymous_read="true")
     seen = log_in(node).publish("dev/shop/default/application.properties", "a=1\n")["revision"]
-    waiting = in_background(lambda: Apollo(node).poll("shop", {"application": seen}, expect=304))
+    waiting = run_in_background(lambda: Apollo(node).poll("shop", {"application": seen}, expect=304))
     wait_for_watchers(node, 1)
     node.stop()
     assert waiting().body == b""
@@ -327,7 +332,8 @@ def test_frequent_polls_are_not_answered_with_an_error(make_node):
     statuses = {
         result().status
         for result in [
-            in_background(lambda: Apollo(node).poll("shop", {"application": -1}, expect=(200, 304))) for _ in range(10)
+            run_in_background(lambda: Apollo(node).poll("shop", {"application": -1}, expect=(200, 304)))
+            for _ in range(10)
         ]
     }
     assert statuses == {200, 304}
@@ -346,7 +352,7 @@ def without_base(target):
     return target.removeprefix("/apollo/dev")
 
 
-def decoded(target):
+def decode(target):
     path, _, query = target.partition("?")
     return urllib.parse.unquote(path) + ("?" + query if query else "")
 
@@ -357,7 +363,7 @@ def test_ignores_signatures_without_an_access_key(node, publish, app):
 
 
 @pytest.mark.parametrize(
-    "signs", [lambda target: target, without_base, decoded, lambda target: decoded(without_base(target))]
+    "signs", [lambda target: target, without_base, decode, lambda target: decode(without_base(target))]
 )
 def test_accepts_signatures_of_different_clients(node, publish, secret, app, signs):
     publish("订单.properties", "b=1\n")
@@ -434,7 +440,7 @@ def test_serves_one_environment_at_the_root_of_a_port(make_node):
     apollo = Apollo(node, base="", port=port)
     assert apollo.get("/services/config").json()[0]["homepageUrl"] == f"http://127.0.0.1:{port}/"
     assert apollo.keys("shop") == {"a": "1"}
-    waiting = in_background(lambda: Apollo(node, base="", port=port).poll("shop", {"application": seen}))
+    waiting = run_in_background(lambda: Apollo(node, base="", port=port).poll("shop", {"application": seen}))
     wait_for_watchers(node, 1)
     admin.publish("dev/shop/default/application.properties", "a=2\n")
     assert waiting().status == 200

@@ -7,27 +7,27 @@ import json
 import pytest
 
 from harness.accounts import make_key
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.node import wait_until
-from harness.old_apollo import signed
-from harness.zip_files import zipped
+from harness.old_apollo import signature_headers
+from harness.zip_files import make_zip
 
 
 @pytest.fixture
 def client(node, admin):
-    return Client(node, admin.token, checked=False)
+    return Client(node, admin.token, validate=False)
 
 
 def keys(client, path, **query):
-    answer = client.get(f"/apollo/dev/configs/{path}", query=query, expect=(200, 404))
-    return answer.json()["configurations"] if answer.status == 200 else None
+    response = client.get(f"/apollo/dev/configs/{path}", query=query, expect=(200, 404))
+    return response.json()["configurations"] if response.status == 200 else None
 
 
 def poll(client, app, name, after, **query):
     query |= {"appId": app, "notifications": json.dumps([{"namespaceName": name, "notificationId": after}])}
-    [news] = client.get("/apollo/dev/notifications/v2", query=query, expect=200).json()
-    assert news["namespaceName"] == name
-    return news["notificationId"]
+    [notifications] = client.get("/apollo/dev/notifications/v2", query=query, expect=200).json()
+    assert notifications["namespaceName"] == name
+    return notifications["notificationId"]
 
 
 def import_namespaces(admin, app, files):
@@ -35,7 +35,7 @@ def import_namespaces(admin, app, files):
         name: {"format": "yaml" if name.endswith("yml") else "properties", "declared_type": "apollo"} for name in files
     }
     return admin.post(
-        f"/v1/import/dev/{app}", zipped(files | {".config-center.json": json.dumps({"configs": listed})}), expect=200
+        f"/v1/import/dev/{app}", make_zip(files | {".config-center.json": json.dumps({"configs": listed})}), expect=200
     )
 
 
@@ -61,11 +61,11 @@ def test_each_spelling_finds_its_namespace_among_similar_names(admin, client, ap
     assert [keys(client, f"{app}/north/{name}")["name"] for name in ("AB", "aB", "ab")] == ["AB", "aB", "AB"]
 
 
-def test_a_poll_in_other_capitals_waits_for_releases_and_deletions(node, admin, client, app):
-    key = f"dev/{app}/SHAJQ/Redis.properties"
-    admin.publish(key, "a=1")
+def test_a_poll_in_other_case_waits_for_releases_and_deletions(node, admin, client, app):
+    address = f"dev/{app}/SHAJQ/Redis.properties"
+    admin.publish(address, "a=1")
     seen = poll(client, app.upper(), "redis", -1, dataCenter="shajq")
-    for change in (lambda: admin.publish(key, "a=2"), lambda: admin.delete(config(key), expect=200)):
+    for change in (lambda: admin.publish(address, "a=2"), lambda: admin.delete(config_path(address), expect=200)):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(poll, client, app.upper(), "redis", str(seen), dataCenter="shajq")
             wait_until(lambda: node.metrics()["config_center_watchers"] >= 1, "the poll waits")
@@ -74,16 +74,16 @@ def test_a_poll_in_other_capitals_waits_for_releases_and_deletions(node, admin, 
             seen = waiting.result()
 
 
-def test_an_app_id_in_other_capitals_needs_the_key_of_its_application(node, admin, app):
+def test_an_app_id_in_other_case_needs_the_key_of_its_application(node, admin, app):
     admin.publish(f"dev/{app}/default/application.properties", "a=1")
     admin.publish(f"dev/{app}-2/default/application.properties", "a=2")
-    own, foreign = (make_key(admin, each)["key"] for each in (app, f"{app}-2"))
-    path, stranger = f"/apollo/dev/configs/{app.upper()}/default/application", Client(node, checked=False)
-    answer = stranger.get(path, headers=signed(app.upper(), own, path), expect=200).json()
-    assert (answer["appId"], answer["configurations"]) == (app.upper(), {"a": "1"})
-    assert app not in stranger.get(path, headers=signed(app.upper(), foreign, path), expect=401).text
-    refusal = Client(node, foreign, checked=False).get(path, expect=403).text
-    assert app not in refusal.replace(f"{app}-2", "")
+    own, foreign = (make_key(admin, application)["key"] for application in (app, f"{app}-2"))
+    path, stranger = f"/apollo/dev/configs/{app.upper()}/default/application", Client(node, validate=False)
+    response = stranger.get(path, headers=signature_headers(app.upper(), own, path), expect=200).json()
+    assert (response["appId"], response["configurations"]) == (app.upper(), {"a": "1"})
+    assert app not in stranger.get(path, headers=signature_headers(app.upper(), foreign, path), expect=401).text
+    rejection = Client(node, foreign, validate=False).get(path, expect=403).text
+    assert app not in rejection.replace(f"{app}-2", "")
 
 
 def test_an_imported_yaml_never_answers_for_application(admin, client, app):
@@ -116,5 +116,7 @@ def test_final_slashes_and_a_poll_without_a_namespace_are_accepted(admin, client
     admin.publish(f"dev/{app}/default/application.properties", "a=1")
     assert keys(client, f"{app}/default/application/") == {"a": "1"}
     assert client.get("/apollo/dev/services/config/", expect=200).json()[0]["homepageUrl"].endswith("/apollo/dev/")
-    news = client.get("/apollo/dev/notifications", query={"appId": app, "cluster": "default"}, expect=200).json()
-    assert news["namespaceName"] == "application"
+    notifications = client.get(
+        "/apollo/dev/notifications", query={"appId": app, "cluster": "default"}, expect=200
+    ).json()
+    assert notifications["namespaceName"] == "application"

@@ -4,18 +4,18 @@ import hashlib
 import json
 import threading
 
-from harness.accounts import kept_files, login, make_key
-from harness.client import Client, config, draft, log_in, releases
+from harness.accounts import login, make_key, read_data_files
+from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.node import ADMIN_PASSWORD, wait_until
-from harness.zip_files import zipped_one
+from harness.zip_files import sample_zip
 
 
-def audited(admin, **query):
+def audit_records(admin, **query):
     return admin.items("/v1/audit", **query)
 
 
 def wait_for_record(admin, **query):
-    return wait_until(lambda: audited(admin, **query), f"an audit record {query}")[0]
+    return wait_until(lambda: audit_records(admin, **query), f"an audit record {query}")[0]
 
 
 class Recorded:
@@ -24,13 +24,13 @@ class Recorded:
     def __init__(self, admin, name):
         self.admin, self.name, self.count = admin, name, 0
 
-    def __call__(self, action, target, method, path, body=b"", by=None, **more):
+    def __call__(self, action, target, method, path, body=b"", by=None, **kwargs):
         self.count += 1
         request = f"{self.name}.{self.count}"
-        answer = (by or self.admin).send(method, path, body, headers={"X-Request-Id": request}, **more)
-        assert answer.status < 300, (action, answer)
+        response = (by or self.admin).send(method, path, body, headers={"X-Request-Id": request}, **kwargs)
+        assert response.status < 300, (action, response)
         found = wait_until(
-            lambda: [r for r in audited(self.admin, action=action) if r["request_id"] == request],
+            lambda: [r for r in audit_records(self.admin, action=action) if r["request_id"] == request],
             f"a record of {action}",
         )
         assert len(found) == 1, found
@@ -38,38 +38,43 @@ class Recorded:
         assert record["target"] == target, record
         assert (record["address"], record["outcome"]) == ("127.0.0.1", "done"), record
         assert record["actor"] == (by.name if by else "admin"), record
-        self.answer = answer
+        self.response = response
         return record.get("before"), record.get("after"), record["revision"]
 
 
 def test_records_every_change_of_a_config(admin, app):
-    key = f"dev/{app}/default/a.yaml"
+    address = f"dev/{app}/default/a.yaml"
     do = Recorded(admin, app)
 
     def md5(content):
         return hashlib.md5(content).hexdigest()
 
-    before, after, revision = do("config.publish", key, "PUT", config(key), b"a: 1\n")
-    assert (before, after["md5"], after["version"], revision) == (None, md5(b"a: 1\n"), 1, do.answer.json()["revision"])
-    before, after, _ = do("config.publish", key, "PUT", config(key), b"a: 2\n")
+    before, after, revision = do("config.publish", address, "PUT", config_path(address), b"a: 1\n")
+    assert (before, after["md5"], after["version"], revision) == (
+        None,
+        md5(b"a: 1\n"),
+        1,
+        do.response.json()["revision"],
+    )
+    before, after, _ = do("config.publish", address, "PUT", config_path(address), b"a: 2\n")
     assert (before["md5"], after["md5"], after["version"]) == (md5(b"a: 1\n"), md5(b"a: 2\n"), 2)
     # A draft may be published as a secret: no checksum, no size.
-    before, after, revision = do("draft.save", key, "PUT", draft(key), b"a: 3\n")
+    before, after, revision = do("draft.save", address, "PUT", draft_path(address), b"a: 3\n")
     assert (before, after) == (None, {"revision": revision, "base_version": 2, "format": after["format"]})
     saved = after
-    before, after, _ = do("draft.save", key, "PUT", draft(key), b"a: 4\n")
+    before, after, _ = do("draft.save", address, "PUT", draft_path(address), b"a: 4\n")
     assert before == saved and after["base_version"] == 2
     saved = after
-    assert do("draft.discard", key, "DELETE", draft(key))[:2] == (saved, None)
-    admin.put(draft(key), b"a: 5\n", expect=200)
-    before, after, _ = do("config.publish", key, "PUT", config(key), query={"from": "draft"})
+    assert do("draft.discard", address, "DELETE", draft_path(address))[:2] == (saved, None)
+    admin.put(draft_path(address), b"a: 5\n", expect=200)
+    before, after, _ = do("config.publish", address, "PUT", config_path(address), query={"from": "draft"})
     assert (before["md5"], after["md5"]) == (md5(b"a: 2\n"), md5(b"a: 5\n"))
-    before, after, _ = do("config.rollback", key, "POST", releases(key), query={"rollback": 1})
+    before, after, _ = do("config.rollback", address, "POST", releases_path(address), query={"rollback": 1})
     assert (before["md5"], after["md5"], after["rolled_back_from"]) == (md5(b"a: 5\n"), md5(b"a: 1\n"), 1)
-    before, after, _ = do("config.delete", key, "DELETE", config(key))
+    before, after, _ = do("config.delete", address, "DELETE", config_path(address))
     assert (before["md5"], after) == (md5(b"a: 1\n"), None)
     imported = f"dev/{app}/default/imported.txt"
-    before, after, _ = do("config.import", imported, "POST", f"/v1/import/dev/{app}", zipped_one())
+    before, after, _ = do("config.import", imported, "POST", f"/v1/import/dev/{app}", sample_zip())
     assert (before, after["md5"]) == (None, md5(b"x"))
 
 
@@ -93,7 +98,7 @@ def test_records_every_change_of_an_environment_application_or_cluster(admin, ap
     make_key(admin, app)
     before, after, revision = do("application.delete", app, "DELETE", path)
     assert (before, after) == ({"description": "x"}, {"revoked_keys": 1})
-    assert revision == do.answer.json()["revision"]
+    assert revision == do.response.json()["revision"]
 
 
 def test_records_every_change_of_a_user_or_access_key(node, admin, app):
@@ -123,51 +128,55 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
     user.get("/v1/whoami", expect=401)
     assert do("user.delete", app, "DELETE", path)[:2] == (enabled, None)
 
-    made = make_key(admin, app, description="for the pods")
-    created = wait_for_record(admin, action="key.create", target=made["id"])
+    access_key = make_key(admin, app, description="for the pods")
+    created = wait_for_record(admin, action="key.create", target=access_key["id"])
     assert (created["actor"], created["after"]["applications"], created["after"]["description"]) == (
         "admin",
         [app],
         "for the pods",
     )
-    assert do("key.revoke", made["id"], "DELETE", f"/v1/keys/{made['id']}")[:2] == (
+    assert do("key.revoke", access_key["id"], "DELETE", f"/v1/keys/{access_key['id']}")[:2] == (
         {"revoked": False},
         {"revoked": True},
     )
 
 
-def test_records_refused_attempts(admin, anyone, make_user, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_records_rejected_attempts(admin, anonymous_client, make_user, address, app):
+    admin.publish(address, b"a: 1\n")
     viewer = make_user("viewer")
-    viewer.put(config(key), b"a: 2\n", headers={"X-Request-Id": f"refused-{app}"}, expect=403)
+    viewer.put(config_path(address), b"a: 2\n", headers={"X-Request-Id": f"refused-{app}"}, expect=403)
     record = wait_for_record(admin, actor=viewer.name, outcome="permission_denied")
-    assert (record["target"], record["action"], record["request_id"]) == (key, "config.publish", f"refused-{app}")
-    login(anyone, viewer.name, "wrong password")
+    assert (record["target"], record["action"], record["request_id"]) == (address, "config.publish", f"refused-{app}")
+    login(anonymous_client, viewer.name, "wrong password")
     record = wait_for_record(admin, action="login", outcome="unauthenticated", target=viewer.name)
     assert record["address"] == "127.0.0.1"
     assert wait_for_record(admin, action="login", outcome="done", target=viewer.name)
-    anyone.get(
-        config(key), headers={"Authorization": "Bearer nonsense", "X-Request-Id": f"bad-token-{app}"}, expect=401
+    anonymous_client.get(
+        config_path(address),
+        headers={"Authorization": "Bearer nonsense", "X-Request-Id": f"bad-token-{app}"},
+        expect=401,
     )
     wait_until(
-        lambda: any(r["request_id"] == f"bad-token-{app}" for r in audited(admin, outcome="unauthenticated")),
+        lambda: any(r["request_id"] == f"bad-token-{app}" for r in audit_records(admin, outcome="unauthenticated")),
         "a record of the bad token",
     )
 
 
-def test_filters_by_time(admin, key):
-    admin.publish(key, b"a: 1\n")
-    now = wait_for_record(admin, target=key)["time"]
-    assert audited(admin, target=key, **{"from": now})
-    assert audited(admin, target=key, to=now) == []
+def test_filters_by_time(admin, address):
+    admin.publish(address, b"a: 1\n")
+    now = wait_for_record(admin, target=address)["time"]
+    assert audit_records(admin, target=address, **{"from": now})
+    assert audit_records(admin, target=address, to=now) == []
     admin.get("/v1/audit", query={"from": "yesterday"}, expect=400)
 
 
 def test_returns_pages_latest_first(admin, app):
     for number in range(7):
         admin.publish(f"dev/{app}/default/{number}", b"x")
-    wait_until(lambda: len(audited(admin, target=f"dev/{app}/", action="config.publish")) == 7, "all are recorded")
-    records = audited(admin, target=f"dev/{app}/", action="config.publish", limit=2)
+    wait_until(
+        lambda: len(audit_records(admin, target=f"dev/{app}/", action="config.publish")) == 7, "all are recorded"
+    )
+    records = audit_records(admin, target=f"dev/{app}/", action="config.publish", limit=2)
     assert [r["target"][-1] for r in records] == list("6543210")
     assert [r["id"] for r in records] == sorted((r["id"] for r in records), reverse=True)
 
@@ -175,20 +184,22 @@ def test_returns_pages_latest_first(admin, app):
 def test_exports_one_record_per_line(admin, app):
     for number in range(5):
         admin.publish(f"dev/{app}/default/{number}", b"x")
-    wait_until(lambda: len(audited(admin, target=f"dev/{app}/", action="config.publish")) == 5, "all are recorded")
-    answer = admin.get(
+    wait_until(
+        lambda: len(audit_records(admin, target=f"dev/{app}/", action="config.publish")) == 5, "all are recorded"
+    )
+    response = admin.get(
         "/v1/audit",
         query={"target": f"dev/{app}/", "action": "config.publish"},
         headers={"Accept": "application/x-ndjson"},
         expect=200,
     )
-    assert answer.headers["Content-Type"].startswith("application/x-ndjson")
-    lines = [json.loads(line) for line in answer.text.splitlines()]
+    assert response.headers["Content-Type"].startswith("application/x-ndjson")
+    lines = [json.loads(line) for line in response.text.splitlines()]
     assert len(lines) == 5
-    assert lines == audited(admin, target=f"dev/{app}/", action="config.publish")
+    assert lines == audit_records(admin, target=f"dev/{app}/", action="config.publish")
 
 
-def test_limits_records_of_many_refused_attempts(make_node):
+def test_limits_records_of_many_rejected_attempts(make_node):
     node = make_node()
     admin = log_in(node)
     before = admin.get("/v1/cluster", expect=200).json()["last"]
@@ -208,7 +219,7 @@ def test_limits_records_of_many_refused_attempts(make_node):
     assert grown < 500, f"2,000 refused requests made {grown} log entries"
 
     def attempts():
-        return audited(admin, action="authenticate", outcome="unauthenticated")
+        return audit_records(admin, action="authenticate", outcome="unauthenticated")
 
     wait_until(lambda: sum(record.get("count", 1) for record in attempts()) == 2000, "each of them is counted")
     assert len(attempts()) < 1000, "equal ones of a moment are one record"
@@ -230,18 +241,20 @@ def test_never_contains_secrets(make_node):
         security_jwt_secret=secrets["jwt secret"],
         security_encryption_key=secrets["encryption key"],
     )
-    admin, anyone = log_in(node), Client(node)
-    key = "dev/shop/default/a.yaml"
-    admin.publish(key, f"a: {secrets['content']}\n")
-    admin.put(draft(key), f"a: {secrets['draft']}\n", expect=200)
+    admin, anonymous_client = log_in(node), Client(node)
+    address = "dev/shop/default/a.yaml"
+    admin.publish(address, f"a: {secrets['content']}\n")
+    admin.put(draft_path(address), f"a: {secrets['draft']}\n", expect=200)
     admin.put("/v1/users/carla", {"password": secrets["password"]}, expect=201)
     carla = log_in(node, "carla", secrets["password"])
-    carla.put(config(key), f"a: {secrets['content']}\n", expect=403)
-    refused = [
-        admin.put(config(key), f"a: {secrets['content']}\n\tb", expect=400),
-        login(anyone, "carla", secrets["wrong password"]),
+    carla.put(config_path(address), f"a: {secrets['content']}\n", expect=403)
+    rejected = [
+        admin.put(config_path(address), f"a: {secrets['content']}\n\tb", expect=400),
+        login(anonymous_client, "carla", secrets["wrong password"]),
         admin.put("/v1/users/dora", {"password": secrets["password"], "x": 1}),
-        anyone.post("/v1/login", f'{{"username": "carla", "password": "{secrets["password"]}"'.encode(), expect=400),
+        anonymous_client.post(
+            "/v1/login", f'{{"username": "carla", "password": "{secrets["password"]}"'.encode(), expect=400
+        ),
     ]
     carla.put(
         "/v1/users/carla/password",
@@ -250,60 +263,62 @@ def test_never_contains_secrets(make_node):
     )
     secrets["token"] = carla.token.rsplit(".", 1)[1]
     secrets["admin token"] = admin.token.rsplit(".", 1)[1]
-    made = make_key(admin, "shop")
-    secrets["access key"] = made["key"].rsplit("_", 1)[1]
-    Client(node, made["key"]).get(config(key), expect=200)
+    access_key = make_key(admin, "shop")
+    secrets["access key"] = access_key["key"].rsplit("_", 1)[1]
+    Client(node, access_key["key"]).get(config_path(address), expect=200)
     secrets["admin password"] = ADMIN_PASSWORD
-    anyone.get(
-        config(key), headers={"Authorization": f"Bearer {made['key']}x", "X-Request-Id": "the-last-refusal"}, expect=401
+    anonymous_client.get(
+        config_path(address),
+        headers={"Authorization": f"Bearer {access_key['key']}x", "X-Request-Id": "the-last-refusal"},
+        expect=401,
     )
     wait_until(
-        lambda: any(r["request_id"] == "the-last-refusal" for r in audited(admin, outcome="unauthenticated")),
+        lambda: any(r["request_id"] == "the-last-refusal" for r in audit_records(admin, outcome="unauthenticated")),
         "the last of it is recorded",
     )
     audit = admin.get("/v1/audit", headers={"Accept": "application/x-ndjson"}, expect=200).text
-    told = {
+    reported = {
         "log": node.log(),
         "output": node.output(),
         "audit": audit,
-        "errors": " ".join(r.text for r in refused),
+        "errors": " ".join(r.text for r in rejected),
         "metrics": " ".join(node.metrics()),
     }
-    assert told["log"] and told["audit"] and told["errors"]
-    for place, text in told.items():
-        for what, secret in secrets.items():
-            assert secret not in text, f"the {what} stands in the {place}"
-    for name, kept in kept_files(node):
-        for what in secrets.keys() - {"content", "draft"}:  # where these two are stored on purpose
-            assert secrets[what].encode() not in kept, f"the {what} stands in {name}"
+    assert reported["log"] and reported["audit"] and reported["errors"]
+    for scope, text in reported.items():
+        for description, secret in secrets.items():
+            assert secret not in text, f"the {description} stands in the {scope}"
+    for name, retained in read_data_files(node):
+        for description in secrets.keys() - {"content", "draft"}:  # where these two are stored on purpose
+            assert secrets[description].encode() not in retained, f"the {description} stands in {name}"
 
 
-def test_a_record_has_the_comment_of_its_change(admin, key):
-    admin.put(config(key) + "?comment=first", b"a: 1\n")
-    admin.delete(config(key) + "?comment=unused")
-    assert [record.get("comment") for record in audited(admin, target=key)] == ["unused", "first"]
+def test_a_record_has_the_comment_of_its_change(admin, address):
+    admin.put(config_path(address) + "?comment=first", b"a: 1\n")
+    admin.delete(config_path(address) + "?comment=unused")
+    assert [record.get("comment") for record in audit_records(admin, target=address)] == ["unused", "first"]
 
 
 def test_a_reveal_survives_a_crash_once_and_names_node_and_version(make_node):
     node = make_node(raft_node_id="first")
-    admin, key = log_in(node), "dev/shop/default/db.yaml"
-    admin.publish(key, b"password: one\n", secret="true")
+    admin, address = log_in(node), "dev/shop/default/db.yaml"
+    admin.publish(address, b"password: one\n", secret="true")
     for number in range(3):
-        admin.get(config(key), headers={"X-Request-Id": f"look-{number}"}, expect=200)
+        admin.get(config_path(address), headers={"X-Request-Id": f"look-{number}"}, expect=200)
         node.kill()
         node.start()
         admin = log_in(node)
     wait_until(lambda: node.metrics()["config_center_audit_backlog_records"] == 0, "the journal is sent")
-    records = audited(admin, action="config.reveal")
-    assert [each["request_id"] for each in records] == ["look-2", "look-1", "look-0"]
-    assert all(each["after"] == {"version": 1} for each in records)
-    assert {each["node"] for each in audited(admin)} == {"first"}
+    records = audit_records(admin, action="config.reveal")
+    assert [record["request_id"] for record in records] == ["look-2", "look-1", "look-0"]
+    assert all(record["after"] == {"version": 1} for record in records)
+    assert {record["node"] for record in audit_records(admin)} == {"first"}
 
 
 def test_only_access_keys_get_secrets_while_no_record_can_be_written(make_node):
     node = make_node()
-    admin, key = log_in(node), "dev/shop/default/db.yaml"
-    admin.publish(key, b"password: one\n", secret="true")
+    admin, address = log_in(node), "dev/shop/default/db.yaml"
+    admin.publish(address, b"password: one\n", secret="true")
     program = Client(node, make_key(admin, "shop")["key"])
     wait_for_record(admin, action="login")
     journal = node.data / "audit"
@@ -311,16 +326,16 @@ def test_only_access_keys_get_secrets_while_no_record_can_be_written(make_node):
     journal.write_text("not a folder")
 
     def health():
-        return {each["name"]: each["status"] for each in admin.get("/healthz").json()["checks"]}["audit"]
+        return {check["name"]: check["status"] for check in admin.get("/healthz").json()["checks"]}["audit"]
 
-    refused = admin.get(config(key), expect=503)
-    assert refused.json()["error"]["reason"] == "audit_disk_fails" and "password" not in refused.text
-    assert program.read(key).body == b"password: one\n"
+    rejected = admin.get(config_path(address), expect=503)
+    assert rejected.json()["error"]["reason"] == "audit_disk_fails" and "password" not in rejected.text
+    assert program.read(address).body == b"password: one\n"
     assert health() == "failing" and node.metrics()['config_center_audit_blocked{at="disk"}'] == 1
     assert wait_for_record(admin, action="config.reveal")["outcome"] == "unavailable"
     journal.unlink()
     wait_until(lambda: health() == "ok", "the node notices that the disk works")
-    admin.get(config(key), expect=200)
+    admin.get(config_path(address), expect=200)
 
 
 def test_audit_file_has_each_record_once_despite_rotation_and_restart(make_node, tmp_path):
@@ -332,9 +347,9 @@ def test_audit_file_has_each_record_once_despite_rotation_and_restart(make_node,
         return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
 
     def publish_and_find(name):
-        key = f"dev/shop/default/{name}.txt"
-        admin.publish(key, b"x")
-        return wait_until(lambda: [each for each in lines(file) if each["target"] == key], f"the line of {name}")[0]
+        address = f"dev/shop/default/{name}.txt"
+        admin.publish(address, b"x")
+        return wait_until(lambda: [line for line in lines(file) if line["target"] == address], f"the line of {name}")[0]
 
     assert "md5" not in publish_and_find("first")["after"], "the config may become secret"
     file.rename(rotated)
@@ -342,5 +357,5 @@ def test_audit_file_has_each_record_once_despite_rotation_and_restart(make_node,
     node.restart()
     admin = log_in(node)
     publish_and_find("third")
-    ids = [each["id"] for each in lines(rotated) + lines(file)]
+    ids = [line["id"] for line in lines(rotated) + lines(file)]
     assert ids == list(range(1, len(ids) + 1))

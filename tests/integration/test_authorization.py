@@ -6,27 +6,27 @@ import time
 
 import pytest
 
-from harness.accounts import kept_files, make_key
-from harness.client import Client, config, draft, log_in, releases
-from harness.node import SLOWNESS, wait_until
-from harness.zip_files import zipped_one
+from harness.accounts import make_key, read_data_files
+from harness.client import Client, config_path, draft_path, log_in, releases_path
+from harness.node import TIME_SCALE, wait_until
+from harness.zip_files import sample_zip
 
 # --- roles ---
 
 ATTEMPTS = {
-    "read": lambda c, key: c.get(config(key)),
-    "history": lambda c, key: c.get(releases(key)),
-    "diff": lambda c, key: c.get(releases(key), query={"diff": "1..1"}),
-    "watch": lambda c, key: c.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}),
-    "read draft": lambda c, key: c.get(draft(key)),
-    "edit draft": lambda c, key: c.put(draft(key), b"a: 3\n", query={"force": "true"}),
-    "publish": lambda c, key: c.put(config(key), b"a: 2\n"),
-    "publish draft": lambda c, key: (
-        c.node_admin.put(draft(key), b"a: 4\n", query={"force": "true"}, expect=200),
-        c.put(config(key), query={"from": "draft"}),
+    "read": lambda c, address: c.get(config_path(address)),
+    "history": lambda c, address: c.get(releases_path(address)),
+    "diff": lambda c, address: c.get(releases_path(address), query={"diff": "1..1"}),
+    "watch": lambda c, address: c.post("/v1/watch", {"items": [{"address": address, "revision": 0}]}),
+    "read draft": lambda c, address: c.get(draft_path(address)),
+    "edit draft": lambda c, address: c.put(draft_path(address), b"a: 3\n", query={"force": "true"}),
+    "publish": lambda c, address: c.put(config_path(address), b"a: 2\n"),
+    "publish draft": lambda c, address: (
+        c.node_admin.put(draft_path(address), b"a: 4\n", query={"force": "true"}, expect=200),
+        c.put(config_path(address), query={"from": "draft"}),
     )[1],
-    "roll back": lambda c, key: c.post(releases(key), query={"rollback": 1}),
-    "import": lambda c, key: c.post(f"/v1/import/dev/{key.split('/')[1]}", zipped_one()),
+    "roll back": lambda c, address: c.post(releases_path(address), query={"rollback": 1}),
+    "import": lambda c, key: c.post(f"/v1/import/dev/{key.split('/')[1]}", sample_zip()),
     "export": lambda c, key: c.get(f"/v1/export/dev/{key.split('/')[1]}"),
     "make environment": lambda c, key: c.put(f"/v1/environments/by-{c.name}", {}),
     "make application": lambda c, key: c.put(f"/v1/applications/{key.split('/')[1]}", {"description": "x"}),
@@ -36,12 +36,12 @@ ATTEMPTS = {
     "make key": lambda c, key: c.post("/v1/keys", {"application": key.split("/")[1]}),
     "audit": lambda c, key: c.get("/v1/audit"),
     "cluster": lambda c, key: c.get("/v1/cluster"),
-    "delete": lambda c, key: c.delete(config(key)),
+    "delete": lambda c, address: c.delete(config_path(address)),
 }
 
 READING = {"read", "history", "diff", "watch", "export"}
 DRAFTING = READING | {"read draft", "edit draft"}
-MAY = {
+PERMISSIONS = {
     "viewer": READING,
     "developer": DRAFTING,
     "publisher": DRAFTING | {"publish", "publish draft", "roll back", "import", "delete"},
@@ -51,26 +51,26 @@ MAY = {
 }
 
 
-@pytest.mark.parametrize("role", MAY)
-def test_each_role_has_exactly_its_permissions(admin, make_user, key, app, role):
-    admin.publish(key, b"a: 1\n")
-    admin.put(draft(key), b"a: 5\n", expect=200)
+@pytest.mark.parametrize("role", PERMISSIONS)
+def test_each_role_has_exactly_its_permissions(admin, make_user, address, app, role):
+    admin.publish(address, b"a: 1\n")
+    admin.put(draft_path(address), b"a: 5\n", expect=200)
     user = make_user(role)
     user.node_admin = admin
-    wrong = {}
-    for what, attempt in ATTEMPTS.items():
-        if what == "cluster" and role not in ("operator", "admin"):
+    invalid = {}
+    for description, attempt in ATTEMPTS.items():
+        if description == "cluster" and role not in ("operator", "admin"):
             continue  # all users may read its metrics
-        answer = attempt(user, key)
-        allowed = answer.status < 300
-        if allowed != (what in MAY[role]) or (not allowed and answer.status != 403):
-            wrong[what] = answer
-    assert not wrong
+        response = attempt(user, address)
+        allowed = response.status < 300
+        if allowed != (description in PERMISSIONS[role]) or (not allowed and response.status != 403):
+            invalid[description] = response
+    assert not invalid
 
 
-def test_error_names_the_missing_permission_and_the_place(admin, make_user, key):
-    admin.publish(key, b"a: 1\n")
-    code, message = make_user("viewer").put(config(key), b"a: 2\n", expect=403).error
+def test_error_names_the_missing_permission_and_the_scope(admin, make_user, address):
+    admin.publish(address, b"a: 1\n")
+    code, message = make_user("viewer").put(config_path(address), b"a: 2\n", expect=403).error
     assert code == "permission_denied"
     assert "publish" in message
 
@@ -92,55 +92,55 @@ def test_grant_applies_only_to_its_scope(admin, make_user, app, scope):
         f"dev/{app}-other/default/a": scope == "environment",
         f"prod/{app}-other/default/a": False,
     }
-    for key, may in allowed.items():
-        assert (user.put(config(key), b"x").status in (200, 201)) == may, key
-        admin.publish(key, b"y")
-        assert (user.get(config(key)).status == 200) == may, key
+    for address, may in allowed.items():
+        assert (user.put(config_path(address), b"x").status in (200, 201)) == may, address
+        admin.publish(address, b"y")
+        assert (user.get(config_path(address)).status == 200) == may, address
     seen = {item["address"] for item in user.items("/v1/configs")}
-    for key, may in allowed.items():
-        assert (key in seen) == may, key
+    for address, may in allowed.items():
+        assert (address in seen) == may, address
 
 
 def test_team_includes_its_moved_application(admin, make_user, app):
-    key = f"dev/{app}/default/a"
+    address = f"dev/{app}/default/a"
     for team in ("one", "two"):
         admin.put(f"/v1/teams/{team}-{app}", {}, expect=201)
     admin.put(f"/v1/applications/{app}", {"team": f"one-{app}"}, expect=201)
-    admin.publish(key, b"x")
+    admin.publish(address, b"x")
     user = make_user("viewer", team=f"one-{app}")
-    user.get(config(key), expect=200)
+    user.get(config_path(address), expect=200)
     admin.put(f"/v1/applications/{app}", {"team": f"two-{app}"}, expect=200)
-    user.get(config(key), expect=403)
+    user.get(config_path(address), expect=403)
 
 
 def test_lists_search_and_history_hide_unreadable_configs(admin, make_user, app):
     secret = f"dev/{app}-secret/default/plans"
     admin.publish(secret, "the needle of " + app)
-    admin.put(draft(secret), b"x", expect=200)
+    admin.put(draft_path(secret), b"x", expect=200)
     user = make_user("developer", application=app)
     assert secret not in {i["address"] for i in user.items("/v1/configs")}
     needle = {"q": f"needle of {app}", "in": "content"}
     assert [i["address"] for i in admin.items("/v1/configs", **needle)] == [secret]
     assert user.items("/v1/configs", **needle) == []
     assert secret not in {i["address"] for i in user.items("/v1/drafts")}
-    user.get(releases(secret), expect=403)
+    user.get(releases_path(secret), expect=403)
     # missing and unreadable configs return the same response
-    assert user.get(config(secret)).status == user.get(config(f"dev/{app}-none/default/x")).status == 403
+    assert user.get(config_path(secret)).status == user.get(config_path(f"dev/{app}-none/default/x")).status == 403
     assert f"{app}-secret" not in {a["name"] for a in user.items("/v1/applications")}
 
 
-def test_grants_take_effect_immediately(admin, make_user, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_grants_take_effect_immediately(admin, make_user, address, app):
+    admin.publish(address, b"a: 1\n")
     user = make_user()
-    user.get(config(key), expect=403)
+    user.get(config_path(address), expect=403)
     grant = {"role": "viewer", "environment": "dev", "application": app}
     assert len(admin.post(f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"]) == 1
     assert len(admin.post(f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"]) == 1, (
         "the same twice is one"
     )
-    user.get(config(key), expect=200)
+    user.get(config_path(address), expect=200)
     assert admin.send("DELETE", f"/v1/users/{user.name}/grants", grant, expect=200).json()["grants"] == []
-    user.get(config(key), expect=403)
+    user.get(config_path(address), expect=403)
     admin.post(f"/v1/users/{user.name}/grants", {"role": "king"}, expect=400)
     admin.post("/v1/users/nobody-here/grants", grant, expect=404)
 
@@ -154,18 +154,18 @@ def test_lists_roles(admin):
 # --- access keys ---
 
 
-def test_access_key_reads_and_watches_only_its_application(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_access_key_reads_and_watches_only_its_application(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
     admin.publish(f"prod/{app}/default/a", b"x")
     admin.publish(f"dev/{app}-other/default/a", b"x")
-    made = make_key(admin, app, description="for the tests")
-    client = Client(node, made["key"])
-    assert client.get(config(key), expect=200).body == b"a: 1\n"
-    client.get(config(f"prod/{app}/default/a"), expect=200)
-    client.get(config(f"dev/{app}-other/default/a"), expect=403)
-    assert client.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200).json()["changes"]
-    client.put(config(key), b"a: 2\n", expect=403)
-    client.put(draft(key), b"a: 2\n", expect=403)
+    access_key = make_key(admin, app, description="for the tests")
+    client = Client(node, access_key["key"])
+    assert client.get(config_path(address), expect=200).body == b"a: 1\n"
+    client.get(config_path(f"prod/{app}/default/a"), expect=200)
+    client.get(config_path(f"dev/{app}-other/default/a"), expect=403)
+    assert client.post("/v1/watch", {"items": [{"address": address, "revision": 0}]}, expect=200).json()["changes"]
+    client.put(config_path(address), b"a: 2\n", expect=403)
+    client.put(draft_path(address), b"a: 2\n", expect=403)
     client.get("/v1/users", expect=403)
     me = client.get("/v1/whoami", expect=200).json()
     assert me["kind"] == "access_key"
@@ -175,41 +175,41 @@ def test_access_key_can_be_limited_to_an_environment(node, admin, app):
     for environment in ("dev", "prod"):
         admin.publish(f"{environment}/{app}/default/a", b"x")
     client = Client(node, make_key(admin, app, environment="dev")["key"])
-    client.get(config(f"dev/{app}/default/a"), expect=200)
-    client.get(config(f"prod/{app}/default/a"), expect=403)
+    client.get(config_path(f"dev/{app}/default/a"), expect=200)
+    client.get(config_path(f"prod/{app}/default/a"), expect=403)
 
 
 def test_access_key_is_shown_once_and_stored_as_a_hash(node, admin, app):
-    made = make_key(admin, app)
-    secret = made["key"].rsplit("_", 1)[1]
+    access_key = make_key(admin, app)
+    secret = access_key["key"].rsplit("_", 1)[1]
     listed = admin.items("/v1/keys")
-    assert made["id"] in {k["id"] for k in listed}
+    assert access_key["id"] in {k["id"] for k in listed}
     assert secret not in json.dumps(listed)
-    for name, content in kept_files(node):
+    for name, content in read_data_files(node):
         assert secret.encode() not in content, name
 
 
-def test_revoked_access_key_is_rejected_immediately(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
-    made = make_key(admin, app)
-    clients = [Client(node, made["key"]) for _ in range(8)]
+def test_revoked_access_key_is_rejected_immediately(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
+    access_key = make_key(admin, app)
+    clients = [Client(node, access_key["key"]) for _ in range(8)]
     for client in clients:
-        client.get(config(key), expect=200)
-    admin.delete(f"/v1/keys/{made['id']}", expect=200)
+        client.get(config_path(address), expect=200)
+    admin.delete(f"/v1/keys/{access_key['id']}", expect=200)
     for client in clients:
-        client.get(config(key), expect=401)
+        client.get(config_path(address), expect=401)
     admin.delete("/v1/keys/ck_nothing", expect=404)
 
 
-def test_access_key_expires(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_access_key_expires(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
     soon = time.strftime(
-        "%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * SLOWNESS + 1)
+        "%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3 * TIME_SCALE + 1)
     )  # checked when the key is created
     client = Client(node, make_key(admin, app, expires_at=soon)["key"])
     later = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() + 3600))
-    Client(node, make_key(admin, app, expires_at=later)["key"]).get(config(key), expect=200)
-    wait_until(lambda: client.get(config(key)).status == 401, "the key expires")
+    Client(node, make_key(admin, app, expires_at=later)["key"]).get(config_path(address), expect=200)
+    wait_until(lambda: client.get(config_path(address)).status == 401, "the key expires")
     past = time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(time.time() - 60))
     assert admin.post("/v1/keys", {"application": app, "expires_at": past}).status == 400
 
@@ -222,26 +222,26 @@ def status_from(node, address, token, path):
     return status
 
 
-def test_access_key_can_be_limited_to_addresses(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
-    made = make_key(admin, app, addresses=["127.0.0.2", "127.0.1.0/24", "fd00::/8"])["key"]
-    for address, status in (
+def test_access_key_can_be_limited_to_addresses(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
+    created = make_key(admin, app, addresses=["127.0.0.2", "127.0.1.0/24", "fd00::/8"])["key"]
+    for ip, status in (
         ("127.0.0.1", 401),
         ("127.0.0.2", 200),
         ("127.0.0.3", 401),
         ("127.0.1.77", 200),
         ("127.0.2.1", 401),
     ):
-        assert status_from(node, address, made, config(key)) == status, address
-    for wrong in ("nowhere", "10.0.0.0/33", "1.2.3", ""):
-        admin.post("/v1/keys", {"application": app, "addresses": [wrong]}, expect=400)
+        assert status_from(node, ip, created, config_path(address)) == status, ip
+    for invalid in ("nowhere", "10.0.0.0/33", "1.2.3", ""):
+        admin.post("/v1/keys", {"application": app, "addresses": [invalid]}, expect=400)
 
 
-def test_x_forwarded_for_does_not_bypass_the_address_limit(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_x_forwarded_for_does_not_bypass_the_address_limit(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
     client = Client(node, make_key(admin, app, addresses=["10.1.2.3"])["key"])
     client.get(
-        config(key),
+        config_path(address),
         headers={"X-Forwarded-For": "10.1.2.3", "X-Real-IP": "10.1.2.3", "Forwarded": "for=10.1.2.3"},
         expect=401,
     )
@@ -250,13 +250,13 @@ def test_x_forwarded_for_does_not_bypass_the_address_limit(node, admin, key, app
 # --- without a token ---
 
 
-def test_without_a_token_nothing_is_readable(admin, anyone, key, contract):
-    admin.publish(key, b"a: 1\n")
+def test_without_a_token_nothing_is_readable(admin, anonymous_client, address, contract):
+    admin.publish(address, b"a: 1\n")
     for path in (
-        config(key),
+        config_path(address),
         "/v1/configs",
-        releases(key),
-        draft(key),
+        releases_path(address),
+        draft_path(address),
         "/v1/users",
         "/v1/roles",
         "/v1/keys",
@@ -268,78 +268,81 @@ def test_without_a_token_nothing_is_readable(admin, anyone, key, contract):
         "/v1/whoami",
         "/v1/export/dev",
     ):
-        anyone.get(path, expect=401)
-    anyone.put(config(key), b"a: 2\n", expect=401)
+        anonymous_client.get(path, expect=401)
+    anonymous_client.put(config_path(address), b"a: 2\n", expect=401)
     for path in ("/livez", "/readyz", "/healthz", "/openapi.json"):
-        anyone.get(path, expect=200)
+        anonymous_client.get(path, expect=200)
 
 
-def test_without_a_token_the_data_folder_is_not_shown(make_node):
+def test_without_a_token_the_data_directory_is_not_shown(make_node):
     node = make_node()
     admin = log_in(node)
     node.restart(server_min_free_disk="1000000GiB")
-    anyone = Client(node)
+    anonymous_client = Client(node)
     health = wait_until(
-        lambda: (h := anyone.get("/healthz", expect=200).json())["status"] == "degraded" and h, "it is degraded"
+        lambda: (h := anonymous_client.get("/healthz", expect=200).json())["status"] == "degraded" and h,
+        "it is degraded",
     )
-    trouble = admin.get("/v1/cluster", expect=200).json()["error"]
-    assert str(node.data) in trouble
-    assert str(node.data) not in json.dumps(health) and trouble not in json.dumps(health)
+    failure = admin.get("/v1/cluster", expect=200).json()["error"]
+    assert str(node.data) in failure
+    assert str(node.data) not in json.dumps(health) and failure not in json.dumps(health)
 
 
 def test_anonymous_reads_if_a_setting_allows_them(make_node):
     node = make_node(security_anonymous_read="true")
-    admin, anyone = log_in(node), Client(node)
-    key = "dev/shop/default/a"
-    admin.publish(key, b"x")
-    admin.put(draft(key), b"y", expect=200)
-    assert anyone.get(config(key), expect=200).body == b"x"
-    anyone.get("/v1/configs", expect=200)
-    assert anyone.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200).json()["changes"]
-    for refused in (
-        anyone.put(config(key), b"z"),
-        anyone.get(draft(key)),
-        anyone.get("/v1/users"),
-        anyone.get("/v1/audit"),
-        anyone.delete(config(key)),
-        anyone.put("/v1/applications/shop", {}),
+    admin, anonymous_client = log_in(node), Client(node)
+    address = "dev/shop/default/a"
+    admin.publish(address, b"x")
+    admin.put(draft_path(address), b"y", expect=200)
+    assert anonymous_client.get(config_path(address), expect=200).body == b"x"
+    anonymous_client.get("/v1/configs", expect=200)
+    assert anonymous_client.post("/v1/watch", {"items": [{"address": address, "revision": 0}]}, expect=200).json()[
+        "changes"
+    ]
+    for rejected in (
+        anonymous_client.put(config_path(address), b"z"),
+        anonymous_client.get(draft_path(address)),
+        anonymous_client.get("/v1/users"),
+        anonymous_client.get("/v1/audit"),
+        anonymous_client.delete(config_path(address)),
+        anonymous_client.put("/v1/applications/shop", {}),
     ):
-        assert refused.status in (401, 403), refused
+        assert rejected.status in (401, 403), rejected
     # an invalid token is not treated as anonymous
-    anyone.get(config(key), headers={"Authorization": "Bearer nonsense"}, expect=401)
+    anonymous_client.get(config_path(address), headers={"Authorization": "Bearer nonsense"}, expect=401)
 
 
 def test_dns_rebinding_does_not_allow_anonymous_reads(make_node):
     """DNS rebinding: the host name of a web page resolves to the node, so the browser lets the page read its responses."""
     node = make_node(security_anonymous_read="true", security_anonymous_hosts="config.example.com")
-    admin, anyone = log_in(node), Client(node, checked=False)
-    key = "dev/shop/default/a"
-    admin.publish(key, b"x")
-    ways = [
-        config(key),
-        config(key) + "?release=1",
+    admin, anonymous_client = log_in(node), Client(node, validate=False)
+    address = "dev/shop/default/a"
+    admin.publish(address, b"x")
+    methods = [
+        config_path(address),
+        config_path(address) + "?release=1",
         "/v1/configs",
         "/v1/export/dev",
-        "/v1/kv/" + key,
+        "/v1/kv/" + address,
         "/spring/dev/shop/default",
         "/apollo/dev/configfiles/raw/shop/default/a",
         "/apollo/dev/configs/shop/default/a",
     ]
-    for path in ways:
-        assert anyone.get(path).status not in (401, 403), path
+    for path in methods:
+        assert anonymous_client.get(path).status not in (401, 403), path
         for headers in (
             {"Host": "attacker.example"},
             {"Host": f"attacker.example:{node.port}"},
             {"X-Forwarded-Host": "attacker.example"},
             {"X-Forwarded-Host": "localhost, attacker.example"},
         ):
-            assert anyone.get(path, headers=headers).status in (401, 403), (path, headers)
+            assert anonymous_client.get(path, headers=headers).status in (401, 403), (path, headers)
     assert (
         "security.anonymous_hosts"
-        in anyone.get(config(key), headers={"Host": "attacker.example"}).json()["error"]["message"]
+        in anonymous_client.get(config_path(address), headers={"Host": "attacker.example"}).json()["error"]["message"]
     )
     for host in ("config.example.com", "localhost", "config-center", "10.0.0.5:8848"):
-        assert anyone.get(config(key), headers={"Host": host}, expect=200).body == b"x"
+        assert anonymous_client.get(config_path(address), headers={"Host": host}, expect=200).body == b"x"
     # Logins are allowed with any host name, also in the console.
-    anyone.get("/v1/session", headers={"Host": "attacker.example"}, expect=200)
-    assert admin.get(config(key), headers={"Host": "attacker.example"}, expect=200).body == b"x"
+    anonymous_client.get("/v1/session", headers={"Host": "attacker.example"}, expect=200)
+    assert admin.get(config_path(address), headers={"Host": "attacker.example"}, expect=200).body == b"x"

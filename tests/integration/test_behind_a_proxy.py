@@ -15,26 +15,26 @@ import urllib.parse
 import pytest
 
 from harness.accounts import make_key
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
 from harness.fleet_clients import Apollo
 from harness.nacos_grpc import NacosGrpc
-from harness.node import ADMIN_PASSWORD, Node, StartFailed, free_port, wait_until
+from harness.node import ADMIN_PASSWORD, Node, StartError, free_port, wait_until
 from harness.ports import Ports
 
-KEY = "dev/shop/default/application.properties"
+ADDRESS = "dev/shop/default/application.properties"
 TRUSTED, STRANGER = ("127.0.0.5", 0), ("127.0.0.6", 0)
 PROXY_HEADERS = {"Host": "nodes", "X-Forwarded-Host": "example.com:8443", "X-Forwarded-Proto": "https"}
 CONSOLE = {"X-Requested-With": "config-center-console"}
 needs_console = pytest.mark.unsanitized  # those builds have no console
 
 
-def start(folder, **settings):
+def start(directory, **settings):
     grpc_port = free_port()
-    node = Node(folder, protocols_nacos="true", protocols_nacos_grpc_port=grpc_port, **settings).start()
+    node = Node(directory, protocols_nacos="true", protocols_nacos_grpc_port=grpc_port, **settings).start()
     node.grpc_port, node.admin = grpc_port, log_in(node)
-    node.revision = node.admin.publish(KEY, "a=1\n")["revision"]
+    node.revision = node.admin.publish(ADDRESS, "a=1\n")["revision"]
     node.token = make_key(node.admin, "shop", environment="dev")["key"]
     return contextlib.closing(node)
 
@@ -46,14 +46,14 @@ def node(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def below_a_path(tmp_path_factory):
+def with_path_prefix(tmp_path_factory):
     settings = {"server_url": "https://example.com/tools/config/", "server_max_wait": "1s"}
     with start(tmp_path_factory.mktemp("path"), **settings) as node:
         yield node
 
 
 def client_from(node, source=None, token=None):
-    client = Client(node, token, checked=False, timeout=20)
+    client = Client(node, token, validate=False, timeout=20)
     client.source_address = source
     return client
 
@@ -62,7 +62,7 @@ def homepage(client, path="", **headers):
     return client.get(f"{path}/apollo/dev/services/config", headers=headers, expect=200).json()[0]["homepageUrl"]
 
 
-def warnings_of(node):
+def logged_warnings(node):
     return [record for record in node.records() if record.get("level") == "warn"]
 
 
@@ -73,25 +73,25 @@ def long_polls(node):
     """For each kind, a request that wants to wait for 30 s or more, and its status when nothing has changed."""
     cursor = client_from(node, token=node.token).post("/v1/merged/dev/shop/default", {}, expect=200).json()["cursor"]
     known = urllib.parse.quote(json.dumps([{"namespaceName": "application", "notificationId": node.revision}]))
-    md5 = node.admin.read(KEY).headers["X-Config-Md5"]
+    md5 = node.admin.read(ADDRESS).headers["X-Config-Md5"]
     listened = urllib.parse.urlencode({"Listening-Configs": f"application.properties\2shop\2{md5}\2dev\1"})
-    newest = node.admin.get("/v1/revisions").json()["revision"]
+    latest = node.admin.get("/v1/revisions").json()["revision"]
     return {
-        "read": ("GET", f"{config(KEY)}?after={node.revision}&wait=5m", None, 304),
-        "watch": ("POST", "/v1/watch", {"wait": "5m", "items": [{"address": KEY, "revision": node.revision}]}, 200),
+        "read": ("GET", f"{config_path(ADDRESS)}?after={node.revision}&wait=5m", None, 304),
+        "watch": ("POST", "/v1/watch", {"wait": "5m", "items": [{"address": ADDRESS, "revision": node.revision}]}, 200),
         "library": ("POST", "/v1/merged/dev/shop/default", {"wait": "5m", "after": cursor}, 204),
-        "console": ("GET", f"/v1/revisions?after={newest + 1000}&wait=5m", None, 200),
+        "console": ("GET", f"/v1/revisions?after={latest + 1000}&wait=5m", None, 200),
         "apollo": ("GET", f"/apollo/dev/notifications/v2?appId=shop&cluster=default&notifications={known}", None, 304),
         "nacos": ("POST", f"/nacos/v1/cs/configs/listener?{listened}", b"", 200),
-        "consul": ("GET", f"/v1/kv/{KEY}?index={node.revision}", None, 200),
+        "consul": ("GET", f"/v1/kv/{ADDRESS}?index={node.revision}", None, 200),
     }
 
 
 @pytest.mark.parametrize("kind", ["read", "watch", "library", "console", "apollo", "nacos", "consul"])
 @pytest.mark.parametrize("limit", ["setting", "header of Envoy"])
-def test_each_long_poll_ends_before_the_timeout_of_the_proxy(node, below_a_path, limit, kind):
+def test_each_long_poll_ends_before_the_timeout_of_the_proxy(node, with_path_prefix, limit, kind):
     """Otherwise the client gives up."""
-    at = below_a_path if limit == "setting" else node
+    at = with_path_prefix if limit == "setting" else node
     method, target, body, status = long_polls(at)[kind]
     headers = {"Long-Pulling-Timeout": "300000"} | (
         {} if limit == "setting" else {"x-envoy-expected-rq-timeout-ms": "600"}
@@ -103,7 +103,7 @@ def test_each_long_poll_ends_before_the_timeout_of_the_proxy(node, below_a_path,
 def open_stream(node, **headers):
     connection = http.client.HTTPConnection(node.host, node.port, timeout=60)
     headers |= {"Accept": "text/event-stream", "Authorization": f"Bearer {node.token}"}
-    connection.request("GET", config(KEY), headers=headers)
+    connection.request("GET", config_path(ADDRESS), headers=headers)
     return contextlib.closing(connection)
 
 
@@ -114,8 +114,8 @@ def test_event_stream_is_not_buffered_and_ends_properly_before_the_timeout_of_en
         assert b"event: published" in stream.read()
 
 
-def test_event_stream_outlasts_the_longest_wait_with_heartbeats(below_a_path):
-    with open_stream(below_a_path) as connection:
+def test_event_stream_outlasts_the_longest_wait_with_heartbeats(with_path_prefix):
+    with open_stream(with_path_prefix) as connection:
         stream, heartbeats = connection.getresponse(), 0
         while heartbeats < 3:
             line = stream.readline()
@@ -135,51 +135,51 @@ def test_only_a_trusted_proxy_can_name_host_and_path(node):
 @needs_console
 @pytest.mark.parametrize("prefix", ["//example.org", "https://example.org", "/a/../b", "/a; Domain=b", '/"a'])
 def test_prefix_that_is_no_plain_path_is_ignored(node, prefix):
-    answer = client_from(node, TRUSTED).get("/", headers={"X-Forwarded-Prefix": prefix}, expect=302)
-    assert answer.headers["Location"] == "console/"
+    response = client_from(node, TRUSTED).get("/", headers={"X-Forwarded-Prefix": prefix}, expect=302)
+    assert response.headers["Location"] == "console/"
 
 
 @needs_console
 @pytest.mark.parametrize("left", ["", "/tools/config"])
-def test_setting_names_the_url_whether_or_not_the_proxy_removes_its_path(below_a_path, left):
-    client = client_from(below_a_path, token=below_a_path.token)
+def test_setting_names_the_url_whether_or_not_the_proxy_removes_its_path(with_path_prefix, left):
+    client = client_from(with_path_prefix, token=with_path_prefix.token)
     assert homepage(client, left, **PROXY_HEADERS) == "https://example.com/tools/config/apollo/dev/"
     assert client.get(left or "/", expect=302).headers["Location"] == "/tools/config/console/"
-    assert client.get(left + config(KEY), expect=200).text == "a=1\n"
-    assert client.get("/tools/configs" + config(KEY)).status == 404
+    assert client.get(left + config_path(ADDRESS), expect=200).text == "a=1\n"
+    assert client.get("/tools/configs" + config_path(ADDRESS)).status == 404
 
 
 @pytest.mark.parametrize("left", ["", "/tools/config"])
-def test_client_of_apollo_signs_the_outer_path(below_a_path, left):
-    fleet = types.SimpleNamespace(key=KEY, token=below_a_path.token)
+def test_client_of_apollo_signs_the_outer_path(with_path_prefix, left):
+    fleet = types.SimpleNamespace(key=ADDRESS, token=with_path_prefix.token)
     target = "/apollo/dev/configs/shop/default/application"
     sign = Apollo(types.SimpleNamespace(fleet=fleet)).headers
-    client_from(below_a_path).get(left + target, headers=sign("/tools/config" + target), expect=200)
-    client_from(below_a_path).get(left + target, headers=sign("/other" + target), expect=401)
+    client_from(with_path_prefix).get(left + target, headers=sign("/tools/config" + target), expect=200)
+    client_from(with_path_prefix).get(left + target, headers=sign("/other" + target), expect=401)
 
 
-def test_cookies_are_not_sent_to_other_applications_of_the_host(node, below_a_path):
+def test_cookies_are_not_sent_to_other_applications_of_the_host(node, with_path_prefix):
     def paths(at):
         login = {"username": "admin", "password": ADMIN_PASSWORD}
         cookies = client_from(at).post("/v1/session", login, headers=CONSOLE, expect=200).headers.get_all("Set-Cookie")
         return {path for cookie in cookies for path in re.findall(r"; Path=([^;]*)", cookie) or ["the folder"]}
 
     assert paths(node) == {"/"}
-    assert paths(below_a_path) == {"the folder"}
+    assert paths(with_path_prefix) == {"the folder"}
 
 
-def test_cookie_is_secure_at_the_host_of_an_https_url_also_if_the_last_proxy_speaks_http(below_a_path):
+def test_cookie_is_secure_at_the_host_of_an_https_url_also_if_the_last_proxy_speaks_http(with_path_prefix):
     login = {"username": "admin", "password": ADMIN_PASSWORD}
     for host, is_secure in (("example.com", True), ("node1:8848", False)):
         headers = CONSOLE | {"Host": host, "X-Forwarded-Proto": "http"}
-        answer = client_from(below_a_path).post("/v1/session", login, headers=headers, expect=200)
-        assert ("; Secure" in answer.headers["Set-Cookie"]) == is_secure
+        response = client_from(with_path_prefix).post("/v1/session", login, headers=headers, expect=200)
+        assert ("; Secure" in response.headers["Set-Cookie"]) == is_secure
 
 
-def test_command_line_accepts_a_path(tmp_path, below_a_path):
-    command = Command(tmp_path, CONFIG_CENTER_TOKEN=below_a_path.token)
-    assert command("get", KEY, "--server", f"{below_a_path.url}/tools/config/").stdout == "a=1\n"
-    assert "/console" in command("get", KEY, "--server", f"{below_a_path.url}/console/", expect=2).stderr
+def test_command_line_accepts_a_path(tmp_path, with_path_prefix):
+    command = Command(tmp_path, CONFIG_CENTER_TOKEN=with_path_prefix.token)
+    assert command("get", ADDRESS, "--server", f"{with_path_prefix.url}/tools/config/").stdout == "a=1\n"
+    assert "/console" in command("get", ADDRESS, "--server", f"{with_path_prefix.url}/console/", expect=2).stderr
 
 
 def test_no_path_of_the_nodes_can_be_the_outer_path(node, tmp_path):
@@ -187,15 +187,15 @@ def test_no_path_of_the_nodes_can_be_the_outer_path(node, tmp_path):
     routes = (pathlib.Path(__file__).parents[1] / "data/protocol_routes.txt").read_text()
     paths = [*re.findall(r" (/\S+)", routes), *node.admin.get("/openapi.json").json()["paths"], "/console", "/docs"]
     for first in {path.split("/")[1] for path in paths}:
-        with pytest.raises(StartFailed) as failed:
+        with pytest.raises(StartError) as failed:
             Node(tmp_path, server_url=f"https://example.com/{first}").start()
         assert has_reason(failed.value.output, "server_path_of_node", name=first)
 
 
 def test_single_sign_on_and_links_follow_the_setting(tmp_path):
     command = Command(tmp_path, CONFIG_CENTER_SERVER_URL="https://example.com/config")
-    shown = command("node", "settings", "show").stdout
-    assert len(re.findall(r"url: .?https://example.com/config", shown)) == 2, shown
+    output = command("node", "settings", "show").stdout
+    assert len(re.findall(r"url: .?https://example.com/config", output)) == 2, output
 
 
 # --- a wrong proxy is not silent ---
@@ -205,7 +205,8 @@ def test_proxy_that_is_not_trusted_is_logged(node):
     client_from(node, ("127.0.0.9", 0)).get("/livez", headers={"X-Forwarded-For": "10.0.0.7"}, expect=200)
     wait_until(
         lambda: any(
-            "server.trusted_proxies" in each["message"] and each["address"] == "127.0.0.9" for each in warnings_of(node)
+            "server.trusted_proxies" in warning["message"] and warning["address"] == "127.0.0.9"
+            for warning in logged_warnings(node)
         ),
         "the node warns",
     )
@@ -215,7 +216,7 @@ def test_proxy_that_is_not_trusted_is_logged(node):
 def gray_for_one(tmp_path):
     with start(tmp_path, server_workers=1) as node:
         rule = {"content": "a=gray\n", "addresses": ["10.0.0.1"]}
-        node.admin.put(f"/v1/gray/{KEY}", rule, query={"gray": "one"}, expect=201)
+        node.admin.put(f"/v1/gray/{ADDRESS}", rule, query={"gray": "one"}, expect=201)
         yield node
 
 
@@ -225,7 +226,7 @@ def query(client):
 
 def has_warned_of_grpc(node):
     return wait_until(
-        lambda: any("forward this port as TCP" in each["message"] for each in warnings_of(node)), "it warns"
+        lambda: any("forward this port as TCP" in warning["message"] for warning in logged_warnings(node)), "it warns"
     )
 
 
@@ -240,7 +241,7 @@ def test_client_of_nacos_does_not_get_the_gray_release_of_another_on_its_connect
 
 
 @pytest.mark.parametrize("header", ["x-forwarded-for", "x-forwarded-proto", "forwarded", "via"])
-def test_calls_of_nacos_through_a_proxy_for_http2_are_refused_and_logged(gray_for_one, header):
+def test_calls_of_nacos_through_a_proxy_for_http2_are_rejected_and_logged(gray_for_one, header):
     node = gray_for_one
     with contextlib.closing(NacosGrpc(node.host, node.grpc_port, node.token, proxy_headers={header: "a"})) as client:
         assert query(client) is None
@@ -252,17 +253,17 @@ def test_calls_of_nacos_through_a_proxy_for_http2_are_refused_and_logged(gray_fo
 
 def test_doctor_passes_a_node_without_a_login_and_leaves_no_audit_record(make_node, tmp_path):
     with contextlib.closing(Ports()) as ports:
-        node = make_node(server_port=ports.take(beside=1000), protocols_nacos="true", server_max_wait="1s")
+        node = make_node(server_port=ports.take(paired_offset=1000), protocols_nacos="true", server_max_wait="1s")
         admin = log_in(node)
         report = Command(tmp_path / "home").json("doctor", node.url)
         assert (report["proxy"], report["passed"]) == ("none", True)
-        results = {each["check"]: each["result"] for each in report["checks"]}
+        results = {check["check"]: check["result"] for check in report["checks"]}
         assert results.pop("console") in ("ok", "unknown"), "a build may have none"
         assert set(results.values()) == {"ok"} and {"nacos_grpc", "long_poll", "body_size"} <= set(results), report
         assert admin.items("/v1/audit", action="authenticate") == []
 
 
-class HoldsEventsBack(socketserver.BaseRequestHandler):
+class BufferingProxy(socketserver.BaseRequestHandler):
     """A TCP proxy that passes the first event on, alone, only when the last has arrived."""
 
     def handle(self):
@@ -282,7 +283,7 @@ class HoldsEventsBack(socketserver.BaseRequestHandler):
 
 def test_doctor_judges_a_stream_by_time_and_counts_what_it_could_not_tell(make_node, tmp_path):
     node = make_node(server_max_wait="1s")
-    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldsEventsBack) as proxy:
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), BufferingProxy) as proxy:
         proxy.node, proxy.daemon_threads = (node.host, node.port), True
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         report = Command(tmp_path / "home")("doctor", f"http://127.0.0.1:{proxy.server_address[1]}", expect=1).stdout
@@ -292,9 +293,9 @@ def test_doctor_judges_a_stream_by_time_and_counts_what_it_could_not_tell(make_n
     assert re.search(rf"1 check failed\. {unknown} checks? (was|were) inconclusive", report)
 
 
-def test_doctor_says_which_setting_a_path_needs(node, tmp_path):
-    refusal = Command(tmp_path)("doctor", f"{node.url}/config", expect=1).stderr
-    assert f"server.url: {node.url}/config" in refusal
+def test_doctor_reports_which_setting_a_path_needs(node, tmp_path):
+    rejection = Command(tmp_path)("doctor", f"{node.url}/config", expect=1).stderr
+    assert f"server.url: {node.url}/config" in rejection
 
 
 def test_report_for_doctor_does_not_show_the_address_of_the_proxy(node):
@@ -307,9 +308,9 @@ def test_only_few_requests_of_doctor_can_wait(make_node):
     node = make_node(server_workers=1)
     with contextlib.ExitStack() as closing:
 
-        def status_of_another():
+        def other_client_status():
             connection = closing.enter_context(contextlib.closing(http.client.HTTPConnection(node.host, node.port)))
             connection.request("GET", "/probes/proxy/a?stream")
             return closing.enter_context(connection.getresponse()).status
 
-        assert 429 in (status_of_another() for _ in range(200))
+        assert 429 in (other_client_status() for _ in range(200))

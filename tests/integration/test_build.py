@@ -1,4 +1,4 @@
-"""The build works in any folder, and without Node.js: only the web console needs it."""
+"""The build works in any directory, and without Node.js: only the web console needs it."""
 
 import os
 import shutil
@@ -21,31 +21,33 @@ def configure(tmp_path):
         (programs / name).chmod(0o755)
 
     def run(*options):
-        done = subprocess.run(
+        result = subprocess.run(
             ["cmake", "--preset", "release", "-B", tmp_path / "build", "-DBUILD_TESTING=OFF", *options],
             cwd=ROOT,
             env={**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"},
             capture_output=True,
             text=True,
         )
-        return done.returncode, done.stdout + done.stderr
+        return result.returncode, result.stdout + result.stderr
 
-    run.asked = tmp_path / "asked"
+    run.requests = tmp_path / "asked"
     return run
 
 
 def test_build_without_the_console_needs_no_node_js(configure):
     status, output = configure("-DCC_CONSOLE=OFF")
     assert status == 0, output
-    assert not configure.asked.exists()
+    assert not configure.requests.exists()
 
 
 def test_build_with_the_console_rejects_an_old_node_js(configure):
     status, output = configure()
     assert status != 0
-    told = " ".join(output.split())
+    reported = " ".join(output.split())
     assert (
-        "Node.js 20.19 or later (found: 18.20.4)" in told and "script/bootstrap" in told and "-DCC_CONSOLE=OFF" in told
+        "Node.js 20.19 or later (found: 18.20.4)" in reported
+        and "script/bootstrap" in reported
+        and "-DCC_CONSOLE=OFF" in reported
     )
 
 
@@ -66,7 +68,7 @@ def test_compiler_gets_relative_paths_in_a_clone_at_any_place(tmp_path, clone):
 
 
 def test_second_clone_finds_what_the_first_has_compiled_with_a_precompiled_header(tmp_path):
-    def cache_results_of_build(name, header):
+    def cached_build_results(name, header):
         clone = tmp_path / name
         (clone / "cmake").mkdir(parents=True)
         for file in ("Ccache.cmake", "ccache_launcher"):
@@ -82,6 +84,6 @@ def test_second_clone_finds_what_the_first_has_compiled_with_a_precompiled_heade
             subprocess.run(["cmake", *command], cwd=clone, env=variables, check=True)
         return (clone / "results").read_text().split()
 
-    assert "cache_miss" in cache_results_of_build("first", "constexpr int kAnswer = 1;\n")
-    assert "direct_cache_hit" in cache_results_of_build("second", "constexpr int kAnswer = 1;\n")
-    assert "cache_miss" in cache_results_of_build("changed", "constexpr int kAnswer = 2;\n")
+    assert "cache_miss" in cached_build_results("first", "constexpr int kAnswer = 1;\n")
+    assert "direct_cache_hit" in cached_build_results("second", "constexpr int kAnswer = 1;\n")
+    assert "cache_miss" in cached_build_results("changed", "constexpr int kAnswer = 2;\n")

@@ -10,7 +10,7 @@ import yaml
 
 from harness.command import Command
 from harness.errors import has_reason
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait_until
 
 # --- help, usage, exit statuses ---
@@ -18,8 +18,8 @@ from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait
 
 def test_missing_and_unknown_commands_are_usage_errors(command):
     assert "serve" in command(expect=2).stderr
-    done = command("pubish", expect=2)
-    assert "publish" in done.stderr and not done.stdout
+    result = command("pubish", expect=2)
+    assert "publish" in result.stderr and not result.stdout
     assert "--file" in command("publish", "dev/a/b/c", "--flie", "x", expect=2).stderr
     command("get", expect=2)
     command("get", "dev/shop", expect=2)
@@ -64,8 +64,8 @@ def test_empty_text_removes_the_old_one(cli, app):
     cli("team", "add", f"of-{app}")
     cli("app", "add", app, "--team", f"of-{app}", "--description", "sells")
     cli("app", "set", app, "--team", "", "--description=")
-    shown = cli.json("app", "show", app)
-    assert "team" not in shown and shown["description"] == ""
+    body = cli.json("app", "show", app)
+    assert "team" not in body and body["description"] == ""
 
 
 def test_help_is_also_a_command(command):
@@ -73,10 +73,10 @@ def test_help_is_also_a_command(command):
     assert command("help").stdout == command("--help").stdout
 
 
-def test_errors_have_status_1_and_explain_what_to_do(cli, command, key, tmp_path):
-    assert key in cli("get", key, expect=1).stderr
+def test_errors_have_status_1_and_explain_what_to_do(cli, command, address, tmp_path):
+    assert address in cli("get", address, expect=1).stderr
     stranger = Command(tmp_path / "stranger", command.node)
-    assert "login" in stranger("get", key, expect=1).stderr
+    assert "login" in stranger("get", address, expect=1).stderr
     stranger.variables["CONFIG_CENTER_TOKEN"] = "nonsense"
     assert "CONFIG_CENTER_TOKEN" in stranger("user", "whoami", expect=1).stderr
     stranger.variables = {"CONFIG_CENTER_SERVER": "http://127.0.0.1:1"}
@@ -117,11 +117,11 @@ def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tm
     joining.port = port
     joining.start(wait=False)
     wait_until(lambda: joining.probe("/livez") == 200, "the node is alive")
-    ask = Command(tmp_path / "asking", joining)
-    assert ask("node", "health").stdout == "ok\n"
-    assert has_reason(ask("node", "health", "--ready", expect=1).stdout, "node_not_ready_yet")
+    fetch = Command(tmp_path / "asking", joining)
+    assert fetch("node", "health").stdout == "ok\n"
+    assert has_reason(fetch("node", "health", "--ready", expect=1).stdout, "node_not_ready_yet")
     joining.close()
-    assert "127.0.0.1" in ask("node", "health", expect=1).stderr
+    assert "127.0.0.1" in fetch("node", "health", expect=1).stderr
 
 
 # --- login ---
@@ -130,13 +130,13 @@ def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tm
 def test_login_protects_the_token_and_logout_revokes_it(command, tmp_path, admin):
     (tmp_path / "password").write_text(ADMIN_PASSWORD)
     command("login", "--username", "admin", "--password-file", tmp_path / "password")
-    kept = command.home / ".config/config-center/credentials.json"
-    assert stat.S_IMODE(kept.stat().st_mode) == 0o600
-    assert ADMIN_PASSWORD not in kept.read_text()
+    retained = command.home / ".config/config-center/credentials.json"
+    assert stat.S_IMODE(retained.stat().st_mode) == 0o600
+    assert ADMIN_PASSWORD not in retained.read_text()
     assert command.json("user", "whoami")["name"] == "admin"
-    token = re.search(r"eyJ[\w.-]+", kept.read_text())[0]
+    token = re.search(r"eyJ[\w.-]+", retained.read_text())[0]
     command("user", "logout")
-    assert token not in kept.read_text()
+    assert token not in retained.read_text()
     command("user", "whoami", expect=1)
     command.variables["CONFIG_CENTER_TOKEN"] = token
     command("user", "whoami", expect=1)  # revoked on the server, too
@@ -164,10 +164,10 @@ def test_server_of_the_login_is_the_default(command, tmp_path):
 
 
 def test_login_fails_before_asking_for_the_password_if_it_cannot_be_stored(command):
-    folder = command.home / ".config/config-center"
-    folder.mkdir(parents=True)
-    (folder / "credentials.json").write_text("{")
-    (folder / "credentials.json").chmod(0o600)
+    directory = command.home / ".config/config-center"
+    directory.mkdir(parents=True)
+    (directory / "credentials.json").write_text("{")
+    (directory / "credentials.json").chmod(0o600)
     assert (
         "log in again"
         in command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
@@ -182,22 +182,22 @@ def test_login_explains_what_to_do_without_a_server(tmp_path):
 # --- output ---
 
 
-def test_output_formats(cli, admin, key):
-    admin.publish(key, b"a: 1\n", comment='with: colon, "quotes"\nand a line')
-    as_json = cli.json("history", key)
-    as_yaml = yaml.safe_load(cli("history", key, "-o", "yaml").stdout)
+def test_output_formats(cli, admin, address):
+    admin.publish(address, b"a: 1\n", comment='with: colon, "quotes"\nand a line')
+    as_json = cli.json("history", address)
+    as_yaml = yaml.safe_load(cli("history", address, "-o", "yaml").stdout)
     assert as_yaml == as_json
-    table = cli("history", key).stdout.splitlines()
+    table = cli("history", address).stdout.splitlines()
     assert table[0].split()[0] == "RELEASE"
-    assert yaml.safe_load(cli("get", key, "-o", "yaml").stdout)["content"] == "a: 1\n"
+    assert yaml.safe_load(cli("get", address, "-o", "yaml").stdout)["content"] == "a: 1\n"
 
 
-def test_output_to_a_file_is_plain(cli, admin, key):
-    admin.publish(key, b"a: 1\n")
-    admin.publish(key, b"a: 2\n")
-    for arguments in (("diff", key, "1..2"), ("list",), ("history", key)):
-        done = cli(*arguments)
-        assert "\x1b" not in done.stdout + done.stderr
+def test_output_to_a_file_is_plain(cli, admin, address):
+    admin.publish(address, b"a: 1\n")
+    admin.publish(address, b"a: 2\n")
+    for arguments in (("diff", address, "1..2"), ("list",), ("history", address)):
+        result = cli(*arguments)
+        assert "\x1b" not in result.stdout + result.stderr
 
 
 # --- completion ---
@@ -207,23 +207,23 @@ def test_completion_for_bash(command, tmp_path):
     script = tmp_path / "completion"
     script.write_text(command("completion", "bash").stdout)
 
-    def complete(*words):
-        line = " ".join(words)
+    def complete(*args):
+        line = " ".join(args)
         program = (
-            f"source {script}; COMP_WORDS=({' '.join(repr(w) for w in words)}); COMP_CWORD={len(words) - 1}; "
+            f"source {script}; COMP_WORDS=({' '.join(repr(w) for w in args)}); COMP_CWORD={len(args) - 1}; "
             f"COMP_LINE={line!r}; COMP_POINT={len(line)}; "
             'function_name=$(complete -p config-center | sed -E "s/.*-F ([^ ]+).*/\\1/"); '
             '"$function_name" config-center; printf "%s\\n" "${COMPREPLY[@]}"'
         )
-        done = subprocess.run(
+        result = subprocess.run(
             ["bash", "-c", program],
             capture_output=True,
             text=True,
             timeout=60 * TIMEOUT_FACTOR,
             env={**command.environment(), "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"},
         )
-        assert done.returncode == 0, done.stderr
-        return set(done.stdout.split())
+        assert result.returncode == 0, result.stderr
+        return set(result.stdout.split())
 
     assert complete("config-center", "pub") == {"publish"}
     assert {"save", "show", "discard"} <= complete("config-center", "draft", "")
@@ -239,17 +239,17 @@ def test_completion_for_zsh_is_valid(command, tmp_path):
     assert script.startswith("#compdef config-center")
     assert "publish" in script
     (tmp_path / "script").write_text(script)
-    checked = subprocess.run([installed("zsh"), "-n", tmp_path / "script"], capture_output=True, text=True)
+    checked = subprocess.run([require_program("zsh"), "-n", tmp_path / "script"], capture_output=True, text=True)
     assert checked.returncode == 0, checked.stderr
     command("completion", "fish", expect=2)
 
 
-def test_completion_queries_the_server(cli, admin, key):
-    admin.publish(key, b"a: 1\n")
-    environment, app, _, name = key.split("/")
+def test_completion_queries_the_server(cli, admin, address):
+    admin.publish(address, b"a: 1\n")
+    environment, app, _, name = address.split("/")
     assert f"dev/{app}/" in cli("__complete", "get", f"dev/{app}"[:-1]).stdout.split()
-    assert key in cli("__complete", "get", f"dev/{app}/default/").stdout.split()
-    assert cli("__complete", "publish", key, "--format=y").stdout.split() == ["--format=yaml"]
+    assert address in cli("__complete", "get", f"dev/{app}/default/").stdout.split()
+    assert cli("__complete", "publish", address, "--format=y").stdout.split() == ["--format=yaml"]
     assert cli("__complete", "user", "show", "adm").stdout.split() == ["admin"]
     assert cli("__complete", "env", "show", "de").stdout.split() == ["dev"]
     assert app in cli("__complete", "app", "show", app[:3]).stdout.split()

@@ -21,13 +21,13 @@ def test_environments(cli, app):
 
 def test_environments_have_an_order_a_color_and_a_production_flag(cli, app):
     cli("env", "add", f"env-{app}", "--production", "--color", "red", "--order", "3")
-    shown = cli.json("env", "show", f"env-{app}")
-    assert (shown["production"], shown["color"], shown["order"]) == (True, "red", 3)
+    body = cli.json("env", "show", f"env-{app}")
+    assert (body["production"], body["color"], body["order"]) == (True, "red", 3)
     row = next(line for line in cli("env", "list").stdout.splitlines() if line.startswith(f"env-{app}"))
     assert row.split()[1:4] == ["3", "red", "yes"]
     cli("env", "set", f"env-{app}", "--no-production", "--color", "none", "--order", "0")
-    shown = cli.json("env", "show", f"env-{app}")
-    assert not shown["production"] and "color" not in shown and "order" not in shown
+    body = cli.json("env", "show", f"env-{app}")
+    assert not body["production"] and "color" not in body and "order" not in body
     assert "--production" in cli("env", "set", f"env-{app}", expect=2).stderr
     cli("env", "set", f"env-{app}", "--color", "#f00", expect=2)
     cli("env", "delete", f"env-{app}", "--yes")
@@ -36,8 +36,8 @@ def test_environments_have_an_order_a_color_and_a_production_flag(cli, app):
 def test_applications_and_clusters(cli, app):
     cli("app", "add", app, "--parser", "pyyaml")
     cli("app", "set", app, "--description", "sells")
-    shown = cli.json("app", "show", app)
-    assert (shown["parsers"], shown["description"]) == (["pyyaml"], "sells")
+    body = cli.json("app", "show", app)
+    assert (body["parsers"], body["description"]) == (["pyyaml"], "sells")
     assert app in cli("app", "list").stdout
     cli("app", "cluster", "set", "dev", app, "beijing", "--description", "too early", expect=1)
     cli("app", "cluster", "add", "dev", app, "beijing", "--description", "x")
@@ -73,35 +73,35 @@ def test_users_grants_and_passwords(cli, command, app, tmp_path):
     cli("user", "add", name, "--display-name", "Li Lei", "--password-file", tmp_path / "first")
     cli("user", "set", name, "--display-name", "李雷")
     cli("user", "grant", name, "publisher", "--environment", "dev", "--application", app)
-    shown = cli.json("user", "show", name)
-    assert (shown["display_name"], shown["grants"][0]["role"]) == ("李雷", "publisher")
+    body = cli.json("user", "show", name)
+    assert (body["display_name"], body["grants"][0]["role"]) == ("李雷", "publisher")
     assert name in cli("user", "list").stdout
-    own = Command(tmp_path / "own", command.node)
-    own("login", "-u", name, "--password-file", tmp_path / "first")
-    own("publish", f"dev/{app}/default/a.txt", "--file", "-", input="x")
-    assert "publish" in own("publish", f"prod/{app}/default/a.txt", "--file", "-", input="x", expect=1).stderr
-    own("user", "password", "--password-file", tmp_path / "second", "--current-password-file", tmp_path / "first")
-    own("login", "-u", name, "--password-file", tmp_path / "second")
+    node_cli = Command(tmp_path / "own", command.node)
+    node_cli("login", "-u", name, "--password-file", tmp_path / "first")
+    node_cli("publish", f"dev/{app}/default/a.txt", "--file", "-", input="x")
+    assert "publish" in node_cli("publish", f"prod/{app}/default/a.txt", "--file", "-", input="x", expect=1).stderr
+    node_cli("user", "password", "--password-file", tmp_path / "second", "--current-password-file", tmp_path / "first")
+    node_cli("login", "-u", name, "--password-file", tmp_path / "second")
     cli("user", "revoke", name, "publisher", "--environment", "dev", "--application", app, expect=2)
     cli("user", "revoke", name, "publisher", "--environment", "dev", "--application", app, "--yes")
-    own("publish", f"dev/{app}/default/a.txt", "--file", "-", input="x", expect=1)
+    node_cli("publish", f"dev/{app}/default/a.txt", "--file", "-", input="x", expect=1)
     cli("user", "disable", name, expect=2)
-    own("user", "whoami")
+    node_cli("user", "whoami")
     cli("user", "disable", name, "--yes")
-    own("user", "whoami", expect=1)
+    node_cli("user", "whoami", expect=1)
     cli("user", "enable", name)
-    own("login", "-u", name, "--password-file", tmp_path / "second")
+    node_cli("login", "-u", name, "--password-file", tmp_path / "second")
     cli("user", "delete", name, "--yes")
-    own("user", "whoami", expect=1)
+    node_cli("user", "whoami", expect=1)
 
 
-def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, app, tmp_path):
+def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, address, app, tmp_path):
     leaving = make_user("admin")
     reader = leaving.post("/v1/keys", {"application": app}, expect=201).json()
     writer = leaving.post("/v1/keys", {"application": app, "role": "publisher"}, expect=201).json()
     program = Command(tmp_path / "program", command.node, CONFIG_CENTER_TOKEN=reader["key"])
     pipeline = Command(tmp_path / "pipeline", command.node, CONFIG_CENTER_TOKEN=writer["key"])
-    pipeline("publish", key, "--file", "-", input="a: 1\n")
+    pipeline("publish", address, "--file", "-", input="a: 1\n")
     receiver = {"application": app, "events": ["schema"], "address": "https://hooks.example.com/a"}
     leaving.put(f"/v1/notifications/subscriptions/{app}", receiver, expect=201)
 
@@ -111,41 +111,44 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
         assert [*paused[:3], "would be paused"] in rows
     assert len(cli.json("user", "delete", leaving.name, "--dry-run")["dependents"]) == 4
     assert cli.json("key", "delete", writer["id"], "--dry-run")["dependents"][0]["kind"] == "sessions"
-    pipeline("get", key)
+    pipeline("get", address)
     assert paused in [
         line.split() for line in cli("user", "revoke", leaving.name, "admin", "--yes").stdout.splitlines()
     ]
-    pipeline("get", key, expect=1)
+    pipeline("get", address, expect=1)
     cli("user", "grant", leaving.name, "admin")
-    pipeline("get", key)
+    pipeline("get", address)
 
     listed = [line.split() for line in cli("user", "disable", leaving.name, "--yes").stdout.splitlines()]
     assert ["access_key", reader["id"], f"*/{app}", "kept"] in listed
     assert paused in listed
     assert ["subscription", app, f"*/{app}", "paused"] in listed
-    pipeline("get", key, expect=1)
+    pipeline("get", address, expect=1)
 
-    effects = {each["name"]: each["effect"] for each in cli.json("user", "delete", leaving.name, "--yes")["dependents"]}
+    effects = {
+        dependent["name"]: dependent["effect"]
+        for dependent in cli.json("user", "delete", leaving.name, "--yes")["dependents"]
+    }
     assert effects == {leaving.name: "ended", reader["id"]: "kept", writer["id"]: "ended", app: "paused"}
-    pipeline("get", key, expect=1)
-    assert program("get", key).stdout == "a: 1\n"
+    pipeline("get", address, expect=1)
+    assert program("get", address).stdout == "a: 1\n"
     assert "paused" not in cli.json("notify", "set", app, "--resume")
     cli("notify", "delete", app, "--yes")
 
 
 def test_generated_password_is_shown_once_and_works(cli, command, app, tmp_path):
-    made = cli.json("user", "add", f"generated-{app}", "--generate")
-    own = Command(tmp_path / "own", command.node)
-    own("login", "-u", f"generated-{app}", "--password-stdin", input=made["password"])
+    created = cli.json("user", "add", f"generated-{app}", "--generate")
+    node_cli = Command(tmp_path / "own", command.node)
+    node_cli("login", "-u", f"generated-{app}", "--password-stdin", input=created["password"])
 
 
 def test_roles(cli):
     assert {"admin", "developer", "publisher", "operator", "viewer"} <= set(cli("user", "roles").stdout.split())
 
 
-def test_access_keys(cli, command, admin, key, app, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    made = cli.json(
+def test_access_keys(cli, command, admin, address, app, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    created = cli.json(
         "key",
         "create",
         app,
@@ -158,13 +161,13 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         "--description",
         "x",
     )
-    program = Command(tmp_path / "program", command.node, CONFIG_CENTER_TOKEN=made["key"])
-    assert program("get", key).stdout == "a: 1\n"
-    program("publish", key, "--file", "-", input="a: 2\n", expect=1)
+    program = Command(tmp_path / "program", command.node, CONFIG_CENTER_TOKEN=created["key"])
+    assert program("get", address).stdout == "a: 1\n"
+    program("publish", address, "--file", "-", input="a: 2\n", expect=1)
     listed = cli("key", "list").stdout
-    assert made["id"] in listed and made["key"] not in listed
-    cli("key", "delete", made["id"], "--yes")
-    program("get", key, expect=1)
+    assert created["id"] in listed and created["key"] not in listed
+    cli("key", "delete", created["id"], "--yes")
+    program("get", address, expect=1)
 
 
 @pytest.mark.parametrize(
@@ -219,17 +222,17 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
     ],
     ids=" ".join,
 )
-def test_dry_run_rejects_what_the_change_would_reject(cli, command, admin, key, app, tmp_path, arguments):
-    admin.publish(key, b"a: 1\n")
+def test_dry_run_rejects_what_the_change_would_reject(cli, command, admin, address, app, tmp_path, arguments):
+    admin.publish(address, b"a: 1\n")
     (tmp_path / "folder").mkdir()
     (tmp_path / "folder" / "a.txt").write_text("x")
-    names = {"KEY": key, "APP": app, "FOLDER": str(tmp_path / "folder")}
-    arguments = [names.get(each, each) for each in arguments]
+    names = {"KEY": address, "APP": app, "FOLDER": str(tmp_path / "folder")}
+    arguments = [names.get(argument, argument) for argument in arguments]
     before = cli.json("cluster", "status")["revision"]
     status = 2 if "2020-01-01" in arguments else 1
     for who in (cli, Command(tmp_path / "nobody", command.node)):
-        done = who(*arguments, "--dry-run", expect=status, input="a: 2\n")
-        assert "would" not in done.stdout and done.stderr
+        result = who(*arguments, "--dry-run", expect=status, input="a: 2\n")
+        assert "would" not in result.stdout and result.stderr
     assert cli.json("cluster", "status")["revision"] == before
 
 
@@ -246,20 +249,20 @@ def test_dry_run_needs_a_token_like_the_change(command, app):
         assert "log in" in command(*arguments, "--dry-run", expect=1, input="x").stderr.lower(), arguments
 
 
-def test_audit(cli, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    wait_until(lambda: cli.json("audit", "--target", key), "the record is there", 30)
-    assert "config.publish" in cli("audit", "--target", key, "--from", "1h").stdout
-    assert cli.json("audit", "--target", key, "--to", "1h") == []
-    cli("audit", "--target", key, "--export", tmp_path / "audit.ndjson")
-    assert [json.loads(line)["target"] for line in (tmp_path / "audit.ndjson").read_text().splitlines()] == [key]
+def test_audit(cli, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    wait_until(lambda: cli.json("audit", "--target", address), "the record is there", 30)
+    assert "config.publish" in cli("audit", "--target", address, "--from", "1h").stdout
+    assert cli.json("audit", "--target", address, "--to", "1h") == []
+    cli("audit", "--target", address, "--export", tmp_path / "audit.ndjson")
+    assert [json.loads(line)["target"] for line in (tmp_path / "audit.ndjson").read_text().splitlines()] == [address]
 
 
 def test_audit_of_a_target_excludes_similar_names(cli, admin, app):
     for name in (app, app + "2"):
         admin.publish(f"dev/{name}/default/a.yaml", b"a: 1\n")
     wait_until(lambda: cli.json("audit", "--target", f"dev/{app}2"), "the last record is there", 30)
-    assert {each["target"] for each in cli.json("audit", "--target", f"dev/{app}")} == {
+    assert {item["target"] for item in cli.json("audit", "--target", f"dev/{app}")} == {
         f"dev/{app}/default",
         f"dev/{app}/default/a.yaml",
     }

@@ -11,7 +11,7 @@ import tarfile
 import pytest
 import yaml
 
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.node import free_port
 
 # --- playground; more in tests/deploy ---
@@ -58,22 +58,25 @@ def test_containers_match_the_topology(command, tmp_path):
         "prometheus",
         "alertmanager",
     }
-    told = command.json("deploy", "container", "write", tmp_path / "shop", "-t", file)
-    assert str(tmp_path / "shop/config/haproxy/haproxy.cfg") in told["written"]
+    body = command.json("deploy", "container", "write", tmp_path / "shop", "-t", file)
+    assert str(tmp_path / "shop/config/haproxy/haproxy.cfg") in body["written"]
     file.write_text("name: shop\ncontaner: {}\n")
     assert "contaner" in command("deploy", "container", "env", "-t", file, expect=2).stderr
 
 
 def test_containers_keep_manually_added_values(command, tmp_path):
-    folder = tmp_path / "shop"
-    assert "would write" in command("deploy", "container", "write", folder, "--dry-run").stdout and not folder.exists()
-    told = command.json("deploy", "container", "write", folder)
-    assert {pathlib.Path(path).name for path in told["written"]} == {"Dockerfile", "compose.yaml", ".env"}
-    (folder / ".env").write_text("CONFIG_CENTER_IMAGE=mine\n")
-    (folder / "compose.yaml").write_text("spoiled")
-    assert command.json("deploy", "container", "write", folder)["kept"] == [str(folder / ".env")]
-    assert (folder / ".env").read_text() == "CONFIG_CENTER_IMAGE=mine\n"
-    assert (folder / "compose.yaml").read_text() == command("deploy", "container", "compose").stdout
+    directory = tmp_path / "shop"
+    assert (
+        "would write" in command("deploy", "container", "write", directory, "--dry-run").stdout
+        and not directory.exists()
+    )
+    body = command.json("deploy", "container", "write", directory)
+    assert {pathlib.Path(path).name for path in body["written"]} == {"Dockerfile", "compose.yaml", ".env"}
+    (directory / ".env").write_text("CONFIG_CENTER_IMAGE=mine\n")
+    (directory / "compose.yaml").write_text("spoiled")
+    assert command.json("deploy", "container", "write", directory)["kept"] == [str(directory / ".env")]
+    assert (directory / ".env").read_text() == "CONFIG_CENTER_IMAGE=mine\n"
+    assert (directory / "compose.yaml").read_text() == command("deploy", "container", "compose").stdout
 
 
 # --- topologies, and unreachable installations ---
@@ -86,15 +89,15 @@ def test_topology_is_created_and_checked(command, tmp_path):
             "config-center deploy topology check"
             in command("deploy", "topology", "init", "--template", template, "-t", file).stdout
         )
-        told = command.json("deploy", "topology", "check", "-t", file)
-        assert [each for each in told["components"] if each["component"] == "app"]
+        body = command.json("deploy", "topology", "check", "-t", file)
+        assert [component for component in body["components"] if component["component"] == "app"]
         file.unlink()
     file.write_text(command("deploy", "topology", "init", "-t", "-").stdout)
     assert "already exists" in command("deploy", "topology", "init", "-t", file, expect=1).stderr
     assert "load_balancer  lb1, lb2" in command("deploy", "topology", "check", "-t", file).stdout
     rendered = command.json("deploy", "topology", "render", tmp_path / "rendered", "-t", file)["files"]
     assert {"host": "lb1", "file": "/etc/haproxy/haproxy.cfg", "mode": "0640", "owner": "haproxy"} in rendered
-    assert all((tmp_path / "rendered" / each["host"] / each["file"][1:]).is_file() for each in rendered)
+    assert all((tmp_path / "rendered" / item["host"] / item["file"][1:]).is_file() for item in rendered)
     assert stat.S_IMODE((tmp_path / "secrets" / "raft").stat().st_mode) == 0o600
     first = (tmp_path / "secrets" / "raft").read_text()
     command("deploy", "topology", "render", tmp_path / "rendered", "-t", file)
@@ -105,18 +108,16 @@ def test_topology_is_created_and_checked(command, tmp_path):
             "[app1, app2, app3]", "[app1, app2, app4]"
         )
     )
-    mistakes = command("deploy", "topology", "check", "-t", file, expect=2).stderr
-    assert has_reason(mistakes, "field_misspelled_key") and has_reason(
-        mistakes, "topology_misspelled_host", name="app4"
-    )
+    errors = command("deploy", "topology", "check", "-t", file, expect=2).stderr
+    assert has_reason(errors, "field_misspelled_key") and has_reason(errors, "topology_misspelled_host", name="app4")
     file.write_text(
         text.replace(
             "# settings:             # of all nodes: config-center node settings reference",
             "settings: {server.timout: 1s}",
         )
     )
-    refused = command("deploy", "topology", "check", "-t", file, expect=2).stderr
-    assert has_reason(refused, "did_you_mean", name="server.timeout")
+    rejected = command("deploy", "topology", "check", "-t", file, expect=2).stderr
+    assert has_reason(rejected, "did_you_mean", name="server.timeout")
     file.write_text(
         text.replace(
             "# settings:             # of all nodes: config-center node settings reference",
@@ -137,7 +138,7 @@ def unreachable(command, tmp_path):
     file.write_text(
         f"name: shop\nhosts: {{a: {{address: 127.0.0.1, ssh: {{port: {free_port()}}}}}}}\ncomponents: {{app: {{hosts: [a]}}}}\n"
     )
-    return lambda *words, **more: command(*words, "-t", file, **more)
+    return lambda *args, **kwargs: command(*args, "-t", file, **kwargs)
 
 
 def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
@@ -168,7 +169,7 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert has_reason(unreachable("deploy", "show", "1", expect=1).stderr, "no_deployment_records")
     assert has_reason(unreachable("deploy", "rollback", expect=1).stderr, "no_good_deployment")
     assert has_reason(unreachable("deploy", "restore", package, expect=1).stderr, "no_good_deployment")
-    assert message_for("no_node_made_backup") + "\n  a:" in unreachable("deploy", "backup", expect=1).stderr
+    assert format_message("no_node_made_backup") + "\n  a:" in unreachable("deploy", "backup", expect=1).stderr
     assert has_reason(
         unreachable("deploy", "scale", "out", "--host", "a", expect=2).stderr, "topology_list_has_host", host="a"
     )
@@ -179,10 +180,10 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "deploys no database" in unreachable("deploy", "failover", "database", "--move-to", "a", expect=2).stderr
     assert "no Sentinels" in unreachable("deploy", "failover", "cache", expect=2).stderr
     unreachable("deploy", "diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")
-    told = subprocess.run(
+    output = subprocess.run(
         ["tar", "-xzOf", tmp_path / "diagnosis.tar.gz", "--wildcards", "*/a.txt"], capture_output=True, check=True
     ).stdout
-    assert has_reason(told.decode(), "host_unreachable", host="a")
+    assert has_reason(output.decode(), "host_unreachable", host="a")
 
 
 def test_rejects_an_invalid_package_with_the_reason(unreachable, tmp_path):
@@ -220,5 +221,5 @@ def test_builds_a_package_in_a_clone_of_the_source(unreachable, tmp_path):
         "host_unreachable",
         host="a",
     )
-    refused = unreachable("deploy", "apply", "--build", "--package", script, expect=2, cwd=tmp_path)
-    assert "cannot be used with" in refused.stderr
+    rejected = unreachable("deploy", "apply", "--build", "--package", script, expect=2, cwd=tmp_path)
+    assert "cannot be used with" in rejected.stderr

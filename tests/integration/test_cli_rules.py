@@ -8,68 +8,68 @@ import re
 import pytest
 
 from harness import ROOT, TESTS
-from harness.client import config
-from harness.command import Command, commands_below, subcommands_in
+from harness.client import config_path
+from harness.command import Command, collect_help, parse_subcommands
 from harness.node import ADMIN_PASSWORD
 
-KEY = "prod/shop/default/application.yaml"
+ADDRESS = "prod/shop/default/application.yaml"
 CONTENT = b"# the pool\npool:\n  size: 5\n  hosts: [a, b]\nname: shop\n"
 
 
 @pytest.fixture(scope="module")
 def run(tmp_path_factory, node, admin):
     """The command line of the administrator, in a time zone eight hours ahead of UTC."""
-    admin.publish(KEY, CONTENT)
+    admin.publish(ADDRESS, CONTENT)
     command = Command(tmp_path_factory.mktemp("home"), node, TZ="Asia/Shanghai")
     command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     return command
 
 
 @pytest.fixture(scope="module")
-def every(run):
-    return commands_below(run)
+def all_commands(run):
+    return collect_help(run)
 
 
-def arguments_in(text):
+def parse_arguments(text):
     """The value names of the arguments, and whether each is required."""
     usage = re.search(r"^Usage: .*\[OPTIONS\](.*)$", text, re.M)[1]
     return [(word.strip("[]."), not word.startswith("[")) for word in usage.split()]
 
 
-def options_in(text, value_name):
+def parse_options(text, value_name):
     return re.findall(rf"^  (?:-\w,)?(--[\w-]+)\S* (?:{value_name})\b", text, re.M)
 
 
-def swapped(word):
+def transpose_letters(word):
     return word[0] + word[2] + word[1] + word[3:]
 
 
 # --- help ---
 
 
-def test_every_command_has_help_with_examples(every):
-    assert len(every) > 40
-    for path, text in every.items():
+def test_every_command_has_help_with_examples(all_commands):
+    assert len(all_commands) > 40
+    for path, text in all_commands.items():
         examples = text.partition("\nExamples:\n")[2]
         assert re.search(rf"(^|[ (])config-center ([^|]* )?{' '.join(path)}\b", examples, re.M), path
 
 
-def test_every_command_is_run_by_a_test(every):
+def test_every_command_is_run_by_a_test(all_commands):
     source = "".join(path.read_text() for path in TESTS.glob("*/test_*.py"))
     source = re.sub(r",\s+", ", ", source)  # the formatter gives each argument of a long call its own line
-    for path in every:
+    for path in all_commands:
         words = ", ".join(f'"{word}"' for word in path)
         assert words in source, f"config-center {' '.join(path)} is run nowhere"
 
 
-def test_help_begins_with_the_start_and_has_a_group_for_each_folder(run):
+def test_help_begins_with_the_start_and_has_a_group_for_each_directory(run):
     start, *groups = re.findall(r"^(\S.*):$", run("--help").stdout, re.M)
     assert start == "Start here"
-    assert {each.lower() for each in groups} == {each.parent.name for each in ROOT.glob("src/cli/*/README.md")}
+    assert {group.lower() for group in groups} == {path.parent.name for path in ROOT.glob("src/cli/*/README.md")}
 
 
 def test_help_lists_all_commands_at_the_top_and_these_are_at_most_41(run):
-    listed = subcommands_in(run("--help").stdout)
+    listed = parse_subcommands(run("--help").stdout)
     assert sorted(listed) == sorted(line.split("\t")[0] for line in run("__complete", "").stdout.splitlines())
     assert len(listed) <= 41
 
@@ -99,7 +99,7 @@ BELOW = {
 }
 OLD_WORDS = {
     "compare staging prod": "diff",
-    f"blame {KEY}": "explain",
+    f"blame {ADDRESS}": "explain",
     "seal prod/shop": "secret encrypt",
     "unseal prod/shop": "secret decrypt",
     "import prod ./prod": "apply SOURCE --to WHERE",
@@ -111,7 +111,7 @@ OLD_WORDS = {
     "deploy": "deploy apply",
     "deploy --package a.deb": "deploy apply",
     "deployment": "deploy",
-    **{f"deployment {each}": f"deploy {each}" for each in ("list", "show", "rollback", "backup", "restore", "unlock")},
+    **{f"deployment {item}": f"deploy {item}" for item in ("list", "show", "rollback", "backup", "restore", "unlock")},
     **{words: f"{group} {words}" for group, all_words in BELOW.items() for words in all_words.split(", ")},
 }
 
@@ -144,15 +144,15 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("key add shop --env prod", 'did you mean "--environment"?'),
         ("keys", 'did you mean "key"?'),
         ("list --key-file client.key", 'did you mean "--cert-key-file"?'),
-        (f"get {KEY} --sealed", 'did you mean "--encrypted"?'),
+        (f"get {ADDRESS} --sealed", 'did you mean "--encrypted"?'),
         ("list -limit 1", 'did you mean "--limit"?'),
         ("list -o jsno", 'did you mean "json"?'),
         ("change list --status opne", 'did you mean "open"?'),
         ("app mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
-        ("get prod/shop/application.yaml", f'did you mean "{KEY}"?'),
-        ("diff prod/shop/application.yaml 1..2", f'did you mean "{KEY}"?'),
-        (f"explain {KEY} --profiles eu", "KEY is required"),
-        (f"explain {KEY} --instance shop-3", "--instance requires key"),
+        ("get prod/shop/application.yaml", f'did you mean "{ADDRESS}"?'),
+        ("diff prod/shop/application.yaml 1..2", f'did you mean "{ADDRESS}"?'),
+        (f"explain {ADDRESS} --profiles eu", "KEY is required"),
+        (f"explain {ADDRESS} --instance shop-3", "--instance requires key"),
         ("audit --action publish", 'did you mean "config.publish"?'),
         ("audit --action config.publsh", 'did you mean "config.publish"?'),
         ("audit --action config.publsh --export -", 'did you mean "config.publish"?'),
@@ -162,7 +162,7 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("audit --since 1h --until 2h", "the period is empty"),
     ],
 )
-def test_wrong_usage_says_what_was_probably_meant(run, words, hint):
+def test_wrong_usage_reports_what_was_probably_meant(run, words, hint):
     assert hint in run(*words.split(), expect=2).stderr
 
 
@@ -188,10 +188,10 @@ def test_an_unknown_audit_action_lists_its_group_or_examples(run):
     assert examples.count(" config.") == 1 and examples.count(" node.") == 1
 
 
-def test_every_mistyped_command_gets_a_suggestion(run, every):
-    for *group, name in sorted({path[:length] for path in every for length in (1, len(path))}):
-        if len(name) > 2 and swapped(name) != name:
-            assert f'did you mean "{name}"?' in run(*group, swapped(name), expect=2).stderr
+def test_every_mistyped_command_gets_a_suggestion(run, all_commands):
+    for *group, name in sorted({path[:length] for path in all_commands for length in (1, len(path))}):
+        if len(name) > 2 and transpose_letters(name) != name:
+            assert f'did you mean "{name}"?' in run(*group, transpose_letters(name), expect=2).stderr
 
 
 # --- verbs ---
@@ -213,17 +213,17 @@ OTHER_VERBS = {
 }
 
 
-def test_help_shows_only_the_standard_verbs(every):
+def test_help_shows_only_the_standard_verbs(all_commands):
     others = {word for words in VERBS.values() for word in words}
-    assert {path for path in every if len(path) > 1 and path[-1] in others} == set(OTHER_VERBS)
+    assert {path for path in all_commands if len(path) > 1 and path[-1] in others} == set(OTHER_VERBS)
 
 
-def test_every_verb_also_accepts_the_others(run, every):
-    for (*group, verb), text in every.items():
+def test_every_verb_also_accepts_the_others(run, all_commands):
+    for (*group, verb), text in all_commands.items():
         if not group:
             continue
         for other in filter(None, VERBS.get(verb) or [OTHER_VERBS.get((*group, verb))]):
-            if (*group, other) not in every:
+            if (*group, other) not in all_commands:
                 assert run(*group, other, "--help").stdout == text, (*group, other)
 
 
@@ -250,8 +250,10 @@ WITH_TIME = {
 TIMES = ["2999-01-02", "2999-01-02T03:04", "2999-01-02 03:04:05", "2999-01-02T03:04:05.678Z", "2999-01-02T03:04+08:00"]
 
 
-def test_every_option_with_a_time_accepts_the_same_forms(run, every):
-    options = [(path, each) for path, text in every.items() for each in options_in(text, r"(?:REVISION\|)?TIME")]
+def test_every_option_with_a_time_accepts_the_same_forms(run, all_commands):
+    options = [
+        (path, item) for path, text in all_commands.items() for item in parse_options(text, r"(?:REVISION\|)?TIME")
+    ]
     assert {path for path, _ in options} == set(WITH_TIME)
     for path, option in options:
         assert '"soon" is not a valid time; use' in run(*path, *WITH_TIME[path], option, "soon", expect=2).stderr
@@ -275,7 +277,7 @@ def test_a_duration_of_a_future_time_counts_from_now(run):
 
 def test_freeze_times_are_written_like_other_times(run):
     run("env", "add", "frozen", "--freeze", "2099-01-02 08:00/2099-01-03 sale", "--freeze", "1h/2h release")
-    freezes = {each["reason"]: each for each in run.json("env", "show", "frozen")["freezes"]}
+    freezes = {freeze["reason"]: freeze for freeze in run.json("env", "show", "frozen")["freezes"]}
     assert freezes.keys() == {"sale", "release"}
     assert (freezes["sale"]["from"], freezes["sale"]["until"]) == (
         "2099-01-02T00:00:00.000Z",
@@ -299,26 +301,26 @@ def test_history_and_audit_have_the_same_options_for_a_period(run):
 # --- names ---
 
 
-def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
+def test_no_command_that_reads_a_place_responds_to_a_mistyped_one(run, all_commands):
     # These write, wait, or need no server.
     others = {("backup", "export"), ("secret", "encrypt"), ("secret", "decrypt"), ("watch",), ("promote",)}
     values = {"WORDS": "pool", "DIR|ZIP": "out"}
-    more = {("diff",): ["--left-at", "1"], ("explain",): ["pool.size"], ("rollback",): ["--to", "1h"]}
-    places = {"WHERE", "PLACE", "CONFIG|PREFIX"}
+    extra = {("diff",): ["--left-at", "1"], ("explain",): ["pool.size"], ("rollback",): ["--to", "1h"]}
+    scopes = {"WHERE", "PLACE", "CONFIG|PREFIX"}
     tried = 0
-    for path, text in every.items():
-        arguments = arguments_in(text)
-        if path in others or not places & {name for name, _ in arguments}:
+    for path, text in all_commands.items():
+        arguments = parse_arguments(text)
+        if path in others or not scopes & {name for name, _ in arguments}:
             continue
-        at = next(index for index, (name, _) in enumerate(arguments) if name in places)
-        for place in ("prdo/shop", "prod/shpo"):
+        at = next(index for index, (name, _) in enumerate(arguments) if name in scopes)
+        for scope in ("prdo/shop", "prod/shpo"):
             words = [
-                place if index == at else values[name]
-                for index, (name, needed) in enumerate(arguments)
-                if needed or index == at
+                scope if index == at else values[name]
+                for index, (name, required) in enumerate(arguments)
+                if required or index == at
             ]
-            done = run(*path, *words, *more.get(path, []), expect=1)
-            assert done.stderr.endswith('; did you mean "prod/shop"?\n') and not done.stdout, (path, done.stderr)
+            result = run(*path, *words, *extra.get(path, []), expect=1)
+            assert result.stderr.endswith('; did you mean "prod/shop"?\n') and not result.stdout, (path, result.stderr)
         tried += 1
     assert tried >= 12
 
@@ -329,15 +331,15 @@ def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
         ("list prod/shpo -o json", "prod/shop"),
         ("list production", "prod"),
         ("list prod/shop/defualt", "prod/shop/default"),
-        ("list prod/shop/application.yaml", KEY),
-        ("instances prod/shop/default/application", KEY),
-        ("get prod/shop/default/application.yml", KEY),
+        ("list prod/shop/application.yaml", ADDRESS),
+        ("instances prod/shop/default/application", ADDRESS),
+        ("get prod/shop/default/application.yml", ADDRESS),
         ("get prod/shpo --merged", "prod/shop"),
-        ("history prod/shop/defualt/application.yaml", KEY),
-        ("set prod/shpo/default/application.yaml a=1", KEY),
-        (f"set {KEY} pool.szie=1", "pool.size"),
-        (f"set {KEY} --unset pool.szie", "pool.size"),
-        (f"get {KEY} pool.szie", "pool.size"),
+        ("history prod/shop/defualt/application.yaml", ADDRESS),
+        ("set prod/shpo/default/application.yaml a=1", ADDRESS),
+        (f"set {ADDRESS} pool.szie=1", "pool.size"),
+        (f"set {ADDRESS} --unset pool.szie", "pool.size"),
+        (f"get {ADDRESS} pool.szie", "pool.size"),
         ("promote prod/shop stagign", "staging"),
         ("env show prdo", "prod"),
         ("app show shpo", "shop"),
@@ -353,9 +355,11 @@ def test_a_mistyped_name_gets_a_suggestion(run, words, meant):
     assert run(*words.split(), expect=1).stderr.endswith(f'; did you mean "{meant}"?\n')
 
 
-def test_no_filter_by_a_person_answers_a_mistyped_one(run, every):
+def test_no_filter_by_a_person_responds_to_a_mistyped_one(run, all_commands):
     filters = [
-        (path, each) for path, text in every.items() for each in re.findall(r"^  (--author|--actor) ", text, re.M)
+        (path, match)
+        for path, text in all_commands.items()
+        for match in re.findall(r"^  (--author|--actor) ", text, re.M)
     ]
     assert len(filters) >= 3
     run("user", "add", "idle", "--generate")
@@ -373,26 +377,26 @@ def test_names_that_may_exist_later_get_a_warning(run):
         assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
 
 
-def test_an_answer_from_the_default_cluster_warns_of_a_mistyped_one(run):
+def test_a_response_from_the_default_cluster_warns_of_a_mistyped_one(run):
     for words in ("get prod/shop/defualt --merged", "explain prod/shop/defualt pool.size"):
-        done = run(*words.split())
-        assert "pool.size" in done.stdout and 'did you mean "prod/shop/default"?' in done.stderr
+        result = run(*words.split())
+        assert "pool.size" in result.stdout and 'did you mean "prod/shop/default"?' in result.stderr
 
 
 def test_explain_names_the_nearest_key(run):
     assert "Similar:   pool.size" in run("explain", "prod/shop", "pool.szie", expect=1).stdout
 
 
-def test_right_names_still_get_an_empty_answer(run):
-    for words in ("list staging/shop/default", "list prod/shop/default/app -s nothing", f"gray list {KEY}"):
+def test_right_names_still_get_an_empty_response(run):
+    for words in ("list staging/shop/default", "list prod/shop/default/app -s nothing", f"gray list {ADDRESS}"):
         assert run.json(*words.split()) == []
     assert run.json("audit", "--action", "node.remove", "--outcome", "timeout", "--target", "staging") == []
 
 
-def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app, key):
+def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app, address):
     user = make_user("publisher")
-    user.publish(key, b"a: 1\n")
-    admin.delete(config(key), expect=200)
+    user.publish(address, b"a: 1\n")
+    admin.delete(config_path(address), expect=200)
     run("app", "delete", app, "--yes")
     run("user", "delete", user.name, "--yes")
     for words in (
@@ -403,14 +407,14 @@ def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app
         assert "match" in run(*words, "--until", "1h").stdout
 
 
-def test_suggestions_reveal_nothing_and_cause_no_refusal(run, admin, make_user, tmp_path, node):
+def test_suggestions_reveal_nothing_and_cause_no_rejection(run, admin, make_user, tmp_path, node):
     reader = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer", application="shop").token)
     name = reader.json("user", "whoami")["name"]
     assert 'did you mean "admin"?' in reader("history", "--author", "admni", expect=1).stderr
     assert 'did you mean "prod/shop/default"?' in reader("list", "prod/shop/defualt", expect=1).stderr
     assert run.json("audit", "--actor", name, "--outcome", "permission_denied") == []
 
-    def answers():
+    def responses():
         tries = (
             "list prod/vault",
             "list prod/valut",
@@ -418,12 +422,12 @@ def test_suggestions_reveal_nothing_and_cause_no_refusal(run, admin, make_user, 
             "history --author hidden",
             "history --author hiddne",
         )
-        return [reader(*each.split(), expect=1).stderr for each in tries]
+        return [reader(*attempt.split(), expect=1).stderr for attempt in tries]
 
-    before = answers()
+    before = responses()
     admin.publish("prod/vault/default/a.yaml", b"a: 1\n")
     run("user", "add", "hidden", "--generate")
-    assert answers() == before
+    assert responses() == before
     assert 'did you mean "prod/shop"?' in reader("list", "prod/shpo", expect=1).stderr
 
 
@@ -431,29 +435,29 @@ def test_suggestions_reveal_nothing_and_cause_no_refusal(run, admin, make_user, 
 
 
 def test_get_prints_one_value_or_the_keys_below_it(run):
-    assert run("get", KEY, "pool.size").stdout == "5\n"
-    assert run("get", KEY, "pool.hosts").stdout == "pool.hosts[0]=a\npool.hosts[1]=b\n"
+    assert run("get", ADDRESS, "pool.size").stdout == "5\n"
+    assert run("get", ADDRESS, "pool.hosts").stdout == "pool.hosts[0]=a\npool.hosts[1]=b\n"
     assert run("get", "prod/shop", "--merged", "name").stdout == "shop\n"
-    assert run.json("get", KEY, "pool.size") == {"address": KEY, "name": "pool.size", "value": "5"}
+    assert run.json("get", ADDRESS, "pool.size") == {"address": ADDRESS, "name": "pool.size", "value": "5"}
 
 
-def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, make_user, key, tmp_path, node):
-    admin.publish(key, b"password: hunter2\n", secret="true")
-    assert run("get", key, "password").stdout == "hunter2\n"
+def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, make_user, address, tmp_path, node):
+    admin.publish(address, b"password: hunter2\n", secret="true")
+    assert run("get", address, "password").stdout == "hunter2\n"
     viewer = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer").token)
-    assert "reveal permission" in viewer("get", key, "password", expect=1).stderr
+    assert "reveal permission" in viewer("get", address, "password", expect=1).stderr
 
 
-def test_set_removes_keys_and_keeps_the_rest(run, admin, key):
-    admin.publish(key, CONTENT)
-    run("set", "--unset", "pool.hosts", key, "pool.size=6", "--unset", "name")
-    assert run("get", key).stdout == "# the pool\npool:\n  size: 6\n"
+def test_set_removes_keys_and_keeps_the_rest(run, admin, address):
+    admin.publish(address, CONTENT)
+    run("set", "--unset", "pool.hosts", address, "pool.size=6", "--unset", "name")
+    assert run("get", address).stdout == "# the pool\npool:\n  size: 6\n"
 
 
-def test_set_removes_the_last_key_only_with_empty(run, admin, key):
-    admin.publish(key, b"a: 1\n")
-    assert "--empty" in run("set", key, "--unset", "a", expect=1).stderr
-    run("set", key, "--unset", "a", "--empty")
+def test_set_removes_the_last_key_only_with_empty(run, admin, address):
+    admin.publish(address, b"a: 1\n")
+    assert "--empty" in run("set", address, "--unset", "a", expect=1).stderr
+    run("set", address, "--unset", "a", "--empty")
 
 
 def test_warns_of_what_has_another_effect_than_expected(run, tmp_path, node):
@@ -467,32 +471,32 @@ def test_warns_of_what_has_another_effect_than_expected(run, tmp_path, node):
 
 
 @pytest.mark.parametrize("form", ["table", "json"])
-def test_diff_has_an_exit_code_for_versions_files_and_places(run, admin, key, form):
-    admin.publish(key, b"a: 1\n")
-    admin.publish(key, b"a: 2\n")
-    for words, status in (("1..2", 1), ("2..2", 0), ("--file -", 0), (KEY, 1)):
-        run("diff", key, *words.split(), "--exit-code", "-o", form, input="a: 2\n", expect=status)
-    run("diff", key, "1..2")
+def test_diff_has_an_exit_code_for_versions_files_and_places(run, admin, address, form):
+    admin.publish(address, b"a: 1\n")
+    admin.publish(address, b"a: 2\n")
+    for words, status in (("1..2", 1), ("2..2", 0), ("--file -", 0), (ADDRESS, 1)):
+        run("diff", address, *words.split(), "--exit-code", "-o", form, input="a: 2\n", expect=status)
+    run("diff", address, "1..2")
 
 
-def test_apply_needs_a_target_for_all_but_a_folder(run):
+def test_apply_needs_a_target_for_all_but_a_directory(run):
     assert "--to is required" in run("apply", "shop.zip", expect=2).stderr
     assert "--to is required" in run("apply", ".", "--from", "spring", expect=2).stderr
 
 
-def test_diff_without_a_draft_says_how_to_compare_versions(run):
-    assert "1..2" in run("diff", KEY, expect=1).stderr
+def test_diff_without_a_draft_reports_how_to_compare_versions(run):
+    assert "1..2" in run("diff", ADDRESS, expect=1).stderr
 
 
-def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):
-    admin.publish(key, b"a: 1\n")
-    assert "no earlier release" in run("rollback", key, expect=1).stderr
-    admin.publish(key, b"a: 2\n")
-    admin.publish(key, b"a: 3\n")
-    assert "to release 2" in run("rollback", key, "--dry-run").stdout
-    run("rollback", key)
-    assert "admin has already rolled" in run("rollback", key, expect=1).stderr
-    assert run("get", key, "a").stdout == "2\n"
-    admin.delete(config(key), expect=200)
-    run("rollback", key)
-    assert run("get", key, "a").stdout == "2\n"
+def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, address):
+    admin.publish(address, b"a: 1\n")
+    assert "no earlier release" in run("rollback", address, expect=1).stderr
+    admin.publish(address, b"a: 2\n")
+    admin.publish(address, b"a: 3\n")
+    assert "to release 2" in run("rollback", address, "--dry-run").stdout
+    run("rollback", address)
+    assert "admin has already rolled" in run("rollback", address, expect=1).stderr
+    assert run("get", address, "a").stdout == "2\n"
+    admin.delete(config_path(address), expect=200)
+    run("rollback", address)
+    assert run("get", address, "a").stdout == "2\n"

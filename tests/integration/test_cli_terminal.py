@@ -14,11 +14,11 @@ import time
 
 import pytest
 
-from harness.authority import Authority
-from harness.client import config
+from harness.authority import CertificateAuthority
+from harness.client import config_path
 from harness.command import Command
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, wait_until
-from harness.terminal import Terminal, on_terminal
+from harness.terminal import Terminal, run_on_terminal
 
 pytestmark = pytest.mark.ci
 
@@ -54,77 +54,79 @@ def cli(command, admin):
     ],
     ids=" ".join,
 )
-def test_failed_output_is_an_error(cli, admin, key, app, arguments):
-    admin.publish(key, b"a: 1\n")
-    admin.publish(key, b"a: 2\n")
-    words = [word.replace("KEY", key).replace("APP", app) for word in arguments]
+def test_failed_output_is_an_error(cli, admin, address, app, arguments):
+    admin.publish(address, b"a: 1\n")
+    admin.publish(address, b"a: 2\n")
+    words = [word.replace("KEY", address).replace("APP", app) for word in arguments]
 
-    def run(**more):
+    def run(**kwargs):
         return subprocess.run(
             [BINARY, *words],
             env=cli.environment(),
             stderr=subprocess.PIPE,
             input=b"a: 3\n",
             timeout=60 * TIMEOUT_FACTOR,
-            **more,
+            **kwargs,
         )
 
     with open("/dev/full", "wb") as full:
-        done = run(stdout=full)
-    assert done.returncode == 1 and b"standard output: No space left on device" in done.stderr
-    done = run(preexec_fn=lambda: os.close(1))
-    assert done.returncode == 1 and b"standard output" in done.stderr
+        result = run(stdout=full)
+    assert result.returncode == 1 and b"standard output: No space left on device" in result.stderr
+    result = run(preexec_fn=lambda: os.close(1))
+    assert result.returncode == 1 and b"standard output" in result.stderr
     reading, writing = os.pipe()
     os.close(reading)
-    done = run(stdout=writing, restore_signals=False)  # SIGPIPE ignored, as some parents leave it
+    result = run(stdout=writing, restore_signals=False)  # SIGPIPE ignored, as some parents leave it
     os.close(writing)
-    assert done.returncode == 1 and done.stderr == b"", "who has stopped reading knows it"
+    assert result.returncode == 1 and result.stderr == b"", "who has stopped reading knows it"
 
 
 # --- output files ---
 
 
-def test_output_file_keeps_its_type(cli, admin, key, tmp_path):
-    admin.publish(key, b"secret: 1\n")
+def test_output_file_keeps_its_type(cli, admin, address, tmp_path):
+    admin.publish(address, b"secret: 1\n")
     target, link, private = tmp_path / "target", tmp_path / "link", tmp_path / "private"
     target.write_text("old")
     link.symlink_to(target)
     private.write_text("old")
     private.chmod(0o600)
     for path in (link, private):
-        cli("get", key, "--output-file", path)
+        cli("get", address, "--output-file", path)
     assert link.is_symlink() and target.read_text() == "secret: 1\n"
     assert stat.S_IMODE(private.stat().st_mode) == 0o600 and private.read_text() == "secret: 1\n"
     device = os.stat("/dev/null").st_rdev
-    cli("get", key, "--output-file", "/dev/null")
+    cli("get", address, "--output-file", "/dev/null")
     assert stat.S_ISCHR(os.stat("/dev/null").st_mode) and os.stat("/dev/null").st_rdev == device
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)
     with subprocess.Popen(["cat", pipe], stdout=subprocess.PIPE) as reader:
-        cli("get", key, "--output-file", pipe)
+        cli("get", address, "--output-file", pipe)
         assert reader.communicate(timeout=60 * TIMEOUT_FACTOR)[0] == b"secret: 1\n"
     assert stat.S_ISFIFO(pipe.stat().st_mode)
-    assert cli("get", key, "--output-file", "-").stdout == "secret: 1\n"
+    assert cli("get", address, "--output-file", "-").stdout == "secret: 1\n"
     assert not (cli.home / "-").exists()
 
 
-def test_new_files_follow_the_umask(cli, admin, key, app, tmp_path):
-    admin.publish(key, b"secret: 1\n")
+def test_new_files_follow_the_umask(cli, admin, address, app, tmp_path):
+    admin.publish(address, b"secret: 1\n")
     script = (
         f"umask 077; '{BINARY}' export dev/{app} {tmp_path}/out && '{BINARY}' export dev/{app} {tmp_path}/out.zip && "
-        f"'{BINARY}' get {key} --output-file {tmp_path}/a && '{BINARY}' audit --export {tmp_path}/audit"
+        f"'{BINARY}' get {address} --output-file {tmp_path}/a && '{BINARY}' audit --export {tmp_path}/audit"
     )
     subprocess.run(["sh", "-c", script], env=cli.environment(), check=True, timeout=60 * TIMEOUT_FACTOR)
-    made = [tmp_path / name for name in ("out", "out/default", "out/default/application.yaml", "out.zip", "a", "audit")]
-    assert {path.name: oct(path.stat().st_mode & 0o077) for path in made} == {path.name: "0o0" for path in made}
+    created = [
+        tmp_path / name for name in ("out", "out/default", "out/default/application.yaml", "out.zip", "a", "audit")
+    ]
+    assert {path.name: oct(path.stat().st_mode & 0o077) for path in created} == {path.name: "0o0" for path in created}
 
 
-def test_get_into_a_file_reports_it_as_json(cli, admin, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    told = cli.json("get", key, "--output-file", tmp_path / "out")
-    assert told["to"] == str(tmp_path / "out") and told["release"] == 1 and "content" not in told
+def test_get_into_a_file_reports_it_as_json(cli, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    body = cli.json("get", address, "--output-file", tmp_path / "out")
+    assert body["to"] == str(tmp_path / "out") and body["release"] == 1 and "content" not in body
     assert (tmp_path / "out").read_text() == "a: 1\n"
-    assert cli.json("get", key, "--if-none-match", told["revision"]) == {"address": key, "changed": False}
+    assert cli.json("get", address, "--if-none-match", body["revision"]) == {"address": address, "changed": False}
 
 
 # --- untrusted text ---
@@ -132,21 +134,21 @@ def test_get_into_a_file_reports_it_as_json(cli, admin, key, tmp_path):
 HOSTILE = "evil \x1b[31mred\x1b[0m\nFAKE line\r\a \u202e"
 
 
-def test_tables_contain_no_control_characters(cli, admin, key, app):
-    admin.publish(key, b"a: 1\n", comment=HOSTILE)
+def test_tables_contain_no_control_characters(cli, admin, address, app):
+    admin.publish(address, b"a: 1\n", comment=HOSTILE)
     admin.put(f"/v1/applications/{app}", {"description": HOSTILE}, expect=200)
     for arguments in (
         ("list", f"dev/{app}"),
-        ("history", key),
+        ("history", address),
         ("app", "list"),
         ("app", "show", app),
         ("list", "-o", "json"),
-        ("history", key, "-o", "yaml"),
+        ("history", address, "-o", "yaml"),
     ):
-        shown = cli(*arguments).stdout
-        assert not set(shown) & set("\x1b\r\a\u202e"), arguments
+        output = cli(*arguments).stdout
+        assert not set(output) & set("\x1b\r\a\u202e"), arguments
     assert len(cli("list", f"dev/{app}").stdout.splitlines()) == 2
-    assert cli.json("history", key)[0]["comment"] == HOSTILE, "a program gets what was written"
+    assert cli.json("history", address)[0]["comment"] == HOSTILE, "a program gets what was written"
 
 
 @pytest.mark.parametrize(
@@ -160,32 +162,32 @@ def test_names_of_users_cannot_contain_control_characters(admin, app, path, body
     admin.put(path.replace("APP", app), body, expect=400)
 
 
-def test_diff_on_a_terminal_shows_control_characters(cli, admin, key):
-    key = key.replace(".yaml", ".txt")
-    admin.publish(key, b"a\n")
-    admin.publish(key, b"a\n\x1b[1A\x1b[2K\rhidden\n")
-    for arguments in (("diff", key, "1..2"), ("get", key)):
+def test_diff_on_a_terminal_shows_control_characters(cli, admin, address):
+    address = address.replace(".yaml", ".txt")
+    admin.publish(address, b"a\n")
+    admin.publish(address, b"a\n\x1b[1A\x1b[2K\rhidden\n")
+    for arguments in (("diff", address, "1..2"), ("get", address)):
         terminal = Terminal(cli, *arguments)
-        terminal.read_until(lambda shown: "hidden" in shown)
+        terminal.read_until(lambda displayed: "hidden" in displayed)
         assert terminal.end() == 0
-        assert "\\x1b[1A\\x1b[2K\\rhidden" in terminal.shown
-    assert "\x1b[1A\x1b[2K\rhidden" in cli("diff", key, "1..2", binary=True).stdout.decode(), (
+        assert "\\x1b[1A\\x1b[2K\\rhidden" in terminal.output
+    assert "\x1b[1A\x1b[2K\rhidden" in cli("diff", address, "1..2", binary=True).stdout.decode(), (
         "a program gets what was written"
     )
 
 
-@pytest.mark.parametrize("how", ["\x03", signal.SIGTERM, signal.SIGHUP, "\x1c"], ids=["^C", "TERM", "HUP", "^\\"])
-def test_password_prompt_always_restores_the_echo(command, how):
+@pytest.mark.parametrize("mode", ["\x03", signal.SIGTERM, signal.SIGHUP, "\x1c"], ids=["^C", "TERM", "HUP", "^\\"])
+def test_password_prompt_always_restores_the_echo(command, mode):
     terminal = Terminal(command, "login", "--username", "admin")
-    terminal.read_until(lambda shown: "assword" in shown)
+    terminal.read_until(lambda displayed: "assword" in displayed)
     assert not terminal.echoes()
-    if isinstance(how, str):
-        terminal.type(how)
+    if isinstance(mode, str):
+        terminal.type(mode)
     else:
-        terminal.process.send_signal(how)
+        terminal.process.send_signal(mode)
     wait_until(lambda: terminal.process.poll() is not None, "it ends")
     assert terminal.echoes()
-    assert terminal.end() == -{"\x03": signal.SIGINT, "\x1c": signal.SIGQUIT}.get(how, how)
+    assert terminal.end() == -{"\x03": signal.SIGINT, "\x1c": signal.SIGQUIT}.get(mode, mode)
 
 
 def test_password_prompt_asks_again_after_a_stop(command, tmp_path):
@@ -210,21 +212,23 @@ def test_password_prompt_asks_again_after_a_stop(command, tmp_path):
         """)
     )
     terminal = Terminal(command, "login", "--username", "admin", leader=(sys.executable, leader))
-    terminal.read_until(lambda shown: "assword" in shown)
+    terminal.read_until(lambda displayed: "assword" in displayed)
     terminal.type("\x1a")
-    terminal.read_until(lambda shown: "stopped echo on" in shown and "assword" in shown.partition("stopped echo on")[2])
+    terminal.read_until(
+        lambda displayed: "stopped echo on" in displayed and "assword" in displayed.partition("stopped echo on")[2]
+    )
     assert not terminal.echoes()
     terminal.type(ADMIN_PASSWORD + "\n")
     assert terminal.end() == 0
-    assert ADMIN_PASSWORD not in terminal.shown
+    assert ADMIN_PASSWORD not in terminal.output
 
 
-@pytest.mark.parametrize("answer,status", [("Yes", 0), ("Y", 0), ("no", 1), ("", 1)])
-def test_accepts_every_spelling_of_yes(cli, admin, key, answer, status):
-    admin.publish(key, b"a: 1\n")
-    terminal = Terminal(cli, "delete", key)
-    terminal.read_until(lambda shown: "[y/N]" in shown)
-    terminal.type(answer + "\n")
+@pytest.mark.parametrize("response,status", [("Yes", 0), ("Y", 0), ("no", 1), ("", 1)])
+def test_accepts_every_spelling_of_yes(cli, admin, address, response, status):
+    admin.publish(address, b"a: 1\n")
+    terminal = Terminal(cli, "delete", address)
+    terminal.read_until(lambda displayed: "[y/N]" in displayed)
+    terminal.type(response + "\n")
     assert terminal.end() == status
 
 
@@ -232,11 +236,11 @@ def test_accepts_every_spelling_of_yes(cli, admin, key, answer, status):
 
 
 @contextlib.contextmanager
-def server_that_answers(body, content_type="application/json"):
+def stub_server(body, content_type="application/json"):
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
-        def answer(self):
+        def respond(self):
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
             self.send_response(200)
             self.send_header("Content-Type", content_type)
@@ -244,7 +248,7 @@ def server_that_answers(body, content_type="application/json"):
             self.end_headers()
             self.wfile.write(body)
 
-        do_GET = do_PUT = do_POST = do_DELETE = answer
+        do_GET = do_PUT = do_POST = do_DELETE = respond
 
         def log_message(self, *arguments):
             pass
@@ -266,65 +270,65 @@ def server_that_answers(body, content_type="application/json"):
 def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
     (tmp_path / "folder").mkdir()
     (tmp_path / "folder" / "a.txt").write_text("x")
-    with server_that_answers(body) as url:
-        own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
-        key = "dev/shop/default/a"
+    with stub_server(body) as url:
+        node_cli = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
+        address = "dev/shop/default/a"
         for arguments in (
             ("user", "roles"),
             ("apply", tmp_path / "folder", "--to", "dev/shop/default"),
-            ("watch", key, "--initial", "--once"),
-            ("watch", key, "--once", "--timeout", "1s"),
+            ("watch", address, "--initial", "--once"),
+            ("watch", address, "--once", "--timeout", "1s"),
             ("cluster", "status"),
             ("key", "list"),
             ("user", "list"),
             ("list",),
-            ("history", key),
+            ("history", address),
             ("env", "list"),
             ("app", "cluster", "list"),
             ("audit",),
             ("audit", "--export", "-"),
             ("user", "revoke", "a", "viewer", "--dry-run"),
             ("key", "create", "shop"),
-            ("publish", key, "--file", "-"),
+            ("publish", address, "--file", "-"),
             ("export", "dev", tmp_path / "out"),
             ("user", "whoami"),
-            ("diff", key),
+            ("diff", address),
             ("draft", "list"),
         ):
-            done = subprocess.run(
+            result = subprocess.run(
                 [BINARY, *map(str, arguments)],
-                env=own.environment(),
+                env=node_cli.environment(),
                 capture_output=True,
                 text=True,
                 input="x",
                 timeout=60 * TIMEOUT_FACTOR,
             )
-            assert done.returncode == 0 or (done.returncode == 1 and done.stderr), (arguments, done.stderr)
-            assert "terminate" not in done.stderr, (arguments, done.stderr)
-        own("login", "-u", "x", "--password-stdin", input="x", expect=1)
-        assert not (own.home / ".config").exists()
+            assert result.returncode == 0 or (result.returncode == 1 and result.stderr), (arguments, result.stderr)
+            assert "terminate" not in result.stderr, (arguments, result.stderr)
+        node_cli("login", "-u", "x", "--password-stdin", input="x", expect=1)
+        assert not (node_cli.home / ".config").exists()
 
 
 def test_does_not_take_another_json_object_for_an_empty_response(tmp_path):
     file = tmp_path / "application.properties"
     file.write_text("a=1\n")
-    with server_that_answers(b'{"status": "ok"}') as url:
-        own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
-        own("get", "dev/shop", "--merged", "--output-file", file, expect=1)
-        own("watch", "dev/shop/default/a", expect=1)
-        own("cluster", "archive", "verify", expect=1)
+    with stub_server(b'{"status": "ok"}') as url:
+        node_cli = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
+        node_cli("get", "dev/shop", "--merged", "--output-file", file, expect=1)
+        node_cli("watch", "dev/shop/default/a", expect=1)
+        node_cli("cluster", "archive", "verify", expect=1)
     assert file.read_text() == "a=1\n"
 
 
 def test_interrupted_audit_export_fails_and_keeps_the_old_file(tmp_path):
     body = b'{"id":1}\n{"id":2}\n{"error":{"code":"unavailable","message":"the disk is gone"}}\n'
     (tmp_path / "audit").write_text("old")
-    with server_that_answers(body, "application/x-ndjson") as url:
-        own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url)
-        done = own("audit", "--export", tmp_path / "audit", expect=1)
-        assert "the disk is gone" in done.stderr and "2 audit records" in done.stderr
+    with stub_server(body, "application/x-ndjson") as url:
+        node_cli = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url)
+        result = node_cli("audit", "--export", tmp_path / "audit", expect=1)
+        assert "the disk is gone" in result.stderr and "2 audit records" in result.stderr
         assert (tmp_path / "audit").read_text() == "old"
-        own("audit", "--export", "-", expect=1)
+        node_cli("audit", "--export", "-", expect=1)
 
 
 # --- TLS ---
@@ -333,11 +337,11 @@ def test_interrupted_audit_export_fails_and_keeps_the_old_file(tmp_path):
 @pytest.fixture(scope="module")
 def certificates(tmp_path_factory):
     """ca.pem, and server and client certificates that it signed, as files."""
-    folder = tmp_path_factory.mktemp("certificates")
-    authority = Authority(folder)
+    directory = tmp_path_factory.mktemp("certificates")
+    authority = CertificateAuthority(directory)
     for name in ("server", "client"):
         authority.issue(name)
-    return folder
+    return directory
 
 
 def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
@@ -347,19 +351,19 @@ def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
         server_tls_key_file=certificates / "server.key",
     )
     node.start()
-    own = Command(tmp_path / "home", node)
-    refused = own("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1)
-    assert "--ca-file" in refused.stderr
-    own(
+    node_cli = Command(tmp_path / "home", node)
+    rejected = node_cli("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1)
+    assert "--ca-file" in rejected.stderr
+    node_cli(
         "login",
         "-u",
         "admin",
         "--password-stdin",
         "--ca-file",
-        os.path.relpath(certificates / "ca.pem", own.home),
+        os.path.relpath(certificates / "ca.pem", node_cli.home),
         input=ADMIN_PASSWORD,
     )
-    assert own.json("user", "whoami", cwd=tmp_path)["name"] == "admin"
+    assert node_cli.json("user", "whoami", cwd=tmp_path)["name"] == "admin"
     by_variable = Command(tmp_path / "other", node, CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"))
     assert "log in" in by_variable("user", "whoami", expect=1).stderr.lower()
     untrusting = Command(tmp_path / "third", node)
@@ -376,14 +380,14 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
     node.start(wait=False)
     wait_until(lambda: any(r["message"] == "serving" for r in node.records()), "it serves")
     port = next(r for r in node.records() if r["message"] == "serving")["address"].rsplit(":", 1)[1]
-    own = Command(
+    node_cli = Command(
         tmp_path / "home",
         None,
         CONFIG_CENTER_SERVER=f"https://127.0.0.1:{port}",
         CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"),
     )
-    assert "--cert-file" in own("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
-    own(
+    assert "--cert-file" in node_cli("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1).stderr
+    node_cli(
         "login",
         "-u",
         "admin",
@@ -394,8 +398,8 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
         certificates / "client.key",
         input=ADMIN_PASSWORD,
     )
-    assert own.json("user", "whoami")["name"] == "admin"
-    assert own(
+    assert node_cli.json("user", "whoami")["name"] == "admin"
+    assert node_cli(
         "get",
         "dev/a/b/c",
         "--cert-file",
@@ -414,41 +418,43 @@ SHANGHAI_TIME = r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+08:00"
 def test_times_outside_tables_have_the_same_form(cli):
     cli.variables["TZ"] = "Asia/Shanghai"
     for words in (("user", "whoami"), ("backup", "schedule")):
-        _, shown = on_terminal(cli, *words, prompt="never", answer="")
-        assert re.search(SHANGHAI_TIME, shown), shown
+        _, displayed = run_on_terminal(cli, *words, prompt="never", reply="")
+        assert re.search(SHANGHAI_TIME, displayed), displayed
 
 
-def test_tables_fit_the_terminal_and_have_local_times(cli, admin, key):
-    admin.publish(key, b"a: 1\n")
+def test_tables_fit_the_terminal_and_have_local_times(cli, admin, address):
+    admin.publish(address, b"a: 1\n")
     cli.variables["TZ"] = "Asia/Shanghai"
-    status, shown = on_terminal(cli, "history", key, prompt="never", answer="")
-    assert status == 0 and re.search(SHANGHAI_TIME, shown) and "Z" not in shown.split("\n", 1)[1]
-    assert all(len(line.rstrip()) <= 80 for line in shown.splitlines())
-    assert re.search(r"T\d\d:\d\d:\d\d\.\d{3}Z", cli("history", key).stdout)
+    status, displayed = run_on_terminal(cli, "history", address, prompt="never", reply="")
+    assert status == 0 and re.search(SHANGHAI_TIME, displayed) and "Z" not in displayed.split("\n", 1)[1]
+    assert all(len(line.rstrip()) <= 80 for line in displayed.splitlines())
+    assert re.search(r"T\d\d:\d\d:\d\d\.\d{3}Z", cli("history", address).stdout)
 
 
 @pytest.mark.parametrize("minutes", [-20, 20])
-def test_a_shown_time_selects_its_release_when_the_clocks_go_back(cli, admin, app, key, minutes):
-    admin.publish(key, b"a: 1\n")
+def test_a_shown_time_selects_its_release_when_the_clocks_go_back(cli, admin, app, address, minutes):
+    admin.publish(address, b"a: 1\n")
     change = time.gmtime(time.time() + 60 * minutes)
     day = change.tm_yday - 1
     cli.variables["TZ"] = f"WIN0SUM,{(day + 180) % 365},{day}/{change.tm_hour + 1}:{change.tm_min}"
-    _, shown = on_terminal(cli, "history", key, prompt="never", answer="")
-    [moment] = re.findall(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+0\d:00", shown)
+    _, displayed = run_on_terminal(cli, "history", address, prompt="never", reply="")
+    [moment] = re.findall(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+0\d:00", displayed)
     assert "nothing to roll back" in cli("rollback", f"dev/{app}", "--to", moment).stdout
 
 
-def test_asks_for_a_confirmation(cli, admin, key):
-    admin.publish(key, b"a: 1\n")
-    status, shown = on_terminal(cli, "delete", key, prompt=key, answer="n\n")
-    assert status == 1 and key in shown
-    assert admin.read(key).body == b"a: 1\n"
-    status, shown = on_terminal(cli, "delete", key, prompt=key, answer="y\n")
+def test_asks_for_a_confirmation(cli, admin, address):
+    admin.publish(address, b"a: 1\n")
+    status, displayed = run_on_terminal(cli, "delete", address, prompt=address, reply="n\n")
+    assert status == 1 and address in displayed
+    assert admin.read(address).body == b"a: 1\n"
+    status, displayed = run_on_terminal(cli, "delete", address, prompt=address, reply="y\n")
     assert status == 0
-    admin.get(config(key), expect=404)
+    admin.get(config_path(address), expect=404)
 
 
 def test_typed_password_is_not_shown(command):
-    status, shown = on_terminal(command, "login", "--username", "admin", prompt="assword", answer=ADMIN_PASSWORD + "\n")
-    assert status == 0 and ADMIN_PASSWORD not in shown
+    status, displayed = run_on_terminal(
+        command, "login", "--username", "admin", prompt="assword", reply=ADMIN_PASSWORD + "\n"
+    )
+    assert status == 0 and ADMIN_PASSWORD not in displayed
     command("user", "whoami")

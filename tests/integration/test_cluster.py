@@ -11,7 +11,7 @@ from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port
 from harness.proxy import Proxy
 
-KEY = "dev/fresh/default/a"
+ADDRESS = "dev/fresh/default/a"
 
 
 @pytest.fixture
@@ -23,78 +23,78 @@ def cli(tmp_path, node, admin):
 
 
 def test_read_waits_for_the_revision_of_the_client(node, admin):
-    has = admin.publish(KEY, b"1")["revision"]
-    assert admin.read(KEY, min_revision=has).body == b"1"
-    answers = []
+    has = admin.publish(ADDRESS, b"1")["revision"]
+    assert admin.read(ADDRESS, min_revision=has).body == b"1"
+    responses = []
     reading = threading.Thread(
-        target=lambda: answers.append(
-            Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"min_revision": has + 1}, expect=200)
+        target=lambda: responses.append(
+            Client(node, admin.token).get(f"/v1/configs/{ADDRESS}", query={"min_revision": has + 1}, expect=200)
         )
     )
     reading.start()
-    published = admin.publish(KEY, b"2")["revision"]
+    published = admin.publish(ADDRESS, b"2")["revision"]
     reading.join(60 * TIMEOUT_FACTOR)
     assert published == has + 1
-    assert answers[0].body == b"2" and answers[0].revision == published
+    assert responses[0].body == b"2" and responses[0].revision == published
 
 
 def test_missing_revision_returns_504_with_that_of_the_node(make_node):
     node = make_node()
-    admin = log_in(node, checked=False)
+    admin = log_in(node, validate=False)
     own = admin.get("/v1/cluster", expect=200).json()["revision"]
     node.restart(server_timeout="300ms")  # the requests above do not meet this limit on a slow machine
     for path in ("/v1/configs/dev/a/b/c", "/v1/configs", "/v1/users"):
-        answer = admin.get(path, query={"min_revision": own + 100}, expect=504)
-        assert answer.headers["Retry-After"] == "1"
-        assert answer.json()["error"]["details"]["revision"] == own
+        response = admin.get(path, query={"min_revision": own + 100}, expect=504)
+        assert response.headers["Retry-After"] == "1"
+        assert response.json()["error"]["details"]["revision"] == own
 
 
 def test_strong_read_includes_acknowledged_changes(node, admin):
     for number in range(20):
         content = f"{number}".encode()
-        admin.publish(KEY, content)
+        admin.publish(ADDRESS, content)
         assert (
-            Client(node, admin.token).get(f"/v1/configs/{KEY}", query={"consistency": "strong"}, expect=200).body
+            Client(node, admin.token).get(f"/v1/configs/{ADDRESS}", query={"consistency": "strong"}, expect=200).body
             == content
         )
     listed = admin.get("/v1/configs", query={"consistency": "strong", "prefix": "a"}, expect=200).json()["items"]
-    assert KEY in [each["address"] for each in listed]
-    code, message = admin.get(f"/v1/configs/{KEY}", query={"consistency": "weak"}, expect=400).error
+    assert ADDRESS in [item["address"] for item in listed]
+    code, message = admin.get(f"/v1/configs/{ADDRESS}", query={"consistency": "weak"}, expect=400).error
     assert code == "invalid_argument" and "strong" in message
 
 
 def test_watch_ahead_of_the_node_is_not_sent_back(admin):
-    revision = admin.publish(KEY, b"x")["revision"]
-    answer = admin.get(f"/v1/configs/{KEY}", query={"after": revision + 50}, expect=304)
-    assert answer.revision == revision + 50
+    revision = admin.publish(ADDRESS, b"x")["revision"]
+    response = admin.get(f"/v1/configs/{ADDRESS}", query={"after": revision + 50}, expect=304)
+    assert response.revision == revision + 50
 
 
 # --- status ---
 
 
-def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anyone):
-    anyone.get("/readyz", query={"for": "writes"}, expect=200)
-    anyone.get("/readyz", query={"for": "reads"}, expect=200)
-    anyone.get("/readyz", query={"for": "lunch"}, expect=400)
-    told = anyone.get("/healthz", expect=200).json()["checks"]
-    assert all(each["message"] for each in told)
-    checks = {each["name"]: each["status"] for each in told}
+def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anonymous_client):
+    anonymous_client.get("/readyz", query={"for": "writes"}, expect=200)
+    anonymous_client.get("/readyz", query={"for": "reads"}, expect=200)
+    anonymous_client.get("/readyz", query={"for": "lunch"}, expect=400)
+    reported = anonymous_client.get("/healthz", expect=200).json()["checks"]
+    assert all(item["message"] for item in reported)
+    checks = {item["name"]: item["status"] for item in reported}
     assert checks == {"reads": "ok", "writes": "ok", "freshness": "ok", "audit": "ok"}
     assert "X-Config-Stale" not in admin.get("/v1/configs", expect=200).headers
     cluster = admin.get("/v1/cluster", expect=200).json()
     assert not cluster["stale"]
-    assert [(each["node"], each["membership"], each["is_leader"], each["behind"]) for each in cluster["members"]] == [
-        (1, "voter", True, 0)
-    ]
+    assert [
+        (member["node"], member["membership"], member["is_leader"], member["behind"]) for member in cluster["members"]
+    ] == [(1, "voter", True, 0)]
 
 
 def test_node_with_a_full_disk_is_ready_only_for_reads(make_node):
     node = make_node()
     admin = log_in(node)
     node.restart(server_min_free_disk="1000000GiB")
-    anyone = Client(node)
-    anyone.get("/readyz", expect=200)
-    assert anyone.get("/readyz", query={"for": "writes"}, expect=503).headers["Retry-After"] == "1"
+    anonymous_client = Client(node)
+    anonymous_client.get("/readyz", expect=200)
+    assert anonymous_client.get("/readyz", query={"for": "writes"}, expect=503).headers["Retry-After"] == "1"
     assert Client(node, admin.token).get("/v1/configs", expect=200)
 
 
@@ -102,26 +102,26 @@ def test_node_with_a_full_disk_is_ready_only_for_reads(make_node):
 
 
 def test_commands_support_read_consistency(cli, admin):
-    revision = admin.publish(KEY, b"x")["revision"]
-    for how in (("--consistency", "strong"), ("--min-revision", revision)):
-        assert cli("get", KEY, *how).stdout == "x"
-        assert KEY in cli("list", "dev/fresh", *how).stdout
-        assert cli.json("history", KEY, *how)[0]["revision"] == revision
-        cli("draft", "list", *how)
-        cli("diff", KEY, "1..published", *how)
-    cli("get", KEY, "--consistency", "weak", expect=2)
-    cli("get", KEY, "--min-revision", "-1", expect=2)
+    revision = admin.publish(ADDRESS, b"x")["revision"]
+    for mode in (("--consistency", "strong"), ("--min-revision", revision)):
+        assert cli("get", ADDRESS, *mode).stdout == "x"
+        assert ADDRESS in cli("list", "dev/fresh", *mode).stdout
+        assert cli.json("history", ADDRESS, *mode)[0]["revision"] == revision
+        cli("draft", "list", *mode)
+        cli("diff", ADDRESS, "1..published", *mode)
+    cli("get", ADDRESS, "--consistency", "weak", expect=2)
+    cli("get", ADDRESS, "--min-revision", "-1", expect=2)
 
 
 def test_command_line_uses_the_next_server_if_one_is_down(cli, node, admin):
     dead = f"http://127.0.0.1:{free_port()}"
     servers = f"{dead},{node.url}"
-    admin.publish(KEY, b"x")
-    assert cli("get", KEY, "--server", servers).stdout == "x"
-    assert cli("publish", KEY, "--file", "-", "--server", servers, input="y").returncode == 0
-    assert admin.read(KEY).body == b"y"
-    assert dead in cli("get", KEY, "--server", f"{dead},{dead}", expect=1).stderr
-    cli("get", KEY, "--server", f"{node.url},ftp://nowhere", expect=2)
+    admin.publish(ADDRESS, b"x")
+    assert cli("get", ADDRESS, "--server", servers).stdout == "x"
+    assert cli("publish", ADDRESS, "--file", "-", "--server", servers, input="y").returncode == 0
+    assert admin.read(ADDRESS).body == b"y"
+    assert dead in cli("get", ADDRESS, "--server", f"{dead},{dead}", expect=1).stderr
+    cli("get", ADDRESS, "--server", f"{node.url},ftp://nowhere", expect=2)
 
 
 def test_login_is_valid_for_the_other_servers_of_a_list(tmp_path, node):
@@ -146,7 +146,7 @@ def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(m
     """Two single-node clusters simulate two partitioned nodes, which do not know each other."""
     secret = "one secret for both of the nodes of this test"
     nodes = [make_node(security_jwt_secret=secret) for _ in range(2)]
-    token = [log_in(each).token for each in nodes][0]
+    token = [log_in(node).token for node in nodes][0]
     cli = Command(tmp_path / "home", nodes[0], CONFIG_CENTER_TOKEN=token)
     twice = f"{nodes[0].url},{nodes[0].url.replace('127.0.0.1', 'localhost')}"
     assert "are both node 1" in cli("cluster", "status", "--checksum", "--server", twice, expect=2).stderr
@@ -167,8 +167,8 @@ def test_changes_of_members_show_their_effect_and_ask(cli):
         in cli("cluster", "add", "4@10.0.0.4:7848", "--observer", "--dry-run").stdout
     )
     cli("cluster", "add", "1@10.0.0.4:7848", "--dry-run", expect=1)
-    for wrong in ("4", "4@host", "4@host:0", "4@host:99999", "x y@host:1", "0@host:1", "host:1"):
-        assert "node-d@10.0.0.4:7848" in cli("cluster", "add", wrong, expect=2).stderr
+    for invalid in ("4", "4@host", "4@host:0", "4@host:99999", "x y@host:1", "0@host:1", "host:1"):
+        assert "node-d@10.0.0.4:7848" in cli("cluster", "add", invalid, expect=2).stderr
     for command in (("cluster", "promote"), ("cluster", "demote"), ("cluster", "transfer")):
         assert "cluster status" in cli(*command, 9, "--dry-run", expect=1).stderr
         assert "nothing was changed" in cli(*command, 1, "--dry-run").stdout
@@ -187,8 +187,8 @@ def test_recover_needs_a_stopped_node(cli, node, tmp_path):
         "data_folder_has_no_log",
     )
     assert not (tmp_path / "mistyped").exists()
-    asked = cli("cluster", "recover", "--data-dir", node.data, expect=2).stderr
-    assert "had is lost" in asked and "--yes" in asked
+    output = cli("cluster", "recover", "--data-dir", node.data, expect=2).stderr
+    assert "had is lost" in output and "--yes" in output
     cli("cluster", "recover", "--data-dir", node.data, "--node-id", "0", expect=2)
 
 
@@ -207,16 +207,16 @@ def test_login_is_valid_on_a_node_that_proves_its_membership(make_node, tmp_path
     cli("login", "--server", first.url, "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     assert cli.json("user", "whoami", "--server", second.url)["name"] == "admin"
     assert "log in" in cli("user", "whoami", "--server", stranger.url, expect=1).stderr.lower()
-    between = f"127.0.0.1:{free_port()}"
-    with contextlib.closing(Proxy(between, f"127.0.0.1:{second.port}")):
-        refused = cli("user", "whoami", "--server", f"http://{between}", expect=1).stderr
-    assert "log in" in refused.lower(), "who passes the question on does not get the token"
+    interval = f"127.0.0.1:{free_port()}"
+    with contextlib.closing(Proxy(interval, f"127.0.0.1:{second.port}")):
+        rejected = cli("user", "whoami", "--server", f"http://{interval}", expect=1).stderr
+    assert "log in" in rejected.lower(), "who passes the question on does not get the token"
 
 
 def test_comparison_continues_without_a_stopped_node(node, cli):
     down = f"http://127.0.0.1:{free_port()}"
-    done = cli("cluster", "status", "--checksum", "--server", f"{node.url},{down}", expect=1)
-    rows = done.stdout.splitlines()
+    result = cli("cluster", "status", "--checksum", "--server", f"{node.url},{down}", expect=1)
+    rows = result.stdout.splitlines()
     assert node.url in rows[1] and down in rows[2] and "unreachable" in rows[2]
-    assert "1 of 2 nodes compared: the result is incomplete" in done.stdout and "identical" not in done.stdout
-    assert "cannot reach 1 of 2 nodes" in done.stderr
+    assert "1 of 2 nodes compared: the result is incomplete" in result.stdout and "identical" not in result.stdout
+    assert "cannot reach 1 of 2 nodes" in result.stderr

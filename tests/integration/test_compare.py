@@ -2,12 +2,12 @@
 
 import pytest
 
-from harness.client import config
-from harness.errors import has_reason, message_for
+from harness.client import config_path
+from harness.errors import format_message, has_reason
 
 
 @pytest.fixture
-def places(admin, app):
+def scopes(admin, app):
     """The same application in two environments; prod has another port, no cache, and its keys in another order."""
     test, prod = f"staging/{app}", f"prod/{app}"
     admin.publish(f"{test}/default/application.yaml", b"server: {port: 8080}\ncache: on-disk\nname: shop\n")
@@ -22,12 +22,12 @@ def places(admin, app):
 
 def compare(admin, left, right, **query):
     found = admin.get("/v1/compare", query={"left": left, "right": right, **query}, expect=200).json()
-    return {one["name"]: one for one in found["configs"]}, found["equal"]
+    return {config["name"]: config for config in found["configs"]}, found["equal"]
 
 
-def test_compares_keys_and_ignores_their_order(admin, cli, places):
-    found, equal = compare(admin, *places)
-    assert {name: one["difference"] for name, one in found.items()} == {
+def test_compares_keys_and_ignores_their_order(admin, cli, scopes):
+    found, equal = compare(admin, *scopes)
+    assert {name: value["difference"] for name, value in found.items()} == {
         "default/application.yaml": "keys",
         "default/log.properties": "text",
         "default/new.txt": "left_only",
@@ -37,10 +37,10 @@ def test_compares_keys_and_ignores_their_order(admin, cli, places):
         {"key": "cache", "left": "on-disk"},
         {"key": "server.port", "left": "8080", "right": "80"},
     ]
-    shown = cli("diff", *places).stdout
-    assert "server.port" in shown and "8080" in shown and "3 configs differ, 1 equal" in shown
-    assert cli("diff", *places, "--exit-code", expect=1).stdout == shown
-    [only] = cli.json("diff", f"{places[0]}/default/application.yaml", f"{places[1]}/default/application.yaml")[
+    output = cli("diff", *scopes).stdout
+    assert "server.port" in output and "8080" in output and "3 configs differ, 1 equal" in output
+    assert cli("diff", *scopes, "--exit-code", expect=1).stdout == output
+    [only] = cli.json("diff", f"{scopes[0]}/default/application.yaml", f"{scopes[1]}/default/application.yaml")[
         "configs"
     ]
     assert only["name"] == "" and len(only["keys"]) == 2
@@ -65,33 +65,33 @@ def test_lists_environment_specific_values_without_passwords(admin, cli, app):
         admin.publish(f"{env}/{app}/default/a.yaml", text.encode())
         admin.publish(f"{env}/{app}/default/db-password.txt", f"horse-{env}\n".encode())
         admin.publish(f"{env}/{app}/default/a.env", f"DB_PASSWORD=horse-{env}\n".encode())
-    shown = cli("diff", f"staging/{app}", f"prod/{app}", "--exit-code").stdout
-    assert "prod.example.com" in shown and "no other differences" in shown
-    assert shown.count("***") == 8 and "horse" not in shown
+    output = cli("diff", f"staging/{app}", f"prod/{app}", "--exit-code").stdout
+    assert "prod.example.com" in output and "no other differences" in output
+    assert output.count("***") == 8 and "horse" not in output
 
 
 def test_masks_a_password_that_one_environment_lacks(admin, cli, app):
     admin.publish(f"staging/{app}/default/a.yaml", b"a: 1\npassword: horse\n")
     admin.publish(f"prod/{app}/default/a.yaml", b"a: 1\n")
-    shown = cli("diff", f"staging/{app}", f"prod/{app}").stdout
-    assert "***" in shown and "horse" not in shown
+    output = cli("diff", f"staging/{app}", f"prod/{app}").stdout
+    assert "***" in output and "horse" not in output
 
 
 def test_shows_the_differing_lines_of_a_long_value(admin, cli, app):
     for env, limit in (("staging", 5), ("prod", 9)):
         admin.publish(f"{env}/{app}/default/a.yaml", f"expr: |\n  first\n  above {limit}\n  last\n".encode())
-    shown = cli("diff", f"staging/{app}", f"prod/{app}").stdout
-    assert "…above 5…" in shown and "…above 9…" in shown and "first" not in shown
+    output = cli("diff", f"staging/{app}", f"prod/{app}").stdout
+    assert "…above 5…" in output and "…above 9…" in output and "first" not in output
 
 
-def test_compares_a_place_with_its_earlier_state(admin, cli, app, places):
-    test = places[0]
-    then = admin.publish(f"{test}/default/same.txt", b"y\n")["revision"]
+def test_compares_a_place_with_its_earlier_state(admin, cli, app, scopes):
+    test = scopes[0]
+    earlier = admin.publish(f"{test}/default/same.txt", b"y\n")["revision"]
     admin.publish(f"{test}/default/application.yaml", b"server: {port: 9090}\nname: shop\ncache: on-disk\n")
-    admin.delete(config(f"{test}/default/new.txt"), expect=200)
+    admin.delete(config_path(f"{test}/default/new.txt"), expect=200)
     admin.publish(f"{test}/default/later.txt", b"z\n")
-    found, _ = compare(admin, test, test, left_at=then)
-    assert {name: one["difference"] for name, one in found.items()} == {
+    found, _ = compare(admin, test, test, left_at=earlier)
+    assert {name: value["difference"] for name, value in found.items()} == {
         "default/application.yaml": "keys",
         "default/new.txt": "left_only",
         "default/later.txt": "right_only",
@@ -100,60 +100,63 @@ def test_compares_a_place_with_its_earlier_state(admin, cli, app, places):
     assert compare(admin, test, test, left_at="2020-01-01T00:00:00Z")[1] == 0
 
 
-def test_does_not_show_or_confirm_secrets(admin, make_user, places):
-    for place, password in zip(places, (b"password=a\nuser=x\n", b"password=b\nuser=x\n")):
-        admin.put(config(f"{place}/default/secret.properties"), password, query={"secret": "true"}, expect=201)
-    found, _ = compare(admin, *places)
+def test_does_not_show_or_confirm_secrets(admin, make_user, scopes):
+    for scope, password in zip(scopes, (b"password=a\nuser=x\n", b"password=b\nuser=x\n")):
+        admin.put(config_path(f"{scope}/default/secret.properties"), password, query={"secret": "true"}, expect=201)
+    found, _ = compare(admin, *scopes)
     assert found["default/secret.properties"]["keys"] == [{"key": "password", "left": "***", "right": "***"}]
-    found, _ = compare(make_user("viewer"), *places)
+    found, _ = compare(make_user("viewer"), *scopes)
     assert (found["default/secret.properties"]["difference"], found["default/secret.properties"]["keys"]) == (
         "hidden",
         [],
     )
     one_side = make_user("viewer", environment="staging")
-    one_side.get("/v1/compare", query={"left": places[0], "right": places[1]}, expect=403)
+    one_side.get("/v1/compare", query={"left": scopes[0], "right": scopes[1]}, expect=403)
 
 
-def test_compares_only_places_of_the_same_kind(admin, cli, places):
-    assert has_reason(cli("diff", "staging", places[1], expect=1).stderr, "compare_different_kinds")
+def test_compares_only_places_of_the_same_kind(admin, cli, scopes):
+    assert has_reason(cli("diff", "staging", scopes[1], expect=1).stderr, "compare_different_kinds")
     admin.get("/v1/compare", query={"left": "staging"}, expect=400)
     assert has_reason(cli("diff", "stagin", "prod", expect=1).stderr, "unknown_environment", name="stagin")
     assert "specify a second place to compare with" in cli("diff", "staging", expect=2).stderr
 
 
-def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):
-    left, right = (f"{place}/default/log.properties" for place in places)
-    shown = cli("diff", left, right, "--text").stdout
-    assert f"--- {left} (release 1)\n+++ {right} (release 1)\n" in shown and "+# in production\n" in shown
-    found = {one["name"]: one["diff"] for one in cli.json("diff", *places, "--text")["configs"]}
+def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, scopes):
+    left, right = (f"{scope}/default/log.properties" for scope in scopes)
+    output = cli("diff", left, right, "--text").stdout
+    assert f"--- {left} (release 1)\n+++ {right} (release 1)\n" in output and "+# in production\n" in output
+    found = {config["name"]: config["diff"] for config in cli.json("diff", *scopes, "--text")["configs"]}
     assert found["default/new.txt"].endswith("\n-x\n")
-    for place in places:
+    for scope in scopes:
         admin.put(
-            config(f"{place}/default/log.properties"), f"a={place}\n".encode(), query={"secret": "true"}, expect=200
+            config_path(f"{scope}/default/log.properties"),
+            f"a={scope}\n".encode(),
+            query={"secret": "true"},
+            expect=200,
         )
-    shown = cli("diff", left, right, "--text", "--all").stdout
-    assert "secret, content not shown" in shown and f"a={places[0]}" not in shown
+    output = cli("diff", left, right, "--text", "--all").stdout
+    assert "secret, content not shown" in output and f"a={scopes[0]}" not in output
 
 
-def test_mistyped_names_are_an_error(admin, cli, places):
+def test_mistyped_names_are_an_error(admin, cli, scopes):
     """Otherwise there would be no differences, and a check in a pipeline would always succeed."""
-    test, prod = places
+    test, prod = scopes
     environment, application = test.split("/")
-    no_application = message_for("application_not_found", name=application + "x")
+    no_application = format_message("application_not_found", name=application + "x")
     for left, right, missing in (
         (test + "x", prod + "x", no_application),
         (test, prod + "x", no_application),
         (
             f"{test}/defualt",
             f"{prod}/defualt",
-            message_for(
+            format_message(
                 "compared_cluster_not_found", environment=environment, application=application, cluster="defualt"
             ),
         ),
         (
             f"{test}/default/aplication.yaml",
             f"{prod}/default/aplication.yaml",
-            message_for("config_not_found", key=f"{test}/default/aplication.yaml"),
+            format_message("config_not_found", key=f"{test}/default/aplication.yaml"),
         ),
     ):
         assert missing in cli("diff", left, right, "--exit-code", expect=1).stderr
@@ -163,6 +166,6 @@ def test_mistyped_names_are_an_error(admin, cli, places):
     assert len(compare(admin, f"{test}/default/new.txt", f"{prod}/default/new.txt")[0]) == 1
     admin.publish(f"{test}/beijing/a.txt", b"x\n")
     assert len(compare(admin, f"{test}/beijing", f"{prod}/beijing")[0]) == 1
-    empty = places[0].split("/")[1] + "-empty"
+    empty = scopes[0].split("/")[1] + "-empty"
     admin.put(f"/v1/applications/{empty}", {}, expect=201)
     assert compare(admin, f"staging/{empty}", f"prod/{empty}") == ({}, 0)

@@ -6,7 +6,7 @@ import uuid
 
 import pytest
 
-from harness.client import Client, config, releases
+from harness.client import Client, config_path, releases_path
 from harness.errors import has_reason
 
 BOM = b"\xef\xbb\xbf"
@@ -46,14 +46,14 @@ MEDIA_TYPES = {
 
 @pytest.mark.parametrize("name", CONTENTS)
 def test_content_round_trips_byte_for_byte(admin, app, name):
-    key, content = f"dev/{app}/default/{name}", CONTENTS[name]
-    published = admin.publish(key, content)
+    address, content = f"dev/{app}/default/{name}", CONTENTS[name]
+    published = admin.publish(address, content)
     assert published["md5"] == hashlib.md5(content).hexdigest()
     assert published["sha256"] == hashlib.sha256(content).hexdigest()
-    answer = admin.read(key)
-    assert answer.body == content
-    assert answer.headers["X-Config-Md5"] == published["md5"]
-    assert int(answer.headers["Content-Length"]) == len(content)
+    response = admin.read(address)
+    assert response.body == content
+    assert response.headers["X-Config-Md5"] == published["md5"]
+    assert int(response.headers["Content-Length"]) == len(content)
 
 
 @pytest.mark.parametrize(
@@ -72,121 +72,125 @@ def test_content_round_trips_byte_for_byte(admin, app, name):
 )
 def test_name_determines_format_and_media_type(admin, app, name, form):
     content = {"json": b"{}", "xml": b"<a/>"}.get(form, b"")
-    key = f"dev/{app}/default/{name}"
-    admin.publish(key, content)
-    answer = admin.read(key)
-    assert answer.headers["X-Config-Format"] == form
-    media = answer.headers["Content-Type"].split(";")[0]
+    address = f"dev/{app}/default/{name}"
+    admin.publish(address, content)
+    response = admin.read(address)
+    assert response.headers["X-Config-Format"] == form
+    media = response.headers["Content-Type"].split(";")[0]
     if form in ("json", "yaml", "xml", "toml", "text"):
         assert media == MEDIA_TYPES[form]
 
 
 def test_given_format_overrides_the_name_and_is_kept(admin, app):
-    key = f"dev/{app}/default/settings"
-    admin.publish(key, b'{"a": 1}', format="json")
-    assert admin.read(key).headers["X-Config-Format"] == "json"
-    refused = admin.put(config(key), b"{ not json", expect=400)
-    assert refused.error[0] == "invalid_argument"
-    admin.publish(key, b"a: 1\n", format="yaml")
-    assert admin.read(key).headers["X-Config-Format"] == "yaml"
-    admin.put(config(key), b"a", query={"format": "ini"}, expect=400)
+    address = f"dev/{app}/default/settings"
+    admin.publish(address, b'{"a": 1}', format="json")
+    assert admin.read(address).headers["X-Config-Format"] == "json"
+    rejected = admin.put(config_path(address), b"{ not json", expect=400)
+    assert rejected.error[0] == "invalid_argument"
+    admin.publish(address, b"a: 1\n", format="yaml")
+    assert admin.read(address).headers["X-Config-Format"] == "yaml"
+    admin.put(config_path(address), b"a", query={"format": "ini"}, expect=400)
 
 
-def test_publish_returns_key_version_revision_and_checksums(admin, key):
-    first = admin.put(config(key), b"a: 1\n", query={"comment": "the first"}, expect=201).json()
+def test_publish_returns_key_version_revision_and_checksums(admin, address):
+    first = admin.put(config_path(address), b"a: 1\n", query={"comment": "the first"}, expect=201).json()
     assert first == {
-        "address": key,
+        "address": address,
         "release": 1,
         "revision": first["revision"],
         "md5": hashlib.md5(b"a: 1\n").hexdigest(),
         "sha256": hashlib.sha256(b"a: 1\n").hexdigest(),
     }
-    second = admin.put(config(key), b"a: 2\n", expect=200).json()
+    second = admin.put(config_path(address), b"a: 2\n", expect=200).json()
     assert second["release"] == 2
     assert second["revision"] > first["revision"]
-    answer = admin.read(key)
-    assert (answer.version, answer.revision, answer.etag) == (2, second["revision"], f'"{second["revision"]}"')
+    response = admin.read(address)
+    assert (response.release_number, response.revision, response.etag) == (
+        2,
+        second["revision"],
+        f'"{second["revision"]}"',
+    )
 
 
-def test_head_returns_the_headers_of_get_without_a_body(admin, key):
-    admin.publish(key, b"a: 1\n")
-    whole, head = admin.read(key), admin.head(config(key), expect=200)
+def test_head_returns_the_headers_of_get_without_a_body(admin, address):
+    admin.publish(address, b"a: 1\n")
+    whole, head = admin.read(address), admin.head(config_path(address), expect=200)
     assert head.body == b""
     for name in ("Content-Length", "Content-Type", "ETag", "X-Config-Revision", "X-Config-Release", "X-Config-Md5"):
         assert head.headers[name] == whole.headers[name]
 
 
-def test_matching_etag_returns_304(admin, key):
-    admin.publish(key, b"a: 1\n")
-    etag = admin.read(key).etag
+def test_matching_etag_returns_304(admin, address):
+    admin.publish(address, b"a: 1\n")
+    etag = admin.read(address).etag
     for match in (etag, f"W/{etag}", f'"0", {etag}', "*"):
-        answer = admin.get(config(key), headers={"If-None-Match": match}, expect=304)
-        assert answer.body == b""
-        assert answer.etag == etag
-    admin.publish(key, b"a: 2\n")
-    assert admin.get(config(key), headers={"If-None-Match": etag}, expect=200).body == b"a: 2\n"
+        response = admin.get(config_path(address), headers={"If-None-Match": match}, expect=304)
+        assert response.body == b""
+        assert response.etag == etag
+    admin.publish(address, b"a: 2\n")
+    assert admin.get(config_path(address), headers={"If-None-Match": etag}, expect=200).body == b"a: 2\n"
 
 
-def test_every_version_remains_readable(admin, key):
+def test_every_version_remains_readable(admin, address):
     for number in range(1, 6):
-        admin.publish(key, f"a: {number}\n")
+        admin.publish(address, f"a: {number}\n")
     for number in range(1, 6):
-        answer = admin.read(key, release=number)
-        assert (answer.body, answer.version) == (f"a: {number}\n".encode(), number)
+        response = admin.read(address, release=number)
+        assert (response.body, response.release_number) == (f"a: {number}\n".encode(), number)
     for none_such in ("0", "6"):
-        assert admin.get(config(key), query={"release": none_such}, expect=404).error[0] == "not_found"
+        assert admin.get(config_path(address), query={"release": none_such}, expect=404).error[0] == "not_found"
     for nonsense in ("-1", "x", "", "99999999999999999999"):
-        assert admin.get(config(key), query={"release": nonsense}, expect=400).error[0] == "invalid_argument"
+        assert admin.get(config_path(address), query={"release": nonsense}, expect=400).error[0] == "invalid_argument"
 
 
 def test_unknown_configs_return_404(admin, app):
-    answer = admin.get(config(f"dev/{app}/default/a.yaml"), expect=404)
-    assert answer.error[0] == "not_found"
-    assert "X-Config-Deleted" not in answer.headers
+    response = admin.get(config_path(f"dev/{app}/default/a.yaml"), expect=404)
+    assert response.error[0] == "not_found"
+    assert "X-Config-Deleted" not in response.headers
 
 
 # --- conditions ---
 
 
-def test_if_match_rejects_an_outdated_revision(admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    second = admin.publish(key, b"a: 2\n", headers={"If-Match": f'"{first["revision"]}"'})
-    refused = admin.put(config(key), b"a: 3\n", headers={"If-Match": f'"{first["revision"]}"'}, expect=412)
-    assert refused.error[0] == "conflict"
-    assert admin.read(key).revision == second["revision"]
-    admin.delete(config(key), headers={"If-Match": f'"{first["revision"]}"'}, expect=412)
-    assert admin.read(key).body == b"a: 2\n"
-    admin.put(config(key), b"a: 3\n", headers={"If-Match": "nonsense"}, expect=400)
+def test_if_match_rejects_an_outdated_revision(admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    second = admin.publish(address, b"a: 2\n", headers={"If-Match": f'"{first["revision"]}"'})
+    rejected = admin.put(config_path(address), b"a: 3\n", headers={"If-Match": f'"{first["revision"]}"'}, expect=412)
+    assert rejected.error[0] == "conflict"
+    assert admin.read(address).revision == second["revision"]
+    admin.delete(config_path(address), headers={"If-Match": f'"{first["revision"]}"'}, expect=412)
+    assert admin.read(address).body == b"a: 2\n"
+    admin.put(config_path(address), b"a: 3\n", headers={"If-Match": "nonsense"}, expect=400)
 
 
 @pytest.mark.parametrize("encoding", ["zstd", "gzip", "br"])
-def test_if_match_accepts_the_etag_of_a_compressing_proxy(admin, key, encoding):
+def test_if_match_accepts_the_etag_of_a_compressing_proxy(admin, address, encoding):
     """Apache and Caddy append the encoding to the ETag, and forward that tag in If-Match."""
-    seen = admin.publish(key, b"a: 1\n")["revision"]
-    admin.publish(key, b"a: 2\n", headers={"If-Match": f'"{seen}-{encoding}"'})
-    admin.put(config(key), b"a: 3\n", headers={"If-Match": f'"{seen}-{encoding}"'}, expect=412)
+    seen = admin.publish(address, b"a: 1\n")["revision"]
+    admin.publish(address, b"a: 2\n", headers={"If-Match": f'"{seen}-{encoding}"'})
+    admin.put(config_path(address), b"a: 3\n", headers={"If-Match": f'"{seen}-{encoding}"'}, expect=412)
 
 
-def test_if_match_star_changes_only_existing_configs(admin, key):
-    admin.put(config(key), b"a: 1\n", headers={"If-Match": "*"}, expect=412)
-    admin.get(config(key), expect=404)
-    admin.publish(key, b"a: 1\n")
-    admin.put(config(key), b"a: 2\n", headers={"If-Match": "*"}, expect=200)
-    admin.delete(config(key), headers={"If-Match": "*"}, expect=200)
-    admin.post(releases(key), query={"rollback": 1}, headers={"If-Match": "*"}, expect=412)
+def test_if_match_star_changes_only_existing_configs(admin, address):
+    admin.put(config_path(address), b"a: 1\n", headers={"If-Match": "*"}, expect=412)
+    admin.get(config_path(address), expect=404)
+    admin.publish(address, b"a: 1\n")
+    admin.put(config_path(address), b"a: 2\n", headers={"If-Match": "*"}, expect=200)
+    admin.delete(config_path(address), headers={"If-Match": "*"}, expect=200)
+    admin.post(releases_path(address), query={"rollback": 1}, headers={"If-Match": "*"}, expect=412)
 
 
-def test_if_none_match_star_publishes_only_new_configs(admin, key):
-    admin.put(config(key), b"a: 1\n", headers={"If-None-Match": "*"}, expect=201)
-    admin.put(config(key), b"a: 2\n", headers={"If-None-Match": "*"}, expect=412)
-    admin.delete(config(key), expect=200)
-    admin.publish(key, b"a: 3\n", headers={"If-None-Match": "*"})
-    assert admin.read(key).body == b"a: 3\n"
+def test_if_none_match_star_publishes_only_new_configs(admin, address):
+    admin.put(config_path(address), b"a: 1\n", headers={"If-None-Match": "*"}, expect=201)
+    admin.put(config_path(address), b"a: 2\n", headers={"If-None-Match": "*"}, expect=412)
+    admin.delete(config_path(address), expect=200)
+    admin.publish(address, b"a: 3\n", headers={"If-None-Match": "*"})
+    assert admin.read(address).body == b"a: 3\n"
 
 
-def test_concurrent_conditional_writes_lose_no_update(node, admin, key):
+def test_concurrent_conditional_writes_lose_no_update(node, admin, address):
     """A counter that eight clients increment under If-Match loses no increment."""
-    admin.publish(key, b"count: 0\n")
+    admin.publish(address, b"count: 0\n")
     clients, rounds = 8, 10
     failures = []
 
@@ -195,12 +199,12 @@ def test_concurrent_conditional_writes_lose_no_update(node, admin, key):
         try:
             for _ in range(rounds):
                 while True:
-                    now = client.read(key)
+                    now = client.read(address)
                     count = int(now.text.split(":")[1]) + 1
-                    answer = client.put(config(key), f"count: {count}\n", headers={"If-Match": now.etag})
-                    if answer.status == 200:
+                    response = client.put(config_path(address), f"count: {count}\n", headers={"If-Match": now.etag})
+                    if response.status == 200:
                         break
-                    assert answer.status == 412
+                    assert response.status == 412
         except BaseException as error:
             failures.append(error)
 
@@ -210,84 +214,84 @@ def test_concurrent_conditional_writes_lose_no_update(node, admin, key):
     for thread in threads:
         thread.join()
     assert not failures
-    final = admin.read(key)
+    final = admin.read(address)
     assert final.text == f"count: {clients * rounds}\n"
-    assert final.version == clients * rounds + 1
+    assert final.release_number == clients * rounds + 1
 
 
-def test_client_reads_its_own_publish_on_every_connection(node, admin, key):
+def test_client_reads_its_own_publish_on_every_connection(node, admin, address):
     """On every connection, so on every I/O thread."""
     readers = [Client(node, admin.token) for _ in range(8)]
     for number in range(30):
-        revision = admin.publish(key, f"n: {number}\n")["revision"]
+        revision = admin.publish(address, f"n: {number}\n")["revision"]
         for reader in readers:
-            assert reader.read(key).revision == revision
+            assert reader.read(address).revision == revision
 
 
 # --- repeating ---
 
 
-def test_repeated_request_returns_the_first_result(admin, key):
+def test_repeated_request_returns_the_first_result(admin, address):
     headers = {"Idempotency-Key": f"test.{uuid.uuid4()}"}
-    first = admin.put(config(key), b"a: 1\n", headers=headers)
+    first = admin.put(config_path(address), b"a: 1\n", headers=headers)
     assert "X-Config-Repeated" not in first.headers
-    again = admin.put(config(key), b"a: 1\n", headers=headers)
+    again = admin.put(config_path(address), b"a: 1\n", headers=headers)
     assert again.headers["X-Config-Repeated"] == "true"
     assert again.json() == first.json()
-    assert admin.read(key).version == 1
-    assert [r["release"] for r in admin.items(releases(key))] == [1]
+    assert admin.read(address).release_number == 1
+    assert [r["release"] for r in admin.items(releases_path(address))] == [1]
 
 
-def test_repeated_rejected_request_is_rejected_again(admin, key):
-    admin.publish(key, b"a: 1\n")
+def test_repeated_rejected_request_is_rejected_again(admin, address):
+    admin.publish(address, b"a: 1\n")
     headers = {"Idempotency-Key": f"test.{uuid.uuid4()}", "If-Match": '"1"'}
-    first, again = (admin.put(config(key), b"a: 2\n", headers=headers, expect=412) for _ in range(2))
+    first, again = (admin.put(config_path(address), b"a: 2\n", headers=headers, expect=412) for _ in range(2))
     assert first.error == again.error and first.error[0] == "conflict"
     assert "X-Config-Repeated" not in first.headers and again.headers["X-Config-Repeated"] == "true"
 
 
-def test_returns_request_ids_and_replaces_invalid_ones(admin, key):
-    admin.publish(key, b"a: 1\n")
-    assert admin.get(config(key), headers={"X-Request-Id": "My_id-1.2"}).headers["X-Request-Id"] == "My_id-1.2"
-    made = {admin.get(config(key)).headers["X-Request-Id"] for _ in range(10)}
-    assert len(made) == 10
+def test_returns_request_ids_and_replaces_invalid_ones(admin, address):
+    admin.publish(address, b"a: 1\n")
+    assert admin.get(config_path(address), headers={"X-Request-Id": "My_id-1.2"}).headers["X-Request-Id"] == "My_id-1.2"
+    created = {admin.get(config_path(address)).headers["X-Request-Id"] for _ in range(10)}
+    assert len(created) == 10
     for bad in ("x" * 65, "a b", "a/b", "<script>", "ü".encode().decode("latin-1")):
-        sent_back = admin.get(config(key), headers={"X-Request-Id": bad}).headers["X-Request-Id"]
+        sent_back = admin.get(config_path(address), headers={"X-Request-Id": bad}).headers["X-Request-Id"]
         assert sent_back != bad and 1 <= len(sent_back) <= 64
 
 
 def test_error_contains_the_request_id(admin, app):
-    answer = admin.get(config(f"dev/{app}/default/none"), headers={"X-Request-Id": "lost-1"}, expect=404)
-    assert answer.json()["request_id"] == "lost-1"
+    response = admin.get(config_path(f"dev/{app}/default/none"), headers={"X-Request-Id": "lost-1"}, expect=404)
+    assert response.json()["request_id"] == "lost-1"
 
 
 # --- deleting ---
 
 
-def test_deleted_config_returns_404_with_an_explanation(admin, key):
-    published = admin.publish(key, b"a: 1\n")
-    deleted = admin.delete(config(key), query={"comment": "no longer needed"}, expect=200).json()
-    assert (deleted["address"], deleted["release"]) == (key, 1)
+def test_deleted_config_returns_404_with_an_explanation(admin, address):
+    published = admin.publish(address, b"a: 1\n")
+    deleted = admin.delete(config_path(address), query={"comment": "no longer needed"}, expect=200).json()
+    assert (deleted["address"], deleted["release"]) == (address, 1)
     assert deleted["revision"] > published["revision"]
-    answer = admin.get(config(key), expect=404)
-    assert answer.headers["X-Config-Deleted"] == "true"
-    assert answer.revision == deleted["revision"]
-    assert admin.delete(config(key), expect=404).error[0] == "not_found"
+    response = admin.get(config_path(address), expect=404)
+    assert response.headers["X-Config-Deleted"] == "true"
+    assert response.revision == deleted["revision"]
+    assert admin.delete(config_path(address), expect=404).error[0] == "not_found"
 
 
-def test_versions_continue_after_a_deletion(admin, key):
-    admin.publish(key, b"a: 1\n")
-    admin.publish(key, b"a: 2\n")
-    admin.delete(config(key), expect=200)
-    assert admin.publish(key, b"a: 3\n")["release"] == 3
-    assert admin.read(key).body == b"a: 3\n"
+def test_versions_continue_after_a_deletion(admin, address):
+    admin.publish(address, b"a: 1\n")
+    admin.publish(address, b"a: 2\n")
+    admin.delete(config_path(address), expect=200)
+    assert admin.publish(address, b"a: 3\n")["release"] == 3
+    assert admin.read(address).body == b"a: 3\n"
 
 
 # --- errors ---
 
 
 @pytest.mark.parametrize(
-    "name,content,line,told",
+    "name,content,line,reported",
     [
         ("a.yaml", b"a: 1\nb: 2\na: 3\n", 3, "duplicate"),
         ("a.yaml", b"a: 1\n\tb: 2\n", 2, ""),
@@ -308,29 +312,29 @@ def test_versions_continue_after_a_deletion(admin, key):
     ],
     ids=range(16),
 )
-def test_invalid_content_is_rejected_with_its_position(admin, app, name, content, line, told):
-    key = f"dev/{app}/default/{name}"
-    answer = admin.put(config(key), content, expect=400)
-    code, message = answer.error
+def test_invalid_content_is_rejected_with_its_position(admin, app, name, content, line, reported):
+    address = f"dev/{app}/default/{name}"
+    response = admin.put(config_path(address), content, expect=400)
+    code, message = response.error
     assert code == "invalid_argument"
-    assert told.lower() in message.lower()
+    assert reported.lower() in message.lower()
     if line is not None:
-        details = answer.json()["error"]["details"]
-        assert details["line"] == line, answer
+        details = response.json()["error"]["details"]
+        assert details["line"] == line, response
         assert details["column"] >= 1 and details["reason"]
         assert f"line {line}" in message
-    admin.get(config(key), expect=404)
+    admin.get(config_path(address), expect=404)
 
 
 def test_accepts_content_up_to_the_limit_and_returns_413_above(admin, app):
-    key = f"dev/{app}/default/large.txt"
-    most = 1024 * 1024
-    content = bytes(b"0123456789abcde\n" * (most // 16))
-    admin.publish(key, content)
-    assert admin.read(key).body == content
-    answer = admin.put(config(key), content + b"\n", expect=413)
-    assert answer.error[0] == "exhausted"
-    assert admin.read(key).version == 1
+    address = f"dev/{app}/default/large.txt"
+    maximum = 1024 * 1024
+    content = bytes(b"0123456789abcde\n" * (maximum // 16))
+    admin.publish(address, content)
+    assert admin.read(address).body == content
+    response = admin.put(config_path(address), content + b"\n", expect=413)
+    assert response.error[0] == "exhausted"
+    assert admin.read(address).release_number == 1
 
 
 def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
@@ -346,7 +350,7 @@ def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
 
 
 @pytest.mark.parametrize(
-    "key",
+    "address",
     [
         "dev/shop/default/with blank.yaml",
         "dev/shop/default/中文/配置.yaml",
@@ -359,12 +363,12 @@ def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
     ],
     ids=range(8),
 )
-def test_keys_can_contain_any_printable_text(admin, key):
+def test_keys_can_contain_any_printable_text(admin, address):
     content = b"{}"
-    admin.publish(key, content)
-    assert admin.read(key).body == content
-    assert key in {item["address"] for item in admin.items("/v1/configs", application=key.split("/")[1])}
-    admin.delete(config(key), expect=200)
+    admin.publish(address, content)
+    assert admin.read(address).body == content
+    assert address in {item["address"] for item in admin.items("/v1/configs", application=address.split("/")[1])}
+    admin.delete(config_path(address), expect=200)
 
 
 @pytest.mark.parametrize(
@@ -395,25 +399,25 @@ def test_keys_can_contain_any_printable_text(admin, key):
 def test_rejects_keys_with_empty_dot_or_control_segments(admin, path):
     path = path.replace(" ", "%20")
     for method, body in (("PUT", b"x"), ("GET", None), ("DELETE", None)):
-        answer = admin.send(method, "/v1/configs/" + path, body)
-        assert answer.status in ((400, 404) if method != "PUT" else (400,)), (method, answer)
+        response = admin.send(method, "/v1/configs/" + path, body)
+        assert response.status in ((400, 404) if method != "PUT" else (400,)), (method, response)
 
 
 def test_rejects_an_unknown_environment(admin, app):
-    answer = admin.put(config(f"nowhere/{app}/default/a.txt"), b"x", expect=404)
-    assert "nowhere" in answer.error[1]
+    response = admin.put(config_path(f"nowhere/{app}/default/a.txt"), b"x", expect=404)
+    assert "nowhere" in response.error[1]
 
 
-def test_rejects_unknown_query_parameters_by_name(admin, key):
-    admin.publish(key, b"a: 1\n")
-    answer = admin.get(config(key), query={"versoin": 1}, expect=400)
-    assert "versoin" in answer.error[1]
+def test_rejects_unknown_query_parameters_by_name(admin, address):
+    admin.publish(address, b"a: 1\n")
+    response = admin.get(config_path(address), query={"versoin": 1}, expect=400)
+    assert "versoin" in response.error[1]
     assert "versoin" in admin.get("/v1/configs", query={"versoin": 1}, expect=400).error[1]
 
 
-def test_comment_has_a_limit(admin, key):
-    admin.publish(key, b"a: 1\n", comment="ü" * 2048)
-    admin.put(config(key), b"a: 2\n", query={"comment": "ü" * 2049}, expect=400)
+def test_comment_has_a_limit(admin, address):
+    admin.publish(address, b"a: 1\n", comment="ü" * 2048)
+    admin.put(config_path(address), b"a: 2\n", query={"comment": "ü" * 2049}, expect=400)
 
 
 # --- lists and search ---
@@ -488,20 +492,20 @@ def test_rejects_invalid_list_parameters(admin, query):
     admin.get("/v1/configs", query=query, expect=400)
 
 
-def test_list_omits_deleted_configs(admin, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_list_omits_deleted_configs(admin, address, app):
+    admin.publish(address, b"a: 1\n")
     assert len(admin.items("/v1/configs", application=app)) == 1
-    admin.delete(config(key), expect=200)
+    admin.delete(config_path(address), expect=200)
     assert admin.items("/v1/configs", application=app) == []
 
 
 @pytest.mark.parametrize("path", ["configs", "drafts"])
 def test_browsers_run_no_script_in_published_content(admin, app, path):
-    key = f"dev/{app}/default/page.xml"
+    address = f"dev/{app}/default/page.xml"
     admin.put(
-        f"/v1/{path}/{key}",
+        f"/v1/{path}/{address}",
         '<html xmlns="http://www.w3.org/1999/xhtml"><script>alert(1)</script></html>',
         expect=(200, 201),
     )
-    headers = admin.get(f"/v1/{path}/{key}", expect=200).headers
+    headers = admin.get(f"/v1/{path}/{address}", expect=200).headers
     assert headers["Content-Security-Policy"] == "sandbox" and headers["X-Content-Type-Options"] == "nosniff"

@@ -6,7 +6,7 @@ import zipfile
 
 import pytest
 
-from harness.client import config, draft
+from harness.client import config_path, draft_path
 from harness.errors import has_reason
 
 
@@ -15,7 +15,7 @@ def colleague(make_user):
     return make_user("publisher")
 
 
-def zipped(files):
+def make_zip(files):
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
         for name, content in files.items():
@@ -23,107 +23,107 @@ def zipped(files):
     return packed.getvalue()
 
 
-def details(answer):
-    return answer.json()["error"]["details"]
+def details(response):
+    return response.json()["error"]["details"]
 
 
-def test_draft_does_not_replace_a_newer_release(admin, colleague, key):
-    admin.publish(key, b"size: 5\n")
-    admin.put(draft(key), b"size: 9\n", expect=200)
-    colleague.put(config(key), b"size: 5\ntimeout: 7s\n", query={"comment": "hotfix"}, expect=200)
+def test_draft_does_not_replace_a_newer_release(admin, colleague, address):
+    admin.publish(address, b"size: 5\n")
+    admin.put(draft_path(address), b"size: 9\n", expect=200)
+    colleague.put(config_path(address), b"size: 5\ntimeout: 7s\n", query={"comment": "hotfix"}, expect=200)
 
-    refused = admin.put(config(key), query={"from": "draft"}, expect=412)
-    assert details(refused)["author"] == colleague.name and details(refused)["comment"] == "hotfix"
-    assert admin.read(key).body == b"size: 5\ntimeout: 7s\n"
+    rejected = admin.put(config_path(address), query={"from": "draft"}, expect=412)
+    assert details(rejected)["author"] == colleague.name and details(rejected)["comment"] == "hotfix"
+    assert admin.read(address).body == b"size: 5\ntimeout: 7s\n"
 
-    assert admin.put(draft(key), b"size: 9\ntimeout: 7s\n", expect=200).json()["base_release"] == 2
-    admin.put(config(key), query={"from": "draft"}, expect=200)
-
-
-def test_force_publishes_an_outdated_draft(admin, key):
-    admin.publish(key, b"size: 5\n")
-    admin.put(draft(key), b"size: 9\n", expect=200)
-    admin.publish(key, b"size: 6\n")
-    admin.put(config(key), query={"from": "draft", "force": "true"}, expect=200)
-    assert admin.read(key).body == b"size: 9\n"
+    assert admin.put(draft_path(address), b"size: 9\ntimeout: 7s\n", expect=200).json()["base_release"] == 2
+    admin.put(config_path(address), query={"from": "draft"}, expect=200)
 
 
-def test_draft_of_another_user_is_replaced_only_with_force(admin, colleague, key):
-    theirs = colleague.put(draft(key), b"a: theirs\n", expect=200).json()["revision"]
-    refused = admin.put(draft(key), b"a: mine\n", expect=412)
-    assert details(refused)["author"] == colleague.name
-    admin.delete(draft(key), expect=412)
-    assert admin.get(draft(key)).body == b"a: theirs\n"
-    admin.put(draft(key), b"a: both\n", headers={"If-Match": f'"{theirs}"'}, expect=200)
+def test_force_publishes_an_outdated_draft(admin, address):
+    admin.publish(address, b"size: 5\n")
+    admin.put(draft_path(address), b"size: 9\n", expect=200)
+    admin.publish(address, b"size: 6\n")
+    admin.put(config_path(address), query={"from": "draft", "force": "true"}, expect=200)
+    assert admin.read(address).body == b"size: 9\n"
+
+
+def test_draft_of_another_user_is_replaced_only_with_force(admin, colleague, address):
+    theirs = colleague.put(draft_path(address), b"a: theirs\n", expect=200).json()["revision"]
+    rejected = admin.put(draft_path(address), b"a: mine\n", expect=412)
+    assert details(rejected)["author"] == colleague.name
+    admin.delete(draft_path(address), expect=412)
+    assert admin.get(draft_path(address)).body == b"a: theirs\n"
+    admin.put(draft_path(address), b"a: both\n", headers={"If-Match": f'"{theirs}"'}, expect=200)
 
 
 def test_one_request_id_can_cover_several_changes(admin, app):
     trace = {"X-Request-Id": "one-trace"}
     pool, limit = f"dev/{app}/default/pool.yaml", f"dev/{app}/default/limit.yaml"
-    admin.put(config(pool), b"size: 1\n", headers=trace, expect=201)
-    admin.put(config(limit), b"limit: 1\n", headers=trace, expect=201)
+    admin.put(config_path(pool), b"size: 1\n", headers=trace, expect=201)
+    admin.put(config_path(limit), b"limit: 1\n", headers=trace, expect=201)
     admin.publish(pool, b"size: 2\n")
-    admin.put(config(pool), b"size: 1\n", headers=trace, expect=200)
+    admin.put(config_path(pool), b"size: 1\n", headers=trace, expect=200)
     assert admin.read(pool).body == b"size: 1\n"
 
 
-def test_idempotency_key_is_valid_for_one_change(admin, key):
+def test_idempotency_key_is_valid_for_one_change(admin, address):
     used = {"Idempotency-Key": f'"{uuid.uuid4()}"'}
-    admin.put(config(key), b"a: 1\n", headers=used, expect=201)
+    admin.put(config_path(address), b"a: 1\n", headers=used, expect=201)
     bare = {"Idempotency-Key": used["Idempotency-Key"].strip('"')}
-    assert admin.put(config(key), b"a: 1\n", headers=bare, expect=201).headers["X-Config-Repeated"] == "true"
-    admin.put(config(key), b"a: 2\n", headers=used, expect=422)
+    assert admin.put(config_path(address), b"a: 1\n", headers=bare, expect=201).headers["X-Config-Repeated"] == "true"
+    admin.put(config_path(address), b"a: 2\n", headers=used, expect=422)
     for bad in ('""', "a b", "x" * 256):
-        admin.put(config(key), b"a: 2\n", headers={"Idempotency-Key": bad}, expect=400)
-    assert admin.read(key).version == 1
+        admin.put(config_path(address), b"a: 2\n", headers={"Idempotency-Key": bad}, expect=400)
+    assert admin.read(address).release_number == 1
 
 
-def test_unchanged_content_creates_no_release(admin, key):
-    first = admin.put(config(key), b"a: 1\n", expect=201).json()
-    again = admin.put(config(key), b"a: 1\n", expect=200).json()
+def test_unchanged_content_creates_no_release(admin, address):
+    first = admin.put(config_path(address), b"a: 1\n", expect=201).json()
+    again = admin.put(config_path(address), b"a: 1\n", expect=200).json()
     assert again == {**first, "unchanged": True}
-    assert admin.put(config(key), b"a: 1\n", query={"force": "true"}, expect=200).json()["release"] == 2
+    assert admin.put(config_path(address), b"a: 1\n", query={"force": "true"}, expect=200).json()["release"] == 2
 
 
 def test_rolls_back_all_changes_of_a_revision(admin, app):
     old, new = f"dev/{app}/default/old.yaml", f"dev/{app}/default/new.yaml"
     admin.publish(old, b"a: 1\n")
     files = {"default/old.yaml": "a: 2\n", "default/new.yaml": "b: 1\n"}
-    imported = admin.post(f"/v1/import/dev/{app}", zipped(files), expect=200).json()
+    imported = admin.post(f"/v1/import/dev/{app}", make_zip(files), expect=200).json()
     changes = admin.get(f"/v1/revisions/{imported['revision']}", expect=200).json()["changes"]
     assert {c["address"]: c["previous_release"] for c in changes} == {old: 1, new: 0}
     admin.post(f"/v1/revisions/{imported['revision']}/rollback", expect=200)
     assert admin.read(old).body == b"a: 1\n"
-    admin.get(config(new), expect=404)
+    admin.get(config_path(new), expect=404)
 
 
-def test_command_line_shows_all_three_versions_of_a_conflict(cli, key):
+def test_command_line_shows_all_three_versions_of_a_conflict(cli, address):
     def publish(text, *command):
-        return cli(*(command or ("publish",)), key, "--file", "-", input=text)
+        return cli(*(command or ("publish",)), address, "--file", "-", input=text)
 
     publish("size: 5\ntimeout: 1s\n")
     publish("size: 9\ntimeout: 1s\n", "draft", "save")
     publish("size: 5\ntimeout: 7s\n")
-    refused = cli("draft", "publish", key, expect=1)
-    assert has_reason(refused.stderr, "change_published", author="admin", version=2)
-    shown = cli("diff", key).stdout
-    assert "+timeout: 7s" in shown and "+size: 9" in shown
-    cli("draft", "publish", key, "--force")
+    rejected = cli("draft", "publish", address, expect=1)
+    assert has_reason(rejected.stderr, "change_published", author="admin", version=2)
+    output = cli("diff", address).stdout
+    assert "+timeout: 7s" in output and "+size: 9" in output
+    cli("draft", "publish", address, "--force")
 
 
-def test_command_line_repeats_a_request_with_the_same_key(cli, admin, key):
+def test_command_line_repeats_a_request_with_the_same_key(cli, admin, address):
     for _ in range(2):
         cli(
             "--idempotency-key",
-            f"once-{key}".replace("/", "."),
+            f"once-{address}".replace("/", "."),
             "publish",
-            key,
+            address,
             "--file",
             "-",
             "--force",
             input="a: 1\n",
         )
-    assert admin.read(key).version == 1
+    assert admin.read(address).release_number == 1
 
 
 # --- exports ---
@@ -131,57 +131,57 @@ def test_command_line_repeats_a_request_with_the_same_key(cli, admin, key):
 
 @pytest.fixture
 def exported(cli, admin, colleague, app, tmp_path):
-    """dev and an application of it, exported before a colleague published a hotfix; the key, and the two folders."""
-    key = f"dev/{app}/default/a.yaml"
-    admin.publish(key, b"size: 5\n")
+    """dev and an application of it, exported before a colleague published a hotfix; the key, and the two directories."""
+    address = f"dev/{app}/default/a.yaml"
+    admin.publish(address, b"size: 5\n")
     cli("export", "dev", tmp_path / "dev")
     cli("export", f"dev/{app}", tmp_path / "app")
-    colleague.put(config(key), b"size: 5\ntimeout: 7s\n", expect=200)
-    return key, tmp_path / "dev", tmp_path / "app"
+    colleague.put(config_path(address), b"size: 5\ntimeout: 7s\n", expect=200)
+    return address, tmp_path / "dev", tmp_path / "app"
 
 
 def test_moved_export_and_its_parts_are_recognised(cli, admin, colleague, exported, app, tmp_path):
-    key, dev, folder = exported
-    moved = folder.rename(tmp_path / "moved")
+    address, dev, directory = exported
+    moved = directory.rename(tmp_path / "moved")
     for source in (moved, dev / app):
         assert colleague.name in cli("apply", source, "--to", f"dev/{app}", expect=1).stderr
-    assert admin.read(key).body == b"size: 5\ntimeout: 7s\n"
+    assert admin.read(address).body == b"size: 5\ntimeout: 7s\n"
 
 
 def test_drafts_of_an_export_are_based_on_the_exported_versions(cli, admin, exported, app):
-    key, _, folder = exported
-    (folder / "default/a.yaml").write_text("size: 9\n")
-    cli("apply", folder, "--to", f"dev/{app}", "--draft")
-    assert admin.get(draft(key), expect=200).headers["X-Config-Base-Release"] == "1"
-    admin.put(config(key), query={"from": "draft"}, expect=412)
+    address, _, directory = exported
+    (directory / "default/a.yaml").write_text("size: 9\n")
+    cli("apply", directory, "--to", f"dev/{app}", "--draft")
+    assert admin.get(draft_path(address), expect=200).headers["X-Config-Base-Release"] == "1"
+    admin.put(config_path(address), query={"from": "draft"}, expect=412)
 
 
 def test_import_of_drafts_saves_none_if_one_belongs_to_another_user(cli, admin, colleague, app, tmp_path):
     for name in "abc":
         (tmp_path / "files").mkdir(exist_ok=True)
         (tmp_path / f"files/{name}.yaml").write_text("size: 9\n")
-    colleague.put(draft(f"dev/{app}/default/b.yaml"), b"size: 7\n", expect=200)
-    for more in (["--dry-run"], []):
+    colleague.put(draft_path(f"dev/{app}/default/b.yaml"), b"size: 7\n", expect=200)
+    for extra in (["--dry-run"], []):
         assert (
             colleague.name
             in cli(
-                "apply", tmp_path / "files", "--to", f"dev/{app}/default", "--draft", "--yes", *more, expect=1
+                "apply", tmp_path / "files", "--to", f"dev/{app}/default", "--draft", "--yes", *extra, expect=1
             ).stderr
         )
-    assert [each["address"] for each in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
+    assert [draft["address"] for draft in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
 
 
 def test_import_does_not_restore_a_deleted_config(cli, admin, app, tmp_path):
     for name in "ab":
         admin.publish(f"dev/{app}/default/{name}.txt", b"x")
     cli("export", f"dev/{app}", tmp_path / "files")
-    admin.delete(config(f"dev/{app}/default/b.txt"), expect=200)
+    admin.delete(config_path(f"dev/{app}/default/b.txt"), expect=200)
     assert "b.txt" in cli("export", f"dev/{app}", tmp_path / "files").stderr
     cli("apply", tmp_path / "files", "--to", f"dev/{app}")
-    assert admin.get(config(f"dev/{app}/default/b.txt")).status == 404
+    assert admin.get(config_path(f"dev/{app}/default/b.txt")).status == 404
 
 
-def test_mirrored_folder_keeps_hidden_configs_that_it_omits(cli, admin, app, tmp_path):
+def test_mirrored_directory_keeps_hidden_configs_that_it_omits(cli, admin, app, tmp_path):
     (tmp_path / "files").mkdir()
     for name in ("a.txt", ".env"):
         admin.publish(f"dev/{app}/default/{name}", b"x")
@@ -194,7 +194,7 @@ def test_export_does_not_overwrite_an_edited_zip(cli, admin, app, tmp_path):
     admin.publish(f"dev/{app}/default/a.txt", b"x")
     cli("export", f"dev/{app}", tmp_path / "a.zip")
     cli("export", f"dev/{app}", tmp_path / "a.zip")
-    (tmp_path / "a.zip").write_bytes(zipped({"default/a.txt": "mine"}))
+    (tmp_path / "a.zip").write_bytes(make_zip({"default/a.txt": "mine"}))
     assert "default/a.txt" in cli("export", f"dev/{app}", tmp_path / "a.zip", expect=1).stderr
 
 
@@ -207,16 +207,20 @@ def test_access_key_is_created_once(admin, app):
 # --- dry runs ---
 
 
-def test_dry_run_rejects_what_the_command_rejects(cli, admin, colleague, key):
-    admin.publish(key, b"size: 5\n")
-    revision = admin.publish(key, b"size: 6\n")["revision"]
-    admin.put(draft(key), b"size: 9\n", expect=200)
-    colleague.put(config(key), b"size: 5\ntimeout: 7s\n", expect=200)
-    for command in (["draft", "publish", key], ["publish", key, "--from-draft"], ["rollback", "--revision", revision]):
-        for more in ([], ["--dry-run"]):
-            assert colleague.name in cli(*command, *more, expect=1).stderr, (command, more)
+def test_dry_run_rejects_what_the_command_rejects(cli, admin, colleague, address):
+    admin.publish(address, b"size: 5\n")
+    revision = admin.publish(address, b"size: 6\n")["revision"]
+    admin.put(draft_path(address), b"size: 9\n", expect=200)
+    colleague.put(config_path(address), b"size: 5\ntimeout: 7s\n", expect=200)
+    for command in (
+        ["draft", "publish", address],
+        ["publish", address, "--from-draft"],
+        ["rollback", "--revision", revision],
+    ):
+        for extra in ([], ["--dry-run"]):
+            assert colleague.name in cli(*command, *extra, expect=1).stderr, (command, extra)
         cli(*command, "--dry-run", "--force")
-    colleague.put(draft(key), b"size: 7\n", query={"force": "true"}, expect=200)
-    for command in (["draft", "save", key, "--file", "-"], ["draft", "discard", key, "--yes"]):
-        for more in ([], ["--dry-run"]):
-            assert colleague.name in cli(*command, *more, input="size: 1\n", expect=1).stderr, (command, more)
+    colleague.put(draft_path(address), b"size: 7\n", query={"force": "true"}, expect=200)
+    for command in (["draft", "save", address, "--file", "-"], ["draft", "discard", address, "--yes"]):
+        for extra in ([], ["--dry-run"]):
+            assert colleague.name in cli(*command, *extra, input="size: 1\n", expect=1).stderr, (command, extra)

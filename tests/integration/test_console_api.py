@@ -3,23 +3,23 @@ positions, several drafts are published together, and a node returns its recent 
 
 import pytest
 
-from harness.client import Client, config, draft, log_in, releases
+from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.node import wait_until
-from harness.watchers import InBackground
+from harness.watchers import BackgroundCall
 
 
 def revision(admin):
     return admin.get("/v1/revisions", expect=200).json()["revision"]
 
 
-def await_newer(client, after, **more):
-    return InBackground(lambda: client.get("/v1/revisions", query={"after": after, "wait": "5m"}, **more))
+def await_newer(client, after, **kwargs):
+    return BackgroundCall(lambda: client.get("/v1/revisions", query={"after": after, "wait": "5m"}, **kwargs))
 
 
-def test_any_commit_ends_the_wait_for_the_next_revision(node, admin, app, key):
+def test_any_commit_ends_the_wait_for_the_next_revision(node, admin, app, address):
     for change in (
-        lambda: admin.publish(key, b"a: 1\n"),
-        lambda: admin.put(draft(key), b"a: 2\n", expect=200),
+        lambda: admin.publish(address, b"a: 1\n"),
+        lambda: admin.put(draft_path(address), b"a: 2\n", expect=200),
         lambda: admin.put(f"/v1/users/user-{app}", {"password": "a good password"}, expect=201),
         lambda: admin.post("/v1/keys", {"application": app}, expect=201),
     ):
@@ -37,19 +37,19 @@ def test_wait_ends_with_the_session(node, admin, app):
     assert waiting.result().status == 401
 
 
-def test_check_reports_the_errors_of_a_publish(admin, key):
+def test_check_reports_the_errors_of_a_publish(admin, address):
     broken = "port: 1\nport: 2\n"
-    checked = admin.post("/v1/check", {"address": key, "content": broken}, expect=200).json()
+    checked = admin.post("/v1/check", {"address": address, "content": broken}, expect=200).json()
     assert checked["format"] == "yaml"
     [problem] = checked["problems"]
     assert (problem["severity"], problem["line"], problem["column"]) == ("error", 2, 1)
-    assert problem["message"] == admin.put(config(key), broken.encode(), expect=400).json()["error"]["message"]
-    assert admin.post("/v1/check", {"address": key, "content": "port: 1\n"}, expect=200).json()["problems"] == []
+    assert problem["message"] == admin.put(config_path(address), broken.encode(), expect=400).json()["error"]["message"]
+    assert admin.post("/v1/check", {"address": address, "content": "port: 1\n"}, expect=200).json()["problems"] == []
 
 
 def search(client, text, where, app):
     found = client.items("/v1/configs", application=app, q=text, **{"in": where})
-    return {each["address"].rsplit("/", 1)[1]: each.get("matches") for each in found}
+    return {item["address"].rsplit("/", 1)[1]: item.get("matches") for item in found}
 
 
 def test_search_returns_the_matching_positions(admin, app):
@@ -90,27 +90,35 @@ def test_several_drafts_are_published_in_one_commit_with_their_authors(node, adm
     writer = log_in(node, f"writer-{app}", "a good password")
     keys = [f"dev/{app}/default/{name}.yaml" for name in "ab"]
     items = [
-        {"address": key, "draft_revision": writer.put(draft(key), b"a: 1\n", expect=200).json()["revision"]} for key in keys
+        {
+            "address": address,
+            "draft_revision": writer.put(draft_path(address), b"a: 1\n", expect=200).json()["revision"],
+        }
+        for address in keys
     ]
     writer.post("/v1/configs", {"configs": items}, expect=403)
     published = admin.post("/v1/configs", {"configs": items}, expect=200).json()
-    assert {each["revision"] for each in published["published"]} == {published["revision"]}
+    assert {item["revision"] for item in published["published"]} == {published["revision"]}
     assert admin.items("/v1/drafts", application=app) == []
-    [release] = admin.items(releases(keys[0]))
+    [release] = admin.items(releases_path(keys[0]))
     assert (release["author"], release["draft_author"]) == ("admin", f"writer-{app}")
     admin.publish(keys[0], b"a: 2\n")
-    assert "draft_author" not in admin.items(releases(keys[0]))[0]
+    assert "draft_author" not in admin.items(releases_path(keys[0]))[0]
 
 
 def test_new_installation_marks_its_production_environment(make_node):
     node = make_node()
     environments = log_in(node).items("/v1/environments")
-    assert [(each["name"], each["production"]) for each in environments] == [
+    assert [(environment["name"], environment["production"]) for environment in environments] == [
         ("dev", False),
         ("staging", False),
         ("prod", True),
     ]
-    assert [(each["order"], each["color"]) for each in environments] == [(1, "green"), (2, "orange"), (3, "red")]
+    assert [(environment["order"], environment["color"]) for environment in environments] == [
+        (1, "green"),
+        (2, "orange"),
+        (3, "red"),
+    ]
 
 
 def test_node_returns_data_for_charts(node, admin, app):
@@ -122,13 +130,13 @@ def test_node_returns_data_for_charts(node, admin, app):
     assert series["memory_bytes"][-1] > 1 << 20 and series["disk_free_bytes"][-1] > 0
     admin.publish(f"dev/{app}/default/a", b"1")
 
-    def tells_of_requests():
+    def reports_requests():
         now = admin.get("/v1/metrics/recent", query={"minutes": 1}, expect=200).json()["series"]
         return (
             max(now["publishes_per_second"]) > 0 and max(now["requests_per_second"]) > 0 and any(now["request_p99_ms"])
         )
 
-    wait_until(tells_of_requests, "the next sample", 60)
+    wait_until(reports_requests, "the next sample", 60)
 
 
 def test_lists_backups_with_their_status(make_node):

@@ -21,13 +21,13 @@ POLICY = {
 
 @pytest.fixture
 def browser(node):
-    return Client(node, checked=False)
+    return Client(node, validate=False)
 
 
 pytestmark = pytest.mark.unsanitized  # built without the console
 
 
-def nonce_of(page):
+def parse_nonce(page):
     policy = dict(part.split(" ", 1) for part in page.headers["Content-Security-Policy"].split("; "))
     styles = policy.pop("style-src")
     assert policy == POLICY
@@ -57,7 +57,7 @@ def test_every_page_is_the_same_document(browser):
 
 def test_each_page_has_its_own_nonce(browser):
     pages = [browser.get("/console/", expect=200) for _ in range(5)]
-    nonces = [nonce_of(page) for page in pages]
+    nonces = [parse_nonce(page) for page in pages]
     assert len(set(nonces)) == len(nonces)
     for page, nonce in zip(pages, nonces):
         assert set(re.findall(r'nonce="([^"]*)"', page.text)) == {nonce}
@@ -83,8 +83,8 @@ def test_asset_of_another_version_returns_404(browser):
         "/console/assets/",
         "/console/assets/%2e%2e/index.html",
     ):
-        answer = browser.get(path, expect=404)
-        assert answer.headers["Cache-Control"] == "no-store"
+        response = browser.get(path, expect=404)
+        assert response.headers["Cache-Control"] == "no-store"
 
 
 def test_console_allows_only_reading(browser):

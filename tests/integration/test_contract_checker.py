@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from harness.client import Answer
-from harness.contract import Contract, Violation
+from harness.client import Response
+from harness.contract import Contract, ContractViolation
 
 PLAIN = {"type": "object", "properties": {"a": {"type": "integer"}}}
 NESTED = {"type": "object", "properties": {"inner": PLAIN}}
@@ -16,7 +16,7 @@ def check_response(schema, body):
     responses = {"200": {"content": {"application/json": {"schema": schema}}}}
     # The round trip separates the schemas that share an object, as in a real document.
     document = json.loads(json.dumps({"paths": {"/a": {"get": {"responses": responses}}}}))
-    response = Answer(200, {"Content-Type": "application/json"}, json.dumps(body).encode())
+    response = Response(200, {"Content-Type": "application/json"}, json.dumps(body).encode())
     Contract(document).check("GET", "/a", {}, response)
 
 
@@ -31,5 +31,5 @@ def check_response(schema, body):
 )
 def test_undocumented_member_is_rejected(schema, valid, invalid):
     check_response(schema, valid)
-    with pytest.raises(Violation, match="extra"):
+    with pytest.raises(ContractViolation, match="extra"):
         check_response(schema, invalid)

@@ -30,14 +30,14 @@ class Demo:
                 start_new_session=True,
             )
 
-    def said(self, text):
+    def read_output(self, text):
         wait_until(lambda: text in self.output.read_text() or self.process.poll() is not None, text, 60)
         assert text in self.output.read_text()
         return self.output.read_text()
 
     def run(self, *arguments):
         """A command in another terminal, after the line that the demo has printed."""
-        source = re.search(r"^  (source .*)$", self.said("Ctrl-C"), re.M)[1]
+        source = re.search(r"^  (source .*)$", self.read_output("Ctrl-C"), re.M)[1]
         return subprocess.run(
             ["bash", "-ec", f'{source}; exec "$@"', "bash", BINARY, *arguments],
             capture_output=True,
@@ -45,10 +45,10 @@ class Demo:
             env=environment(self.home),
         )
 
-    def ask(self, *arguments):
-        done = self.run(*arguments, "-o", "json")
-        assert done.returncode == 0, done.stderr
-        return json.loads(done.stdout)
+    def fetch(self, *arguments):
+        result = self.run(*arguments, "-o", "json")
+        assert result.returncode == 0, result.stderr
+        return json.loads(result.stdout)
 
     def node_process(self):
         return int(pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text())
@@ -83,47 +83,47 @@ def has_ended(process):
 
 def test_instances_follow_what_the_visitor_does(start):
     demo = start("--port", "0")
-    assert len(re.findall(r"http://", demo.said("Ctrl-C"))) == 1
+    assert len(re.findall(r"http://", demo.read_output("Ctrl-C"))) == 1
     visits, gateway = (f"prod/petclinic-{name}/default/application.yml" for name in ("visits", "gateway"))
 
-    [waiting] = demo.ask("change", "list", "--waiting")
+    [waiting] = demo.fetch("change", "list", "--waiting")
     assert (waiting["author"], waiting["configs"][0]["address"]) == ("chen", visits)
     assert demo.run("change", "publish", str(waiting["number"]), "--yes").returncode == 1
-    demo.ask("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
-    demo.ask("change", "publish", str(waiting["number"]), "--yes")
+    demo.fetch("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
+    demo.fetch("change", "publish", str(waiting["number"]), "--yes")
     for number in (1, 2, 3):
-        demo.said(f"  visits-{number} has release 2 of {visits}")
+        demo.read_output(f"  visits-{number} has release 2 of {visits}")
 
-    [canary] = [each["instance"] for each in demo.ask("instances", gateway) if each.get("gray")]
-    demo.ask("gray", "abandon", gateway, "canary")
-    demo.said(f"{canary} has release 1 of {gateway}")
+    [canary] = [item["instance"] for item in demo.fetch("instances", gateway) if item.get("gray")]
+    demo.fetch("gray", "abandon", gateway, "canary")
+    demo.read_output(f"{canary} has release 1 of {gateway}")
 
-    demo.ask("rollback", visits, "1", "--change-request", "Not yet", "--yes")
-    number = re.search(r"maria has approved change request (\d+)", demo.said("maria has approved"))[1]
-    demo.ask("change", "publish", number, "--yes")
-    demo.said(f"  visits-1 has release 3 of {visits}")
+    demo.fetch("rollback", visits, "1", "--change-request", "Not yet", "--yes")
+    number = re.search(r"maria has approved change request (\d+)", demo.read_output("maria has approved"))[1]
+    demo.fetch("change", "publish", number, "--yes")
+    demo.read_output(f"  visits-1 has release 3 of {visits}")
 
 
 def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start, tmp_path):
     demo = start("--port", "0")
-    assert "retries: -1" in demo.said("Ctrl-C")
-    key = "staging/petclinic-gateway/default/application.yml"
-    text = demo.run("get", key).stdout
+    assert "retries: -1" in demo.read_output("Ctrl-C")
+    address = "staging/petclinic-gateway/default/application.yml"
+    text = demo.run("get", address).stdout
     changed = tmp_path / "application.yml"
 
     changed.write_text(text.replace("retries: 2", "retries: -1"))
-    stopped = demo.run("publish", key, "--file", str(changed))
+    stopped = demo.run("publish", address, "--file", str(changed))
     assert stopped.returncode != 0
-    [name] = re.findall(r"(\S+) refuses the new content", demo.said("petclinic.retries must not be negative"))
+    [name] = re.findall(r"(\S+) refuses the new content", demo.read_output("petclinic.retries must not be negative"))
     assert name in stopped.stdout + stopped.stderr
-    assert demo.run("get", key).stdout == text
+    assert demo.run("get", address).stdout == text
 
-    demo.ask("env", "set", "staging", "--steps", "1,100%", "--every", "1s")
+    demo.fetch("env", "set", "staging", "--steps", "1,100%", "--every", "1s")
     changed.write_text(text.replace("retries: 2", "retries: 3"))
-    done = demo.run("publish", key, "--file", str(changed))
-    assert done.returncode == 0, done.stderr
-    assert "retries: 3" in demo.run("get", key).stdout
-    assert [each["state"] for each in demo.ask("instances", key)] == ["applied"] * 20
+    result = demo.run("publish", address, "--file", str(changed))
+    assert result.returncode == 0, result.stderr
+    assert "retries: 3" in demo.run("get", address).stdout
+    assert [item["state"] for item in demo.fetch("instances", address)] == ["applied"] * 20
 
 
 def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
@@ -145,15 +145,15 @@ def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
             CONFIG_CENTER_SERVER="http://127.0.0.1:1",
             CONFIG_CENTER_ADMIN_PASSWORD="the password of a real node",
         )
-        told = json.loads(demo.said("}"))
-    assert told["console"] == f"{told['server']}/#demo={told['password']}"
-    assert "real" not in told["password"]
-    assert os.stat(told["directory"]).st_mode & 0o077 == 0
-    port = int(told["server"].removeprefix("http://127.0.0.1:"))
+        report = json.loads(demo.read_output("}"))
+    assert report["console"] == f"{report['server']}/#demo={report['password']}"
+    assert "real" not in report["password"]
+    assert os.stat(report["directory"]).st_mode & 0o077 == 0
+    port = int(report["server"].removeprefix("http://127.0.0.1:"))
     socket.create_connection(("127.0.0.1", port)).close()
     with pytest.raises(ConnectionRefusedError):
         socket.create_connection(("127.0.0.2", port))
-    assert {each.name for each in tmp_path.iterdir()} == {"real.yaml", "output", demo.temporary.name}
+    assert {path.name for path in tmp_path.iterdir()} == {"real.yaml", "output", demo.temporary.name}
 
 
 @pytest.mark.parametrize("sent", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
@@ -162,7 +162,7 @@ def test_a_signal_leaves_nothing_behind(start, sent, is_ready):
     demo = start("--port", "0")
     wait_until(demo.left_behind, "it has a folder")
     if is_ready:
-        demo.said("Ctrl-C")
+        demo.read_output("Ctrl-C")
     os.killpg(demo.process.pid, sent)
     assert demo.status() == 0
     assert demo.left_behind() == []
@@ -170,7 +170,7 @@ def test_a_signal_leaves_nothing_behind(start, sent, is_ready):
 
 def test_the_node_cleans_up_after_kill_9(start):
     demo = start("--port", "0")
-    demo.said("Ctrl-C")
+    demo.read_output("Ctrl-C")
     node = demo.node_process()
     os.killpg(demo.process.pid, signal.SIGKILL)
     wait_until(lambda: has_ended(node), "the node has ended")
@@ -179,18 +179,18 @@ def test_the_node_cleans_up_after_kill_9(start):
 
 def test_ends_with_its_node(start):
     demo = start("--port", "0")
-    demo.said("Ctrl-C")
+    demo.read_output("Ctrl-C")
     os.kill(demo.node_process(), signal.SIGKILL)
     assert demo.status() == 1
-    demo.said("the node exited")
+    demo.read_output("the node exited")
     assert demo.left_behind() == []
 
 
-def test_a_failed_start_says_why_and_leaves_nothing_behind(start):
+def test_a_failed_start_reports_why_and_leaves_nothing_behind(start):
     with socket.create_server(("127.0.0.1", 0)) as other:
         port = str(other.getsockname()[1])
         demo = start("--port", port)
         assert demo.status() == 1
-    assert port in demo.said("cannot start the node")
-    assert "server.port" not in demo.said("choose another --port")
+    assert port in demo.read_output("cannot start the node")
+    assert "server.port" not in demo.read_output("choose another --port")
     assert demo.left_behind() == []

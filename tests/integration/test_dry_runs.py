@@ -4,10 +4,10 @@ import uuid
 
 import pytest
 
-from harness.client import config, releases
+from harness.client import config_path, releases_path
 from harness.errors import has_reason
 from harness.node import wait_until
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 ENVIRONMENT = "/v1/environments/prod"
 FREEZE = [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]
@@ -19,137 +19,143 @@ NEW = "size: 3\n"
 
 
 @pytest.fixture
-def key(admin, app):
+def address(admin, app):
     """A config with two versions, in an environment whose rules the test changes."""
-    key = f"prod/{app}/default/application.yaml"
+    address = f"prod/{app}/default/application.yaml"
     for content in (b"size: 1\n", b"size: 2\n"):
-        admin.publish(key, content)
-    yield key
+        admin.publish(address, content)
+    yield address
     admin.put(ENVIRONMENT, {"approvals": 0, "freezes": []}, expect=200)
 
 
 @pytest.fixture
-def folder(key, tmp_path):
-    """A folder for `apply` with other content of the config."""
+def directory(address, tmp_path):
+    """A directory for `apply` with other content of the config."""
     (tmp_path / "prod/default").mkdir(parents=True)
     (tmp_path / "prod/default/application.yaml").write_text(NEW)
     return tmp_path / "prod"
 
 
-def commands(key, folder, revision):
-    place = "/".join(key.split("/")[:2])
+def commands(key, directory, revision):
+    scope = "/".join(key.split("/")[:2])
     return [
         ("publish", key, "--file", "-"),
         ("delete", key, "--yes"),
         ("rollback", key, "1"),
         ("rollback", "--revision", revision),
         ("set", key, "size=3"),
-        ("apply", folder, "--to", place),
-        ("apply", folder, "--to", place),
+        ("apply", directory, "--to", scope),
+        ("apply", directory, "--to", scope),
         ("draft", "publish", key),
-        ("draft", "publish", f"{place}/*/*", "--yes"),
+        ("draft", "publish", f"{scope}/*/*", "--yes"),
         ("gray", "start", key, "--name", "canary", "--file", "-", "--percent", "10"),
     ]
 
 
 @pytest.mark.parametrize("rule", RULES)
-def test_applies_the_rules_of_the_environment(cli, admin, key, folder, rule):
-    revision = admin.read(key).revision
-    admin.put(f"/v1/drafts/{key}", NEW.encode(), expect=200)
+def test_applies_the_rules_of_the_environment(cli, admin, address, directory, rule):
+    revision = admin.read(address).revision
+    admin.put(f"/v1/drafts/{address}", NEW.encode(), expect=200)
     rules, reason = RULES[rule]
     admin.put(ENVIRONMENT, rules, expect=200)
     before = cli.json("cluster", "status")["revision"]
-    for command in commands(key, folder, revision):
-        for more in ((), ("--dry-run",)):
-            assert has_reason(cli(*command, *more, input=NEW, expect=1).stderr, reason), (command, more)
+    for command in commands(address, directory, revision):
+        for extra in ((), ("--dry-run",)):
+            assert has_reason(cli(*command, *extra, input=NEW, expect=1).stderr, reason), (command, extra)
         cli(*command, "--dry-run", "--emergency", "the shop is down", input=NEW)
     assert cli.json("cluster", "status")["revision"] == before, "nothing was changed"
 
 
-def test_checks_a_folder_before_a_change_request_is_opened(cli, admin, key, folder):
+def test_checks_a_directory_before_a_change_request_is_opened(cli, admin, address, directory):
     admin.put(ENVIRONMENT, {"approvals": 1}, expect=200)
-    place = "/".join(key.split("/")[:2])
-    planned = cli("apply", folder, "--to", place, "--dry-run", "--change-request", "Release 2.1").stdout
+    scope = "/".join(address.split("/")[:2])
+    planned = cli("apply", directory, "--to", scope, "--dry-run", "--change-request", "Release 2.1").stdout
     assert "+size: 3" in planned and "would open a change request for 1 config" in planned
     assert admin.items("/v1/change-requests", environment="prod") == []
 
 
-def test_needs_the_permission_of_the_change(admin, make_user, key):
+def test_needs_the_permission_of_the_change(admin, make_user, address):
     developer = make_user("developer", environment="prod")
-    developer.put(config(key), NEW.encode(), query={"dry_run": "true"}, expect=403)
-    place = "/".join(key.split("/")[:2])
+    developer.put(config_path(address), NEW.encode(), query={"dry_run": "true"}, expect=403)
+    scope = "/".join(address.split("/")[:2])
     planned = developer.post(
-        f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200
+        f"/v1/import/{scope}",
+        make_zip({"default/application.yaml": NEW.encode()}),
+        query={"dry_run": "true"},
+        expect=200,
     )
     assert planned.json()["refused"]["code"] == "permission_denied", "it may still become a change request"
     assert (
         "refused"
         not in admin.post(
-            f"/v1/import/{place}",
-            zipped({"default/application.yaml": NEW.encode()}),
+            f"/v1/import/{scope}",
+            make_zip({"default/application.yaml": NEW.encode()}),
             query={"dry_run": "true"},
             expect=200,
         ).json()
     )
 
 
-def test_dry_run_without_the_permission_is_recorded(admin, make_user, key):
+def test_dry_run_without_the_permission_is_recorded(admin, make_user, address):
     developer = make_user("developer", environment="prod")
-    place = "/".join(key.split("/")[:2])
+    scope = "/".join(address.split("/")[:2])
     changes = [
-        lambda **more: developer.put(config(key), NEW.encode(), expect=403, **more),
-        lambda **more: developer.put(f"/v1/schemas/{key}", b"{}", expect=403, **more),
+        lambda **kwargs: developer.put(config_path(address), NEW.encode(), expect=403, **kwargs),
+        lambda **kwargs: developer.put(f"/v1/schemas/{address}", b"{}", expect=403, **kwargs),
     ]
     for change in changes:
         change(query={"dry_run": "true"})
     developer.post(
-        f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200
+        f"/v1/import/{scope}",
+        make_zip({"default/application.yaml": NEW.encode()}),
+        query={"dry_run": "true"},
+        expect=200,
     )
-    refused = wait_until(
+    rejected = wait_until(
         lambda: (
             len(found := admin.items("/v1/audit", actor=developer.name, outcome="permission_denied")) >= 2 and found
         ),
         "the two dry runs are recorded",
     )
-    assert all(each["message"].startswith("dry run: ") for each in refused)
-    assert sorted((each["action"], each.get("count", 1)) for each in refused) == [
+    assert all(item["message"].startswith("dry run: ") for item in rejected)
+    assert sorted((item["action"], item.get("count", 1)) for item in rejected) == [
         ("config.publish", 1),
         ("schema.put", 1),
     ]
 
 
-def test_rejects_the_idempotency_key_of_another_request(cli, admin, key):
+def test_rejects_the_idempotency_key_of_another_request(cli, admin, address):
     used = {"Idempotency-Key": str(uuid.uuid4())}
-    admin.put(config(key), NEW.encode(), headers=used, expect=200)
-    admin.put(config(key), NEW.encode(), query={"dry_run": "true"}, headers=used, expect=204)
+    admin.put(config_path(address), NEW.encode(), headers=used, expect=200)
+    admin.put(config_path(address), NEW.encode(), query={"dry_run": "true"}, headers=used, expect=204)
     for dry_run in ({"dry_run": "true"}, {}):
-        refused = admin.put(config(key), b"size: 4\n", query=dry_run, headers=used, expect=422)
-        assert has_reason(refused, "idempotency_key_reused")
-    for more in (["--dry-run"], []):
-        publish = ("--idempotency-key", used["Idempotency-Key"], "publish", key, "--file", "-", *more)
+        rejected = admin.put(config_path(address), b"size: 4\n", query=dry_run, headers=used, expect=422)
+        assert has_reason(rejected, "idempotency_key_reused")
+    for extra in (["--dry-run"], []):
+        publish = ("--idempotency-key", used["Idempotency-Key"], "publish", address, "--file", "-", *extra)
         assert has_reason(cli(*publish, input="size: 4\n", expect=1).stderr, "idempotency_key_reused")
 
 
-def test_returns_no_body_and_changes_nothing(admin, key):
-    before = admin.read(key).revision
+def test_returns_no_body_and_changes_nothing(admin, address):
+    before = admin.read(address).revision
     dry = {"query": {"dry_run": "true"}, "expect": 204}
-    assert admin.put(config(key), NEW.encode(), **dry).body == b""
-    admin.delete(config(key), **dry)
-    admin.post(releases(key), query={"dry_run": "true", "rollback": 1}, expect=204)
-    admin.post("/v1/configs", {"configs": [{"address": key, "content": NEW}]}, **dry)
-    admin.put(f"/v1/gray/{key}", {"content": NEW}, query={"dry_run": "true", "gray": "canary"}, expect=204)
-    admin.put(config(key), NEW.encode(), query={"dry_run": "true"}, headers={"If-Match": '"1"'}, expect=412)
-    assert admin.read(key).revision == before
-    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
+    assert admin.put(config_path(address), NEW.encode(), **dry).body == b""
+    admin.delete(config_path(address), **dry)
+    admin.post(releases_path(address), query={"dry_run": "true", "rollback": 1}, expect=204)
+    admin.post("/v1/configs", {"configs": [{"address": address, "content": NEW}]}, **dry)
+    admin.put(f"/v1/gray/{address}", {"content": NEW}, query={"dry_run": "true", "gray": "canary"}, expect=204)
+    admin.put(config_path(address), NEW.encode(), query={"dry_run": "true"}, headers={"If-Match": '"1"'}, expect=412)
+    assert admin.read(address).revision == before
+    assert admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"] == []
 
 
-def test_rejects_a_gray_release_of_too_many_instances(cli, admin, key):
-    admin.put(f"/v1/gray/{key}", {"content": NEW, "percent": 60}, query={"gray": "first"}, expect=201)
-    second = ("gray", "start", key, "--name", "second", "--file", "-", "--percent", "50")
-    for more in ((), ("--dry-run",)):
-        assert has_reason(cli(*second, *more, input=NEW, expect=1).stderr, "gray_percent_unavailable", left=40)
+def test_rejects_a_gray_release_of_too_many_instances(cli, admin, address):
+    admin.put(f"/v1/gray/{address}", {"content": NEW, "percent": 60}, query={"gray": "first"}, expect=201)
+    second = ("gray", "start", address, "--name", "second", "--file", "-", "--percent", "50")
+    for extra in ((), ("--dry-run",)):
+        assert has_reason(cli(*second, *extra, input=NEW, expect=1).stderr, "gray_percent_unavailable", left=40)
     assert has_reason(
-        cli("gray", "promote", key, "second", "--dry-run", expect=1).stderr, "gray_release_not_found", name="second"
+        cli("gray", "promote", address, "second", "--dry-run", expect=1).stderr, "gray_release_not_found", name="second"
     )
 
 

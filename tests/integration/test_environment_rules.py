@@ -6,19 +6,19 @@ import urllib.parse
 
 import pytest
 
-from harness.change_requests import ENVIRONMENT, clock, guarded, key, node, open_request, publish
-from harness.client import Client, config, draft, log_in, releases
+from harness.change_requests import ENVIRONMENT, address, clock, node, open_request, protected_config, publish
+from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
-__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
+__all__ = ["clock", "protected_config", "address", "node"]  # fixtures: pytest finds them by their names
 
 
 def by_nacos(admin, method, key, path="/nacos/v1/cs/configs", **headers):
     """As Nacos' clients send it."""
     environment, application, _, name = key.split("/")
-    client = Client(admin.node, checked=False)
+    client = Client(admin.node, validate=False)
     token = client.post(
         "/nacos/v1/auth/login?" + urllib.parse.urlencode({"username": "admin", "password": ADMIN_PASSWORD}), expect=200
     ).json()["accessToken"]
@@ -31,29 +31,33 @@ def by_nacos(admin, method, key, path="/nacos/v1/cs/configs", **headers):
 
 
 def by_consul(admin, method, path, body=b""):
-    return Client(admin.node, admin.token, checked=False).send(method, path, body)
+    return Client(admin.node, admin.token, validate=False).send(method, path, body)
 
 
-def roll_back_revision(admin, key):
-    revision = admin.items(releases(key))[0]["revision"]
+def roll_back_revision(admin, config_address):
+    revision = admin.items(releases_path(config_address))[0]["revision"]
     return admin.post(f"/v1/revisions/{revision}/rollback")
 
 
-def publish_draft(admin, key):
-    admin.put(draft(key), b"a: 9\n", query={"force": "true"}, expect=200)
-    return admin.put(config(key), query={"from": "draft"})
+def publish_draft(admin, config_address):
+    admin.put(draft_path(config_address), b"a: 9\n", query={"force": "true"}, expect=200)
+    return admin.put(config_path(config_address), query={"from": "draft"})
 
 
-WAYS_IN = {
-    "publish": lambda admin, key: admin.put(config(key), b"a: 9\n"),
+WRITE_METHODS = {
+    "publish": lambda admin, config_address: admin.put(config_path(config_address), b"a: 9\n"),
     "draft": publish_draft,
-    "several": lambda admin, key: admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 9\n"}]}),
-    "several, deleting": lambda admin, key: admin.post("/v1/configs", {"configs": [{"address": key, "delete": True}]}),
-    "delete": lambda admin, key: admin.delete(config(key)),
-    "rollback": lambda admin, key: admin.post(releases(key), query={"rollback": 1}),
+    "several": lambda admin, config_address: admin.post(
+        "/v1/configs", {"configs": [{"address": config_address, "content": "a: 9\n"}]}
+    ),
+    "several, deleting": lambda admin, config_address: admin.post(
+        "/v1/configs", {"configs": [{"address": config_address, "delete": True}]}
+    ),
+    "delete": lambda admin, config_address: admin.delete(config_path(config_address)),
+    "rollback": lambda admin, config_address: admin.post(releases_path(config_address), query={"rollback": 1}),
     "rollback of a revision": roll_back_revision,
     "import": lambda admin, key: admin.post(
-        "/v1/import/" + "/".join(key.split("/")[:2]), zipped({"default/application.yaml": b"a: 9\n"})
+        "/v1/import/" + "/".join(key.split("/")[:2]), make_zip({"default/application.yaml": b"a: 9\n"})
     ),
     "Consul": lambda admin, key: by_consul(admin, "PUT", "/v1/kv/" + key, b"a: 9\n"),
     "Consul, deleting": lambda admin, key: by_consul(admin, "DELETE", "/v1/kv/" + key),
@@ -69,13 +73,13 @@ WAYS_IN = {
 }
 
 
-@pytest.mark.parametrize("way", WAYS_IN)
-def test_rules_apply_to_each_way_to_change_a_config(admin, guarded, way):
+@pytest.mark.parametrize("method", WRITE_METHODS)
+def test_rules_apply_to_each_way_to_change_a_config(admin, protected_config, method):
     """Also for administrators. Without rules, each way works."""
-    refused = WAYS_IN[way](admin, guarded)
-    assert refused.status == 403, refused
-    assert has_reason(refused.text, "change_request_required") and "1 approval" in refused.text
-    assert admin.read(guarded).body == b"a: 1\n"
+    rejected = WRITE_METHODS[method](admin, protected_config)
+    assert rejected.status == 403, rejected
+    assert has_reason(rejected.text, "change_request_required") and "1 approval" in rejected.text
+    assert admin.read(protected_config).body == b"a: 1\n"
 
     admin.put(
         f"/v1/environments/{ENVIRONMENT}",
@@ -85,70 +89,75 @@ def test_rules_apply_to_each_way_to_change_a_config(admin, guarded, way):
         },
         expect=200,
     )
-    refused = WAYS_IN[way](admin, guarded)
-    assert refused.status == 403 and "migration" in refused.text and "2096" in refused.text, refused
-    assert admin.read(guarded).body == b"a: 1\n"
+    rejected = WRITE_METHODS[method](admin, protected_config)
+    assert rejected.status == 403 and "migration" in rejected.text and "2096" in rejected.text, rejected
+    assert admin.read(protected_config).body == b"a: 1\n"
 
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"freezes": []}, expect=200)
-    assert WAYS_IN[way](admin, guarded).status == 200
-    assert admin.get(config(guarded)).body != b"a: 1\n"
+    assert WRITE_METHODS[method](admin, protected_config).status == 200
+    assert admin.get(config_path(protected_config)).body != b"a: 1\n"
 
 
-def test_a_beta_release_of_nacos_needs_approvals(admin, guarded):
-    refused = by_nacos(admin, "POST", guarded, betaIps="10.0.0.7")
-    assert refused.status == 403 and "1 approval" in refused.text, refused
+def test_a_beta_release_of_nacos_needs_approvals(admin, protected_config):
+    rejected = by_nacos(admin, "POST", protected_config, betaIps="10.0.0.7")
+    assert rejected.status == 403 and "1 approval" in rejected.text, rejected
 
 
-def test_unchanged_content_needs_no_approval(admin, guarded):
+def test_unchanged_content_needs_no_approval(admin, protected_config):
     """So a pipeline can run again without an error."""
-    assert admin.put(config(guarded), b"a: 1\n", expect=200).json()["unchanged"]
-    admin.put(draft(guarded), b"a: 5\n", expect=200)
+    assert admin.put(config_path(protected_config), b"a: 1\n", expect=200).json()["unchanged"]
+    admin.put(draft_path(protected_config), b"a: 5\n", expect=200)
 
 
-def test_emergency_bypasses_the_rules_and_is_recorded(admin, make_user, guarded):
+def test_emergency_bypasses_the_rules_and_is_recorded(admin, make_user, protected_config):
     li = make_user("publisher")
     header = {"X-Config-Emergency": urllib.parse.quote("商店宕机")}
-    assert "emergency" in li.put(config(guarded), b"a: 8\n", headers=header, expect=403).error[1]
+    assert "emergency" in li.put(config_path(protected_config), b"a: 8\n", headers=header, expect=403).error[1]
     admin.post(f"/v1/users/{li.name}/grants", {"role": "emergency", "environment": ENVIRONMENT}, expect=200)
-    assert li.put(config(guarded), b"a: 8\n", headers=header, expect=200).json()["emergency"] is True
-    assert admin.items(releases(guarded))[0]["emergency"] == "商店宕机"
+    assert li.put(config_path(protected_config), b"a: 8\n", headers=header, expect=200).json()["emergency"] is True
+    assert admin.items(releases_path(protected_config))[0]["emergency"] == "商店宕机"
     record = next(
-        each
-        for each in admin.items("/v1/audit", target=guarded)
-        if each["outcome"] == "done" and each["action"] == "config.publish"
+        item
+        for item in admin.items("/v1/audit", target=protected_config)
+        if item["outcome"] == "done" and item["action"] == "config.publish"
     )
     assert record["after"]["emergency"] is True and record["after"]["reason"] == "商店宕机"
 
-    request = open_request(li, guarded)
+    request = open_request(li, protected_config)
     publish(li, request, expect=403)
     publish(li, request, headers=header)
-    assert admin.read(guarded).body == b"a: 2\n"
-    admin.delete(config(guarded), headers=header, expect=200)
-    admin.post(releases(guarded), query={"rollback": 1}, headers=header, expect=(200, 201))
+    assert admin.read(protected_config).body == b"a: 2\n"
+    admin.delete(config_path(protected_config), headers=header, expect=200)
+    admin.post(releases_path(protected_config), query={"rollback": 1}, headers=header, expect=(200, 201))
 
 
-def test_emergency_is_another_request_than_the_refused_one(admin, app, guarded):
+def test_emergency_is_another_request_than_the_rejected_one(admin, app, protected_config):
     """With the same idempotency key, it would get the first refusal again."""
     once = {"Idempotency-Key": f"urgent-{app}"}
-    admin.put(config(guarded), b"a: 8\n", headers=once, expect=403)
-    refused = admin.put(config(guarded), b"a: 8\n", headers={**once, "X-Config-Emergency": "shop is down"}, expect=422)
-    assert has_reason(refused, "idempotency_key_reused")
-    assert admin.put(config(guarded), b"a: 8\n", headers=once, expect=403).headers["X-Config-Repeated"] == "true"
+    admin.put(config_path(protected_config), b"a: 8\n", headers=once, expect=403)
+    rejected = admin.put(
+        config_path(protected_config), b"a: 8\n", headers={**once, "X-Config-Emergency": "shop is down"}, expect=422
+    )
+    assert has_reason(rejected, "idempotency_key_reused")
+    assert (
+        admin.put(config_path(protected_config), b"a: 8\n", headers=once, expect=403).headers["X-Config-Repeated"]
+        == "true"
+    )
 
 
-def test_rules_apply_to_gray_releases(admin, guarded):
+def test_rules_apply_to_gray_releases(admin, protected_config):
     """Also for a few instances. Returning to the published content is always allowed."""
     header = {"X-Config-Emergency": "shop is down"}
-    gray, canary = f"/v1/gray/{guarded}", {"gray": "canary"}
-    refused = admin.put(gray, {"content": "a: 2\n"}, query=canary, expect=403)
-    assert has_reason(refused, "change_request_required")
+    gray, canary = f"/v1/gray/{protected_config}", {"gray": "canary"}
+    rejected = admin.put(gray, {"content": "a: 2\n"}, query=canary, expect=403)
+    assert has_reason(rejected, "change_request_required")
     admin.put(gray, {"content": "a: 2\n", "percent": 10}, query=canary, headers=header, expect=201)
     admin.put(gray, {"percent": 50}, query=canary, expect=403)
     admin.post(gray, query=canary, expect=403)
     admin.delete(gray, query=canary, expect=200)
 
 
-def test_freeze_times_follow_the_clock_of_the_cluster(admin, guarded, clock):
+def test_freeze_times_follow_the_clock_of_the_cluster(admin, protected_config, clock):
     now = datetime.datetime.now(datetime.timezone.utc)
     begins, ends = (now + datetime.timedelta(days=days) for days in (10, 12))
     admin.put(
@@ -165,17 +174,17 @@ def test_freeze_times_follow_the_clock_of_the_cluster(admin, guarded, clock):
         },
         expect=200,
     )
-    admin.publish(guarded, b"a: 2\n")
+    admin.publish(protected_config, b"a: 2\n")
     clock.set(11 * 86400)
     admin = log_in(admin.node)
-    assert "Christmas" in admin.put(config(guarded), b"a: 3\n", expect=403).error[1]
+    assert "Christmas" in admin.put(config_path(protected_config), b"a: 3\n", expect=403).error[1]
     frozen = admin.get(f"/v1/environments/{ENVIRONMENT}").json()
     assert (
         frozen["frozen_until"].startswith(ends.strftime("%Y-%m-%dT%H:%M:%S")) and frozen["frozen_reason"] == "Christmas"
     )
     clock.set(13 * 86400)
     admin = log_in(admin.node)
-    admin.publish(guarded, b"a: 3\n")
+    admin.publish(protected_config, b"a: 3\n")
     admin.put(
         f"/v1/environments/{ENVIRONMENT}",
         {"add_freezes": [{"weekly": "Mon 00:00-Sun 24:00", "zone": "Asia/Shanghai"}]},
@@ -194,7 +203,7 @@ def test_freeze_times_follow_the_clock_of_the_cluster(admin, guarded, clock):
     assert [freeze["weekly"] for freeze in rules["freezes"]] == ["Mon 00:00-Fri 00:00", "Thu 00:00-Mon 01:00"], (
         "what is over is gone"
     )
-    admin.put(config(guarded), b"a: 4\n", expect=403)
+    admin.put(config_path(protected_config), b"a: 4\n", expect=403)
 
 
 def test_command_line_sets_the_rules(cli, admin):

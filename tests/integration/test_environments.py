@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.client import config
+from harness.client import config_path
 
 
 def test_publish_creates_the_application_and_the_cluster(admin, app):
@@ -20,7 +20,7 @@ def test_creates_changes_and_deletes_environments(admin, app):
     assert f"env-{app}" in {e["name"] for e in admin.get("/v1/environments", expect=200).json()["items"]}
     admin.publish(f"env-{app}/{app}/default/a.txt", b"x")
     assert admin.delete(path, expect=412).error[0] == "conflict"  # it contains a config
-    admin.delete(config(f"env-{app}/{app}/default/a.txt"), expect=200)
+    admin.delete(config_path(f"env-{app}/{app}/default/a.txt"), expect=200)
     admin.delete(path, expect=200)
     admin.get(path, expect=404)
     admin.delete(path, expect=404)
@@ -53,13 +53,15 @@ def test_creates_and_deletes_clusters(admin, app):
 
 @pytest.mark.parametrize("body", [b"[]", b"{", b'{"descripton": "typing error"}', b'{"description": 1}', b"\xff"])
 def test_rejects_undocumented_json(admin, app, body):
-    answer = admin.put(f"/v1/applications/{app}", body, headers={"Content-Type": "application/json"}, expect=400)
-    assert answer.error[0] == "invalid_argument"
+    response = admin.put(f"/v1/applications/{app}", body, headers={"Content-Type": "application/json"}, expect=400)
+    assert response.error[0] == "invalid_argument"
 
 
 def test_the_list_of_applications_has_the_last_change_that_the_caller_may_read(admin, make_user, app):
     def changed(client):
-        return next(each for each in client.items("/v1/applications") if each["name"] == app).get("changed")
+        return next(application for application in client.items("/v1/applications") if application["name"] == app).get(
+            "changed"
+        )
 
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     viewer = make_user("viewer", environment="dev")

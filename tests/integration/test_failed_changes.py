@@ -5,11 +5,11 @@ import contextlib
 import pytest
 
 from harness.accounts import make_key
-from harness.fleet import Ends, Fleet, Refuses, content
+from harness.fleet import Crash, Fleet, RefuseConfig, content
 from harness.fleet_clients import LongPoll
 from harness.node import Node, wait_until
-from harness.receivers import Hook
-from harness.steps import Steps
+from harness.receivers import WebhookReceiver
+from harness.steps import SteppedRollout
 
 
 @pytest.fixture(scope="module")
@@ -21,16 +21,16 @@ def node(tmp_path_factory):
 
 
 @pytest.fixture
-def key(admin, app):
-    key = f"prod/{app}/default/application.properties"
-    admin.publish(key, content("old"))
-    return key
+def address(admin, app):
+    address = f"prod/{app}/default/application.properties"
+    admin.publish(address, content("old"))
+    return address
 
 
 @pytest.fixture
-def chat(admin, app, key):
+def chat(admin, app, address):
     """chat(last) → the messages of a subscription with the default events, after one contains `last`."""
-    with contextlib.closing(Hook()) as hook:
+    with contextlib.closing(WebhookReceiver()) as hook:
         subscription = {"address": hook.at("/"), "application": app, "form": "slack"}
         admin.put(f"/v1/notifications/subscriptions/{app}", subscription, expect=201)
 
@@ -45,36 +45,38 @@ def chat(admin, app, key):
 
 
 @contextlib.contextmanager
-def three_instances(node, admin, app, key, on_bad, anonymous=False):
+def three_instances(node, admin, app, address, on_bad, anonymous=False):
     token = None if anonymous else make_key(admin, app)["key"]
-    with contextlib.closing(Fleet(node.port, key, token, [LongPoll], on_bad)) as fleet:
-        fleet.start(3).wait_for(lambda: len(admin.items("/v1/instances", address=key)) == 3, "all instances are listed")
+    with contextlib.closing(Fleet(node.port, address, token, [LongPoll], on_bad)) as fleet:
+        fleet.start(3).wait_for(
+            lambda: len(admin.items("/v1/instances", address=address)) == 3, "all instances are listed"
+        )
         yield fleet
 
 
 def failed_change(admin, app, fleet):
-    def failed():
-        return [each for each in admin.items("/v1/changes", application=app) if "failure" in each]
+    def list_failed_changes():
+        return [item for item in admin.items("/v1/changes", application=app) if "failure" in item]
 
-    fleet.wait_for(failed, "a change is marked")
-    [change] = failed()
+    fleet.wait_for(list_failed_changes, "a change is marked")
+    [change] = list_failed_changes()
     return change
 
 
-def test_refused_change_is_marked_told_and_rolled_back_by_its_command(node, admin, cli, app, key, chat):
-    with three_instances(node, admin, app, key, Refuses("the password is hunter2")) as fleet:
-        admin.publish(key, content("harmless"))
+def test_refused_change_is_marked_told_and_rolled_back_by_its_command(node, admin, cli, app, address, chat):
+    with three_instances(node, admin, app, address, RefuseConfig("the password is hunter2")) as fleet:
+        admin.publish(address, content("harmless"))
         fleet.wait_all_have("harmless")
-        revision = admin.publish(key, content("bad"))["revision"]
+        revision = admin.publish(address, content("bad"))["revision"]
         change = failed_change(admin, app, fleet)
         reason = change["failure"]["reason"]
-        assert change["revision"] == revision and change["failure"] == {"address": key, "reason": reason}
-        assert reason.endswith("refused it") and any(name in reason for name in fleet.got("bad"))
+        assert change["revision"] == revision and change["failure"] == {"address": address, "reason": reason}
+        assert reason.endswith("refused it") and any(name in reason for name in fleet.recipients("bad"))
 
         command = f"config-center rollback --revision {revision}"
         message, history = chat(command)[-1], cli("history", f"prod/{app}").stdout
-        assert reason in message and f"FAILED: {key}: {reason}" in history and command in history
-        [record] = admin.items("/v1/audit", target=key, action="release.fail")
+        assert reason in message and f"FAILED: {address}: {reason}" in history and command in history
+        [record] = admin.items("/v1/audit", target=address, action="release.fail")
         assert "hunter2" not in f"{message} {history} {record}"
 
         cli(*command.split()[1:], "--yes")
@@ -86,15 +88,15 @@ def test_refused_change_is_marked_told_and_rolled_back_by_its_command(node, admi
     assert failed_change(admin, app, fleet)["failure"]["reason"] == reason
 
 
-def test_change_that_ends_its_instances_is_marked(node, admin, app, key):
-    with three_instances(node, admin, app, key, Ends(after=(0.3, 0.5), restart=1)) as fleet:
-        admin.publish(key, content("bad"))
+def test_change_that_ends_its_instances_is_marked(node, admin, app, address):
+    with three_instances(node, admin, app, address, Crash(after=(0.3, 0.5), restart=1)) as fleet:
+        admin.publish(address, content("bad"))
         assert "ended" in failed_change(admin, app, fleet)["failure"]["reason"]
 
 
-def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, key, chat):
-    with three_instances(node, admin, app, key, Refuses(), anonymous=True) as fleet:
-        admin.publish(key, content("bad"))
+def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, address, chat):
+    with three_instances(node, admin, app, address, RefuseConfig(), anonymous=True) as fleet:
+        admin.publish(address, content("bad"))
         assert failed_change(admin, app, fleet)["failure"]["inconclusive"]
     assert "inconclusive" in chat("found that instances are failing")[-1]
     assert "inconclusive" in cli("history", f"prod/{app}").stdout
@@ -103,21 +105,23 @@ def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, ke
 @pytest.mark.parametrize(
     "anonymous, action, word", [(False, "gray.abandon", "abandoned"), (True, "gray.change", "paused")]
 )
-def test_stopped_gray_release_says_which_instance_and_why(node, admin, cli, app, key, chat, anonymous, action, word):
-    with three_instances(node, admin, app, key, Refuses(), anonymous) as fleet:
-        Steps(admin, key, "bad", "1h")
+def test_stopped_gray_release_reports_which_instance_and_why(
+    node, admin, cli, app, address, chat, anonymous, action, word
+):
+    with three_instances(node, admin, app, address, RefuseConfig(), anonymous) as fleet:
+        SteppedRollout(admin, address, "bad", "1h")
         change = failed_change(admin, app, fleet)
-        why = f"{fleet.got('bad')[0]} refused it"
-    assert change["action"] == action and why in change["failure"]["reason"]
+        reason = f"{fleet.recipients('bad')[0]} refused it"
+    assert change["action"] == action and reason in change["failure"]["reason"]
     history = cli("history", f"prod/{app}").stdout
-    assert f"{word.upper()} automatically: {why}" in history and f"config-center instances {key}\n" in history
+    assert f"{word.upper()} automatically: {reason}" in history and f"config-center instances {address}\n" in history
     started, stopped = chat(f"system {word} the gray release")
-    assert "started a gray release" in started and why in stopped
+    assert "started a gray release" in started and reason in stopped
 
 
-def test_steps_that_go_as_planned_send_no_message_and_leave_no_row(node, admin, app, key, chat):
-    with three_instances(node, admin, app, key, None):
-        Steps(admin, key, "new", "1s")
+def test_steps_that_go_as_planned_send_no_message_and_leave_no_row(node, admin, app, address, chat):
+    with three_instances(node, admin, app, address, None):
+        SteppedRollout(admin, address, "new", "1s")
         assert len(chat("promoted the gray release")) == 2
-    actions = [each["action"] for each in admin.items("/v1/changes", application=app)]
+    actions = [change["action"] for change in admin.items("/v1/changes", application=app)]
     assert actions == ["gray.promote", "gray.start", "config.publish"]

@@ -6,7 +6,7 @@ import tomllib
 
 import pytest
 
-from harness.client import config
+from harness.client import config_path
 from harness.command import Command
 from harness.errors import has_reason
 
@@ -43,14 +43,14 @@ def test_each_document_has_its_problems_at_their_positions(problems):
 
 def test_verdicts_agree_with_flagd_and_its_providers(problems):
     for name, case in CASES.items():
-        is_refused = any(problem["severity"] == "error" for problem in problems[name])
+        is_rejected = any(problem["severity"] == "error" for problem in problems[name])
         if case["flagd"] == "ok":
-            assert not is_refused, name
+            assert not is_rejected, name
         elif case["flagd"] == "rejects":
-            assert is_refused, name
+            assert is_rejected, name
         elif case["flagd"] == "fails":
             assert problems[name], name
-        elif is_refused:  # flagd only logs it
+        elif is_rejected:  # flagd only logs it
             assert {case.get("python"), case.get("node")} != {"ok"}, name
         if "rejects" in (case.get("python"), case.get("node")):
             assert problems[name], name
@@ -74,18 +74,18 @@ def test_other_configs_with_flags_are_not_checked(tmp_path, content):
 
 
 def test_no_way_of_publishing_accepts_broken_flags(admin, cli, shop):
-    key = shop + "flags.json"
-    admin.publish(key, CASES["booleans"]["content"])
+    address = shop + "flags.json"
+    admin.publish(address, CASES["booleans"]["content"])
     (cli.home / "flags.json").write_text(BROKEN)
     for command in (
-        ["publish", key, "--file", "flags.json"],
-        ["publish", key, "--file", "flags.json", "--change-request", "Flags"],
-        ["gray", "start", key, "--name", "canary", "--label", "canary", "--file", "flags.json"],
-        ["set", key, "flags.page.defaultVariant=odl"],
+        ["publish", address, "--file", "flags.json"],
+        ["publish", address, "--file", "flags.json", "--change-request", "Flags"],
+        ["gray", "start", address, "--name", "canary", "--label", "canary", "--file", "flags.json"],
+        ["set", address, "flags.page.defaultVariant=odl"],
     ):
         assert has_reason(cli(*command, expect=1).stderr, "flagd_unknown_default", name="odl", flag="page"), command
-    assert admin.get(config(key)).text == CASES["booleans"]["content"]
-    [problem] = admin.post("/v1/check", {"address": key, "content": BROKEN}, expect=200).json()["problems"]
+    assert admin.get(config_path(address)).text == CASES["booleans"]["content"]
+    [problem] = admin.post("/v1/check", {"address": address, "content": BROKEN}, expect=200).json()["problems"]
     assert (problem["severity"], problem["code"], problem["line"]) == ("error", "flagd", 1)
 
 
@@ -100,12 +100,12 @@ def test_warning_is_in_the_language_of_the_user(cli, shop):
 def test_messages_about_a_secret_config_have_no_names(cli, shop):
     arguments = "publish", shop + "secret.json", "--file", "-", "--secret", "-o", "json"
     for content, status in (BROKEN, 1), (DOUBTFUL, 0):
-        done = cli(*arguments, input=content, expect=status)
-        assert not any(name in done.stdout + done.stderr for name in ("page", "odl", "nwe"))
+        result = cli(*arguments, input=content, expect=status)
+        assert not any(name in result.stdout + result.stderr for name in ("page", "odl", "nwe"))
 
 
-def test_environment_can_refuse_each_warning(admin, cli, shop, problems):
+def test_environment_can_reject_each_warning(admin, cli, shop, problems):
     codes = {problem["code"] for some in problems.values() for problem in some if problem["severity"] == "warning"}
     admin.put("/v1/environments/strict", {"refuse_warnings": sorted(codes)}, expect=201)
-    refused = cli("publish", "strict/shop/default/flags.json", "--file", "-", input=DOUBTFUL, expect=1)
-    assert "flagd-variant" in refused.stderr
+    rejected = cli("publish", "strict/shop/default/flags.json", "--file", "-", input=DOUBTFUL, expect=1)
+    assert "flagd-variant" in rejected.stderr

@@ -11,21 +11,21 @@ pytestmark = pytest.mark.ci
 
 PROGRAM = pathlib.Path(BINARY).parent / "tests/fuzz/dies_replay"
 FAILED = PROGRAM.with_name(PROGRAM.name + ".failed")
-WAYS = ["abort", "segv", "bus", "ill", "fpe", "stack", "spin", "grow"]
+METHODS = ["abort", "segv", "bus", "ill", "fpe", "stack", "spin", "grow"]
 if SANITIZER == "address":
-    WAYS.append("leap")
+    METHODS.append("leap")
 if SANITIZER == "thread":
-    WAYS.remove("ill")  # it handles SIGILL before the program does
+    METHODS.remove("ill")  # it handles SIGILL before the program does
 
 
-@pytest.mark.parametrize("way", WAYS)
-def test_stores_the_failing_input_beside_the_program(tmp_path, way):
+@pytest.mark.parametrize("method", METHODS)
+def test_stores_the_failing_input_beside_the_program(tmp_path, method):
     seed = tmp_path / "seed"
-    seed.write_text(way)
-    ended = subprocess.run([PROGRAM, seed, "0"], cwd=tmp_path, capture_output=True, text=True)
-    assert ended.returncode != 0
-    assert FAILED.read_text() == way, ended.stderr
-    assert f"the input is in {FAILED}" in ended.stderr
+    seed.write_text(method)
+    finished = subprocess.run([PROGRAM, seed, "0"], cwd=tmp_path, capture_output=True, text=True)
+    assert finished.returncode != 0
+    assert FAILED.read_text() == method, finished.stderr
+    assert f"the input is in {FAILED}" in finished.stderr
     assert list(tmp_path.iterdir()) == [seed], "nothing is left where it was run"
 
 

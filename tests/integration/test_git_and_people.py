@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from harness.change_requests import REQUESTS, publish, read, review
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
 
@@ -16,29 +16,32 @@ SOURCE = {"repository": "https://git.example/acme/configs", "commit": COMMIT, "r
 
 
 class Pipeline:
-    """One config in an environment of its own, in the folder of a job that has an access key."""
+    """One config in an environment of its own, in the directory of a job that has an access key."""
 
     def __init__(self, node, admin, environment, tmp_path, name="a.yaml"):
         self.admin, self.environment = admin, environment
         admin.put(f"/v1/environments/{environment}", {}, expect=201)
-        made = admin.post("/v1/keys", {"environment": environment, "role": "publisher"}, expect=201).json()
-        self.cli = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=made["key"], **GITLAB)
-        self.folder = tmp_path / environment
-        (self.folder / "shop/default").mkdir(parents=True)
+        created = admin.post("/v1/keys", {"environment": environment, "role": "publisher"}, expect=201).json()
+        self.cli = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=created["key"], **GITLAB)
+        self.directory = tmp_path / environment
+        (self.directory / "shop/default").mkdir(parents=True)
         self.use(name)
 
     def use(self, name):
-        self.key, self.file = f"{self.environment}/shop/default/{name}", self.folder / "shop/default" / name
+        self.config_address, self.file = (
+            f"{self.environment}/shop/default/{name}",
+            self.directory / "shop/default" / name,
+        )
 
     def apply(self, content, *options, expect=0):
         self.file.write_text(content)
-        return self.cli("apply", self.folder, *options, expect=expect).stderr
+        return self.cli("apply", self.directory, *options, expect=expect).stderr
 
     def rules(self, **rules):
         self.admin.put(f"/v1/environments/{self.environment}", rules, expect=200)
 
-    def newest(self):
-        return self.admin.items(f"/v1/releases/{self.key}")[0]
+    def latest_release(self):
+        return self.admin.items(f"/v1/releases/{self.config_address}")[0]
 
     def request(self):
         return self.admin.items(REQUESTS, environment=self.environment)[0]
@@ -64,10 +67,10 @@ def test_what_was_rolled_back_does_not_come_back(job, cli, name, good, bad, stil
     job.use(name)
     job.apply(good)
     job.apply(bad)
-    cli("rollback", job.key, "--emergency", "the shop is down")
-    said = job.apply(bad, expect=1)
-    assert has_reason(said, "pipeline_rolled_back", author="admin")
-    assert all(part in said for part in (job.key, "the shop is down", "--force"))
+    cli("rollback", job.config_address, "--emergency", "the shop is down")
+    output = job.apply(bad, expect=1)
+    assert has_reason(output, "pipeline_rolled_back", author="admin")
+    assert all(part in output for part in (job.config_address, "the shop is down", "--force"))
     assert has_reason(job.apply(still_bad, expect=1), "pipeline_rolled_back")
     job.apply(corrected)
     job.apply(bad)
@@ -93,15 +96,15 @@ def test_only_a_simple_value_counts_as_corrected(job, cli, name, good, bad, stil
     job.use(name)
     job.apply(good)
     job.apply(bad)
-    cli("rollback", job.key)
+    cli("rollback", job.config_address)
     assert has_reason(job.apply(still_bad, expect=1), "pipeline_rolled_back")
     job.apply(corrected or good + "\nother: 1\n")
 
 
-def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_says_so(job, cli):
+def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_reports_so(job, cli):
     job.apply("pool: 20\nbuild: 1\n")
     job.apply("pool: 0\nbuild: 2\n")
-    cli("rollback", job.key)
+    cli("rollback", job.config_address)
     assert not has_reason(job.apply("pool: 0\nbuild: 2\n", expect=1), "pipeline_has_part_of_change")
     for part in ("pool: 0\nbuild: 3\n", "pool: 10\nbuild: 2\n"):
         assert has_reason(job.apply(part, expect=1), "pipeline_has_part_of_change")
@@ -112,18 +115,20 @@ def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_says_
 def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
     job.apply("pool: 20\n")
     job.apply("pool: 0\n")
-    cli("rollback", job.key)
+    cli("rollback", job.config_address)
     for options in (["--dry-run"], ["--change-request", "Release"]):
         assert has_reason(job.apply("pool: 0\n", *options, expect=1), "pipeline_rolled_back")
-    assert has_reason(job.cli("publish", job.key, "--file", job.file, expect=1).stderr, "pipeline_rolled_back")
-    assert has_reason(cli("apply", job.folder, expect=1).stderr, "pipeline_rolled_back")
+    assert has_reason(
+        job.cli("publish", job.config_address, "--file", job.file, expect=1).stderr, "pipeline_rolled_back"
+    )
+    assert has_reason(cli("apply", job.directory, expect=1).stderr, "pipeline_rolled_back")
     job.apply("pool: 0\n", "--change-request", "Release", "--force")
     job.apply("pool: 0\n", "--force")
-    assert job.admin.read(job.key).body == b"pool: 0\n"
+    assert job.admin.read(job.config_address).body == b"pool: 0\n"
 
 
 @pytest.mark.parametrize(
-    "way",
+    "method",
     [
         "gray start KEY --name canary --file FILE",
         "gray start KEY --name canary --file FILE --change-request Release",
@@ -135,12 +140,15 @@ def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
         "set KEY pool=0",
     ],
 )
-def test_the_other_commands_of_a_job_stop_until_they_are_forced(job, cli, way):
+def test_the_other_commands_of_a_job_stop_until_they_are_forced(job, cli, method):
     job.apply("pool: 20\n")
     job.apply("pool: 0\n")
-    cli("rollback", job.key)
+    cli("rollback", job.config_address)
     job.apply("pool: 0\n", "--draft")
-    words = [{"KEY": job.key, "PATTERN": job.key + "*", "FILE": job.file}.get(each, each) for each in way.split()]
+    words = [
+        {"KEY": job.config_address, "PATTERN": job.config_address + "*", "FILE": job.file}.get(part, part)
+        for part in method.split()
+    ]
     assert has_reason(job.cli(*words, expect=1).stderr, "pipeline_rolled_back")
     job.cli(*words, "--force")
 
@@ -148,72 +156,72 @@ def test_the_other_commands_of_a_job_stop_until_they_are_forced(job, cli, way):
 def test_a_job_that_publishes_a_draft_of_a_person_or_sets_a_value_leaves_the_rollback_in_force(job, cli):
     job.apply("pool: 20\nb: 1\n")
     job.apply("pool: 0\nb: 1\n")
-    cli("rollback", job.key)
-    job.cli("set", job.key, "b=2")
-    cli("draft", "save", job.key, "--file", "-", input="pool: 20\nb: 3\n")
-    job.cli("draft", "publish", job.key)
+    cli("rollback", job.config_address)
+    job.cli("set", job.config_address, "b=2")
+    cli("draft", "save", job.config_address, "--file", "-", input="pool: 20\nb: 3\n")
+    job.cli("draft", "publish", job.config_address)
     assert has_reason(job.apply("pool: 0\nb: 3\n", expect=1), "pipeline_rolled_back")
 
 
 def test_a_gray_release_of_a_job_that_a_person_has_abandoned_does_not_start_again(job, cli):
     job.apply("pool: 20\n")
     job.file.write_text("pool: 0\n")
-    start = ("gray", "start", job.key, "--name", "canary", "--file", job.file)
+    start = ("gray", "start", job.config_address, "--name", "canary", "--file", job.file)
     for stopper in (job.cli, cli):
         job.cli(*start)
-        stopper("gray", "abandon", job.key, "canary")
+        stopper("gray", "abandon", job.config_address, "canary")
     assert has_reason(job.cli(*start, expect=1).stderr, "pipeline_rollout_stopped", name="canary", author="admin")
 
 
 def test_a_change_by_hand_holds_until_git_has_it(job, admin):
-    admin.publish(job.key, "pool: 20\n")
+    admin.publish(job.config_address, "pool: 20\n")
     job.apply("pool: 20\n")
-    admin.publish(job.key, "pool: 50\n")
+    admin.publish(job.config_address, "pool: 50\n")
     for outdated in ("pool: 20\n", "pool: 30\n", "b: 1\n"):
-        said = job.apply(outdated, expect=1)
-        assert has_reason(said, "pipeline_changed_by_hand", author="admin") and '"pool"' in said
+        output = job.apply(outdated, expect=1)
+        assert has_reason(output, "pipeline_changed_by_hand", author="admin") and '"pool"' in output
     job.apply("pool: 50\n")
     job.apply("pool: 20\n")
-    admin.delete(config(job.key), expect=200)
+    admin.delete(config_path(job.config_address), expect=200)
     assert has_reason(job.apply("pool: 20\n", expect=1), "import_config_deleted", author="admin")
 
 
 def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
-    admin.publish(job.key, "pin: 1111\n", secret="true")
+    admin.publish(job.config_address, "pin: 1111\n", secret="true")
     for content in ("pin: 2222\n", "pin: 2222\n", "pin: 3333\n"):
         job.apply(content)
-    cli("rollback", job.key, "--yes")
-    said = job.apply("pin: 3333\nb: 1\n", expect=1)
-    assert has_reason(said, "pipeline_rolled_back") and "pin" not in said
+    cli("rollback", job.config_address, "--yes")
+    output = job.apply("pin: 3333\nb: 1\n", expect=1)
+    assert has_reason(output, "pipeline_rolled_back") and "pin" not in output
     job.apply("pin: 2222\n")
-    admin.publish(job.key, "pin: 4444\n")
-    admin.publish(job.key, "pin: 5555\n")
+    admin.publish(job.config_address, "pin: 4444\n")
+    admin.publish(job.config_address, "pin: 5555\n")
     job.apply("pin: 2222\n", "--dry-run", expect=1)
     for guess in ("4444", "5555", "6666"):
         job.apply(f"pin: {guess}\n", "--dry-run")
 
 
 def test_a_guess_that_resembles_an_old_secret_is_not_confirmed(job, admin):
-    admin.publish(job.key, "pin: none\n", secret="true")
+    admin.publish(job.config_address, "pin: none\n", secret="true")
     job.apply("pin: one two\n")
-    admin.publish(job.key, "pin: one three\n")
+    admin.publish(job.config_address, "pin: one three\n")
     for guess in ("one three", "one four"):
         job.apply(f"pin: {guess}\n", "--dry-run")
 
 
 @pytest.mark.parametrize("guess", ["1111", "9999"])
 def test_a_rollback_to_a_secret_of_others_confirms_no_guess(job, admin, guess):
-    admin.publish(job.key, "pin: 1111\n", secret="true")
+    admin.publish(job.config_address, "pin: 1111\n", secret="true")
     job.apply(f"pin: {guess}\n")
-    job.cli("rollback", job.key)
+    job.cli("rollback", job.config_address)
     assert has_reason(job.apply(f"pin: {guess}\n", "--dry-run", expect=1), "pipeline_cannot_compare")
 
 
 def test_the_author_of_a_rollback_does_not_know_its_secret(job, admin):
-    admin.publish(job.key, "pin: 1111\n", secret="true")
-    admin.publish(job.key, "pin: 2222\n")
-    job.cli("rollback", job.key)
-    admin.publish(job.key, "pin: 3333\n")
+    admin.publish(job.config_address, "pin: 1111\n", secret="true")
+    admin.publish(job.config_address, "pin: 2222\n")
+    job.cli("rollback", job.config_address)
+    admin.publish(job.config_address, "pin: 3333\n")
     for guess in ("9999", "1111"):
         job.apply(f"pin: {guess}\n", "--dry-run")
 
@@ -223,12 +231,14 @@ def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_pat
     admin = log_in(node)
     job = Pipeline(node, admin, "live", tmp_path)
     job.apply("pool: 20\n")
-    made = admin.post("/v1/keys", {"application": "shop", "environment": "live"}, expect=201).json()
-    Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
+    created = admin.post("/v1/keys", {"application": "shop", "environment": "live"}, expect=201).json()
+    Client(node, created["key"], validate=False).get(
+        config_path(job.config_address), headers={"X-Config-Instance": "a"}, expect=200
+    )
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.items("/v1/gray", address=job.key)
-    admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
+    [rollout] = admin.items("/v1/gray", address=job.config_address)
+    admin.delete(f"/v1/gray/{job.config_address}", query={"gray": rollout["name"]}, expect=200)
     node.stop()
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
@@ -239,17 +249,19 @@ def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_pat
 
 def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_source(job, node, admin):
     job.apply("pool: 20\n")
-    made = admin.post("/v1/keys", {"application": "shop", "environment": job.environment}, expect=201).json()
-    Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
+    created = admin.post("/v1/keys", {"application": "shop", "environment": job.environment}, expect=201).json()
+    Client(node, created["key"], validate=False).get(
+        config_path(job.config_address), headers={"X-Config-Instance": "a"}, expect=200
+    )
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.get("/v1/gray", query={"address": job.key}).json()["items"]
+    [rollout] = admin.get("/v1/gray", query={"address": job.config_address}).json()["items"]
     assert rollout["source"] == SOURCE
-    admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
+    admin.delete(f"/v1/gray/{job.config_address}", query={"gray": rollout["name"]}, expect=200)
     assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_rollout_stopped", author="admin")
     job.rules(steps={"percents": [100], "every": "1s"})
     job.apply("pool: 10\n")
-    assert (job.newest()["release"], job.newest()["source"]) == (2, SOURCE)
+    assert (job.latest_release()["release"], job.latest_release()["source"]) == (2, SOURCE)
 
 
 def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp_path):
@@ -257,7 +269,7 @@ def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp
     admin = log_in(node)
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     job = Pipeline(node, admin, "live", tmp_path)
-    admin.publish(job.key, "pool: 20\n", secret="true")
+    admin.publish(job.config_address, "pool: 20\n", secret="true")
     job.apply("pool: 0\n", "--change-request", "Release")
     review(admin, job.request(), "send_back", text="0 stops the shop")
     cli("cluster", "encryption", "rotate", "--yes")
@@ -267,9 +279,9 @@ def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp
     job.apply("pool: 10\n", "--change-request", "Release 2")
     assert read(admin, job.request())["configs"][0]["source"] == SOURCE
     publish(admin, job.request())
-    assert job.newest()["source"] == SOURCE
+    assert job.latest_release()["source"] == SOURCE
     for command in ("history", "explain"):
-        assert "from Git: git.example/acme/configs@4ed1a48" in cli(command, job.key).stdout
+        assert "from Git: git.example/acme/configs@4ed1a48" in cli(command, job.config_address).stdout
 
 
 def test_a_run_with_another_title_and_the_same_contents_updates_its_request(job, admin):
@@ -277,41 +289,41 @@ def test_a_run_with_another_title_and_the_same_contents_updates_its_request(job,
     review(admin, job.request(), "comment", text="why 0?")
     job.apply("pool: 0\n", "--change-request", "Run 2")
     job.apply("pool: 10\n", "--change-request", "Run 3")
-    assert [each["title"] for each in admin.items(REQUESTS, environment=job.environment)] == ["Run 3", "Run 2"]
+    assert [item["title"] for item in admin.items(REQUESTS, environment=job.environment)] == ["Run 3", "Run 2"]
 
 
-def test_contents_that_were_sent_back_stay_so_for_others_but_confirm_no_guess(admin, make_user, key):
-    configs = [{"address": key, "content": "pin: 1111\n"}, {"address": f"{key}.yaml", "content": "b: 1\n"}]
+def test_contents_that_were_sent_back_stay_so_for_others_but_confirm_no_guess(admin, make_user, address):
+    configs = [{"address": address, "content": "pin: 1111\n"}, {"address": f"{address}.yaml", "content": "b: 1\n"}]
     first = admin.post(REQUESTS, {"title": "First", "configs": configs}, expect=201).json()
     review(admin, first, "send_back", text="no")
     other, again = make_user("developer"), {"title": "Again", "configs": configs[::-1]}
     same = other.post(REQUESTS, again, expect=200).json()
     assert (same["number"], same["title"], same["status"]) == (first["number"], "First", "sent_back")
 
-    configs = [{"address": key, "content": "pin: 2222\n", "secret": True}]
+    configs = [{"address": address, "content": "pin: 2222\n", "secret": True}]
     review(admin, admin.post(REQUESTS, {"title": "Pin", "configs": configs}, expect=201).json(), "send_back", text="no")
     other.post(REQUESTS, {"title": "A guess", "configs": configs}, expect=201)
 
 
 def test_the_source_comes_from_git_without_credentials(job, cli):
-    def git(*words):
+    def git(*args):
         user = ["-c", "user.name=li", "-c", "user.email=li@example.com"]
-        return subprocess.check_output(["git", "-C", job.folder, *user, *words], text=True).strip()
+        return subprocess.check_output(["git", "-C", job.directory, *user, *args], text=True).strip()
 
     job.file.write_text("a: 1\n")
     git("init", "-q")
     git("remote", "add", "origin", "https://li:hunter/2@git.example/acme/configs.git")
     git("add", ".")
     git("commit", "-qm", "First")
-    cli("apply", job.folder)
-    assert job.newest()["source"] == {"repository": SOURCE["repository"], "commit": git("rev-parse", "HEAD")}
+    cli("apply", job.directory)
+    assert job.latest_release()["source"] == {"repository": SOURCE["repository"], "commit": git("rev-parse", "HEAD")}
     job.file.write_text("a: 2\n")
-    cli("apply", job.folder)
-    assert "source" not in job.newest(), "the commit has another content"
+    cli("apply", job.directory)
+    assert "source" not in job.latest_release(), "the commit has another content"
 
 
 @pytest.mark.parametrize("name", ["a.properties", "a.txt", "a.yaml"])
-def test_leftovers_of_git_are_refused(job, name):
+def test_leftovers_of_git_are_rejected(job, name):
     job.use(name)
     assert has_reason(job.apply("<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> main\n", expect=1), "git_conflict_marker")
     assert has_reason(
@@ -328,22 +340,24 @@ def test_a_banner_is_no_merge_conflict(job):
 
 
 def test_passwords_in_clear_text_are_named_without_their_values(job, cli, admin, make_user):
-    said = job.apply("db:\n  password: hunter2\n")
-    assert "1 password in clear text" in said and f"{job.key}:2 db.password" in said
+    output = job.apply("db:\n  password: hunter2\n")
+    assert "1 password in clear text" in output and f"{job.config_address}:2 db.password" in output
     linted = cli("lint", "--strict", "-o", "json", job.file, expect=1).stdout
-    assert [(each["code"], each["line"]) for each in json.loads(linted)["problems"]] == [("plain-password", 2)]
+    assert [(problem["code"], problem["line"]) for problem in json.loads(linted)["problems"]] == [("plain-password", 2)]
     cli("lint", "--strict", "--allow-passwords", job.file)
-    admin.publish(job.key.replace("a.yaml", "b.yaml"), "password: hunter2\n", secret="true")
+    admin.publish(job.config_address.replace("a.yaml", "b.yaml"), "password: hunter2\n", secret="true")
     found = cli.json("secret", "find", job.environment)
-    assert [(each["address"], each["matches"]) for each in found] == [(job.key, [{"line": 2, "key": "db.password"}])]
-    assert "hunter2" not in said + linted + cli("secret", "find").stdout
+    assert [(item["address"], item["matches"]) for item in found] == [
+        (job.config_address, [{"line": 2, "key": "db.password"}])
+    ]
+    assert "hunter2" not in output + linted + cli("secret", "find").stdout
     assert make_user("viewer", environment="dev").items("/v1/configs", **{"in": "passwords"}) == []
 
 
 def test_a_page_of_passwords_ends_after_a_megabyte_and_the_command_reads_on(job, cli, admin):
     for name in ("a.yaml", "b.yaml"):
-        admin.publish(job.key.replace("a.yaml", name), "# " + "x" * 600_000 + "\na: 1\n")
-    admin.publish(job.key.replace("a.yaml", "c.yaml"), "password: hunter2\n")
+        admin.publish(job.config_address.replace("a.yaml", name), "# " + "x" * 600_000 + "\na: 1\n")
+    admin.publish(job.config_address.replace("a.yaml", "c.yaml"), "password: hunter2\n")
     page = admin.get("/v1/configs", query={"environment": job.environment, "in": "passwords"}, expect=200).json()
     assert page["items"] == [] and page["next"]
     assert "c.yaml" in cli("secret", "find", job.environment).stdout

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from harness.change_requests import REQUESTS, open_request, read
-from harness.client import config, log_in, releases
+from harness.client import config_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
 from harness.node import Node, free_port
@@ -32,8 +32,8 @@ def put_gray(admin, key, name, content):
     return admin.put("/v1/gray/" + key, body, query={"gray": name}, expect=(200, 201)).json()
 
 
-def running(admin, key):
-    return [each["name"] for each in admin.items("/v1/gray", address=key)]
+def active_gray_releases(admin, address):
+    return [item["name"] for item in admin.items("/v1/gray", address=address)]
 
 
 def preview(admin, **target):
@@ -45,74 +45,74 @@ def tomorrow():
 
 
 def reasons(seen):
-    return [each["reason"].removeprefix("rollback_leaves_") for each in seen.get("not_undone", [])]
+    return [item["reason"].removeprefix("rollback_leaves_") for item in seen.get("not_undone", [])]
 
 
 def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(admin, cli, app):
-    place = f"prod/{app}"
-    same, changed = f"{place}/default/same.yaml", f"{place}/default/changed.yaml"
+    scope = f"prod/{app}"
+    same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
     admin.publish(same, b"a: 1\n", secret="true")
     admin.publish(changed, b"a: 1\n")
-    then = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    earlier = put_gray(admin, changed, "old", "a: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
     put_gray(admin, changed, "blue", "a: 3\n")
-    seen = preview(admin, scope=place, to=then)
+    seen = preview(admin, scope=scope, to=earlier)
     put_gray(admin, same, "green", "a: 4\n")
-    admin.post("/v1/rollback", query={"scope": place, "to": then, "previewed": seen["revision"]}, expect=412)
+    admin.post("/v1/rollback", query={"scope": scope, "to": earlier, "previewed": seen["revision"]}, expect=412)
 
-    assert "green" not in cli("rollback", place, "--to", then, "--dry-run").stderr
-    shown = cli("rollback", place, "--to", then, "--yes").stdout
-    assert f"rolled back {same}" not in shown
-    assert "abandons the gray release blue" in shown and "abandons the gray release green" in shown
-    assert (running(admin, same), running(admin, changed)) == ([], ["old"])
-    assert len(admin.items(releases(same))) == 1 and admin.read(changed).body == b"a: 1\n"
-    assert "nothing to roll back" in cli("rollback", place, "--to", then).stdout
+    assert "green" not in cli("rollback", scope, "--to", earlier, "--dry-run").stderr
+    output = cli("rollback", scope, "--to", earlier, "--yes").stdout
+    assert f"rolled back {same}" not in output
+    assert "abandons the gray release blue" in output and "abandons the gray release green" in output
+    assert (active_gray_releases(admin, same), active_gray_releases(admin, changed)) == ([], ["old"])
+    assert len(admin.items(releases_path(same))) == 1 and admin.read(changed).body == b"a: 1\n"
+    assert "nothing to roll back" in cli("rollback", scope, "--to", earlier).stdout
 
 
 def test_fails_if_it_can_only_name_differences(admin, cli, app):
     environment = "env-" + app
     admin.put(f"/v1/environments/{environment}", {}, expect=201)
-    place = f"{environment}/{app}"
-    key = f"{place}/default/a.yaml"
-    admin.publish(key, b"a: 1\n")
-    put_gray(admin, key, "blue", "a: 2\n")
-    then = put_gray(admin, key, "green", "a: 3\n")["revision"]
-    put_gray(admin, key, "blue", "a: 4\n")
-    admin.delete("/v1/gray/" + key, query={"gray": "green"}, expect=200)
+    scope = f"{environment}/{app}"
+    address = f"{scope}/default/a.yaml"
+    admin.publish(address, b"a: 1\n")
+    put_gray(admin, address, "blue", "a: 2\n")
+    earlier = put_gray(admin, address, "green", "a: 3\n")["revision"]
+    put_gray(admin, address, "blue", "a: 4\n")
+    admin.delete("/v1/gray/" + address, query={"gray": "green"}, expect=200)
     admin.publish(f"{environment}/application/default/application.yaml", b"b: 1\n")
     admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": app}, expect=201)
     admin.put(f"/v1/mappings/nacos-group/unrelated{app}", {"target": "application"}, expect=201)
 
-    seen = preview(admin, scope=place, to=then)
+    seen = preview(admin, scope=scope, to=earlier)
     assert reasons(seen) == ["changed_gray", "ended_gray", "other_place", "new_mapping"]
-    told = cli("rollback", place, "--to", then, "--yes", expect=1).stderr
-    commands = [line.split("config-center ")[-1].split() for line in told.splitlines() if ": config-center " in line]
+    output = cli("rollback", scope, "--to", earlier, "--yes", expect=1).stderr
+    commands = [line.split("config-center ")[-1].split() for line in output.splitlines() if ": config-center " in line]
     for command in commands[-2:]:
         cli(*command, "--yes")
-    assert reasons(preview(admin, scope=place, to=then)) == ["changed_gray", "ended_gray"]
+    assert reasons(preview(admin, scope=scope, to=earlier)) == ["changed_gray", "ended_gray"]
 
 
 def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app):
     environment = "env-" + app
     admin.put(f"/v1/environments/{environment}", {}, expect=201)
-    key = f"{environment}/{app}/north/a.yaml"
-    others = [f"{environment}/{each}" for each in (f"{app}/default/a.yaml", "application/default/a.properties")]
-    admin.publish(key, b"a: 1\n")
-    then = admin.items(releases(key))[0]["revision"]
+    address = f"{environment}/{app}/north/a.yaml"
+    others = [f"{environment}/{item}" for item in (f"{app}/default/a.yaml", "application/default/a.properties")]
+    admin.publish(address, b"a: 1\n")
+    earlier = admin.items(releases_path(address))[0]["revision"]
     admin.publish(f"{environment}/application/default/a2.yaml", b"a: 1\n")
-    assert reasons(preview(admin, scope=key, to=then)) == []
+    assert reasons(preview(admin, scope=address, to=earlier)) == []
     for other in others:
         admin.publish(other, b"a: 2\n")
-    named = preview(admin, scope=key, to=then)["not_undone"]
-    assert len(named) == 2 and all(other in str(each) for other, each in zip(others, named))
+    named = preview(admin, scope=address, to=earlier)["not_undone"]
+    assert len(named) == 2 and all(other in str(item) for other, item in zip(others, named))
 
 
 def test_a_schedule_ends_with_its_gray_release_and_others_are_named(admin, cli, app):
-    place = f"dev/{app}"
-    keys = [f"{place}/default/{name}.yaml" for name in ("canary", "later", "outdated", "abandoned")]
-    for key in keys:
-        admin.publish(key, b"a: 1\n")
-    then = admin.items(releases(keys[-1]))[0]["revision"]
+    scope = f"dev/{app}"
+    keys = [f"{scope}/default/{name}.yaml" for name in ("canary", "later", "outdated", "abandoned")]
+    for address in keys:
+        admin.publish(address, b"a: 1\n")
+    earlier = admin.items(releases_path(keys[-1]))[0]["revision"]
     admin.publish(keys[2], b"a: 0\n")
     canary, later, _, abandoned = requests = [open_request(admin, key) for key in keys]
     for request in (canary, abandoned):
@@ -121,35 +121,35 @@ def test_a_schedule_ends_with_its_gray_release_and_others_are_named(admin, cli, 
         admin.post(f"{REQUESTS}/{request['number']}/publish", {"at": tomorrow()}, expect=202)
     cli("gray", "abandon", keys[3], "blue")
 
-    assert reasons(preview(admin, scope=place, to=then)) == ["schedule", "request"]
+    assert reasons(preview(admin, scope=scope, to=earlier)) == ["schedule", "request"]
     assert has_reason(
-        cli("rollback", place, "--to", then, "--yes").stdout, "rollback_leaves_schedule", number=later["number"]
+        cli("rollback", scope, "--to", earlier, "--yes").stdout, "rollback_leaves_schedule", number=later["number"]
     )
-    assert ["publish_at" in read(admin, each) for each in (canary, later, abandoned)] == [False, True, False]
+    assert ["publish_at" in read(admin, item) for item in (canary, later, abandoned)] == [False, True, False]
 
 
-def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, key):
+def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, address):
     for text in (b"a: 1\n", b"a: 2\n"):
-        admin.publish(key, text)
-    put_gray(admin, key, "blue", "a: 3\n")
-    assert "gray release blue" in cli("rollback", key, expect=1).stderr
-    assert "abandoned blue" in cli("rollback", key, "--abandon-gray").stdout
-    assert (running(admin, key), admin.read(key).body) == ([], b"a: 2\n")
+        admin.publish(address, text)
+    put_gray(admin, address, "blue", "a: 3\n")
+    assert "gray release blue" in cli("rollback", address, expect=1).stderr
+    assert "abandoned blue" in cli("rollback", address, "--abandon-gray").stdout
+    assert (active_gray_releases(admin, address), admin.read(address).body) == ([], b"a: 2\n")
 
 
 def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user, app):
-    key = f"dev/{app}/default/a.yaml"
-    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"the-new-one", expect=200).json()["encrypted"]
-    admin.publish(key, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")
-    admin.publish(key, f"pool: 1\npassword: {sealed}\napi-token: second-token\n".encode())
-    told = cli("rollback", key, expect=2).stderr
-    assert has_reason(told, "rollback_restores_clear_password", names="password") and "value of api-token" in told
-    assert "the-old-one" not in told and len(admin.items(releases(key))) == 2
-    cli("rollback", key, "--keep-passwords")
-    assert cli("get", key, "--encrypted").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
+    address = f"dev/{app}/default/a.yaml"
+    encrypted = admin.post(f"/v1/encrypt/dev/{app}", b"the-new-one", expect=200).json()["encrypted"]
+    admin.publish(address, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")
+    admin.publish(address, f"pool: 1\npassword: {encrypted}\napi-token: second-token\n".encode())
+    output = cli("rollback", address, expect=2).stderr
+    assert has_reason(output, "rollback_restores_clear_password", names="password") and "value of api-token" in output
+    assert "the-old-one" not in output and len(admin.items(releases_path(address))) == 2
+    cli("rollback", address, "--keep-passwords")
+    assert cli("get", address, "--encrypted").stdout == f"pool: 5\npassword: {encrypted}\napi-token: second-token\n"
 
-    admin.publish(key, b"password: a-guess\n", secret="true", force="true")
-    assert "old_passwords" not in preview(make_user("publisher"), scope=key, release=1)
+    admin.publish(address, b"password: a-guess\n", secret="true", force="true")
+    assert "old_passwords" not in preview(make_user("publisher"), scope=address, release=1)
 
 
 # The name of a config, and its content with a place for a password and for another value.
@@ -175,86 +175,86 @@ def test_finds_and_keeps_a_password_wherever_it_is(admin, app, name, text):
     def content(password, other):
         return text.replace("@PW", password).replace("OTHER", other).encode()
 
-    key = f"dev/{app}/default/{name}"
+    address = f"dev/{app}/default/{name}"
     for password, other in (("hunter2old", "good"), ("s3cr3tnew", "good"), ("s3cr3tnew", "fine"), ("s3cr3tnew", "bad")):
-        admin.publish(key, content(password, other))
-    assert "old_passwords" not in preview(admin, scope=key, release=3)
-    [warning] = preview(admin, scope=key, release=1)["old_passwords"]
+        admin.publish(address, content(password, other))
+    assert "old_passwords" not in preview(admin, scope=address, release=3)
+    [warning] = preview(admin, scope=address, release=1)["old_passwords"]
     assert "hunter2old" not in str(warning)
-    admin.post("/v1/rollback", query={"scope": key, "release": 1, "keep_passwords": "true"}, expect=200)
-    assert admin.read(key).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
+    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "true"}, expect=200)
+    assert admin.read(address).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
 
 
 def test_names_the_passwords_that_it_cannot_keep(admin, app):
-    key = f"dev/{app}/default/a.xml"
-    admin.publish(key, b"<a><password>first-old</password><password>second-old</password></a>")
-    admin.publish(key, b"<a><password>the-new-one</password></a>")
-    assert has_reason(preview(admin, scope=key, release=1)["old_passwords"][0], "rollback_password_ambiguous")
-    admin.post("/v1/rollback", query={"scope": key, "release": 1, "keep_passwords": "true"}, expect=412)
-    admin.publish(key, b"<a/>")
-    assert preview(admin, scope=key, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
+    address = f"dev/{app}/default/a.xml"
+    admin.publish(address, b"<a><password>first-old</password><password>second-old</password></a>")
+    admin.publish(address, b"<a><password>the-new-one</password></a>")
+    assert has_reason(preview(admin, scope=address, release=1)["old_passwords"][0], "rollback_password_ambiguous")
+    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "true"}, expect=412)
+    admin.publish(address, b"<a/>")
+    assert preview(admin, scope=address, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
 
 
 def test_a_change_request_abandons_the_same_gray_releases(admin, cli, app):
-    place = f"prod/{app}"
-    same, changed = f"{place}/default/same.yaml", f"{place}/default/changed.yaml"
-    for key in (same, changed):
-        admin.publish(key, b"a: 1\n")
-    then = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    scope = f"prod/{app}"
+    same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
+    for address in (same, changed):
+        admin.publish(address, b"a: 1\n")
+    earlier = put_gray(admin, changed, "old", "a: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
     put_gray(admin, changed, "blue", "a: 3\n")
     put_gray(admin, same, "green", "a: 4\n")
-    number = cli.json("rollback", place, "--to", then, "--change-request", "back")["number"]
+    number = cli.json("rollback", scope, "--to", earlier, "--change-request", "back")["number"]
     assert f"{same}: abandons the gray release green" in cli("change", "show", number).stdout
-    assert running(admin, same) == ["green"]
+    assert active_gray_releases(admin, same) == ["green"]
     assert has_reason(
         cli("change", "publish", number, "--gray", "try", "--percent", 5, expect=1).stderr,
         "rollback_request_not_for_gray",
     )
 
     cli("change", "publish", number)
-    assert (running(admin, same), running(admin, changed)) == ([], ["old"])
-    assert len(admin.items(releases(same))) == 1 and admin.read(changed).body == b"a: 1\n"
+    assert (active_gray_releases(admin, same), active_gray_releases(admin, changed)) == ([], ["old"])
+    assert len(admin.items(releases_path(same))) == 1 and admin.read(changed).body == b"a: 1\n"
 
 
 @pytest.mark.parametrize("guess", ["the-real-one", "another-one"])
-def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
-    admin.publish(key, b"password: the-real-one\n", secret="true")
+def test_keeping_the_passwords_confirms_no_guess(admin, make_user, address, guess):
+    admin.publish(address, b"password: the-real-one\n", secret="true")
     publisher = make_user("publisher")
-    publisher.publish(key, f'{{"password": "{guess}"}}'.encode(), format="json")
-    query = {"scope": key, "release": 1, "keep_passwords": "true"}
+    publisher.publish(address, f'{{"password": "{guess}"}}'.encode(), format="json")
+    query = {"scope": address, "release": 1, "keep_passwords": "true"}
     publisher.get("/v1/rollback", query=query, expect=403)
     admin.get("/v1/rollback", query=query, expect=200)
 
 
-def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, key):
-    admin.publish(key, b"a: 1\n")
-    put_gray(admin, key, "blue", "a: 2\n")
-    started = put_gray(admin, key, "green", "a: 3\n")["revision"]
+def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, address):
+    admin.publish(address, b"a: 1\n")
+    put_gray(admin, address, "blue", "a: 2\n")
+    started = put_gray(admin, address, "green", "a: 3\n")["revision"]
     assert "abandons the gray release green" in cli("rollback", "--revision", started, "--yes").stdout
-    assert running(admin, key) == ["blue"] and len(admin.items(releases(key))) == 1
+    assert active_gray_releases(admin, address) == ["blue"] and len(admin.items(releases_path(address))) == 1
 
-    changed = put_gray(admin, key, "blue", "a: 4\n")["revision"]
+    changed = put_gray(admin, address, "blue", "a: 4\n")["revision"]
     assert "gray abandon" in cli("rollback", "--revision", changed, "--yes", expect=1).stderr
-    assert running(admin, key) == ["blue"]
+    assert active_gray_releases(admin, address) == ["blue"]
 
 
-def test_a_revision_names_what_does_not_come_back(admin, cli, app, key):
-    admin.publish(key, b"a: 1\n")
-    put_gray(admin, key, "blue", "a: 2\n")
+def test_a_revision_names_what_does_not_come_back(admin, cli, app, address):
+    admin.publish(address, b"a: 1\n")
+    put_gray(admin, address, "blue", "a: 2\n")
     deleted = admin.delete(f"/v1/applications/{app}", query={"with_configs": "true"}, expect=200).json()["revision"]
-    told = cli("rollback", "--revision", deleted).stderr
-    assert has_reason(told, "rollback_leaves_ended_gray", name="blue")
-    assert has_reason(told, "rollback_leaves_deleted_application")
+    output = cli("rollback", "--revision", deleted).stderr
+    assert has_reason(output, "rollback_leaves_ended_gray", name="blue")
+    assert has_reason(output, "rollback_leaves_deleted_application")
 
 
-def test_says_what_a_deleted_application_has_lost_and_which_schema_refuses(admin, app):
-    key = f"dev/{app}/default/a.yaml"
-    then = admin.publish(key, b"a: 1\n")["revision"]
-    admin.delete(config(key), expect=200)
+def test_reports_what_a_deleted_application_has_lost_and_which_schema_rejects(admin, app):
+    address = f"dev/{app}/default/a.yaml"
+    earlier = admin.publish(address, b"a: 1\n")["revision"]
+    admin.delete(config_path(address), expect=200)
     admin.delete(f"/v1/applications/{app}", expect=200)
     admin.put(f"/v1/schemas/*/{app}/*/a.yaml", {"required": ["b"]}, expect=201)
-    seen = preview(admin, scope=f"dev/{app}", to=then)
+    seen = preview(admin, scope=f"dev/{app}", to=earlier)
     assert reasons(seen) == ["deleted_application"]
     assert has_reason(seen["refusal"], "rollback_against_schema", patterns=[f"*/{app}/*/a.yaml"])
 
@@ -262,42 +262,44 @@ def test_says_what_a_deleted_application_has_lost_and_which_schema_refuses(admin
 def test_goes_back_to_the_revision_of_a_restored_backup(make_node, command, tmp_path):
     node = make_node()
     admin = log_in(node)
-    key = "dev/shop/default/a.yaml"
-    admin.publish(key, b"a: 0\n")
-    admin.publish(key, b"a: 1\n")
+    address = "dev/shop/default/a.yaml"
+    admin.publish(address, b"a: 0\n")
+    admin.publish(address, b"a: 1\n")
     last = admin.publish("dev/pay/default/a.yaml", b"a: 1\n")["revision"]
     node.stop()
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     admin = log_in(node.start())
-    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("rollback", key)
-    assert admin.read(key).body == b"a: 0\n"
+    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("rollback", address)
+    assert admin.read(address).body == b"a: 0\n"
     admin.get("/v1/rollback", query={"scope": "dev/shop", "to": last + 1000}, expect=404)
     admin.post("/v1/rollback", query={"scope": "dev/shop", "to": last}, expect=200)
-    assert admin.read(key).body == b"a: 1\n"
+    assert admin.read(address).body == b"a: 1\n"
 
 
 @pytest.mark.parametrize("seed", range(12))
 def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, admin, app, seed):
-    chance, place = random.Random(seed), f"prod/{app}"
+    chance, scope = random.Random(seed), f"prod/{app}"
     names = ("application.properties", "other.properties")
-    anyone = type(admin)(node, checked=False)
+    anonymous_client = type(admin)(node, validate=False)
 
     def change(number):
-        key, label = f"{place}/default/{chance.choice(names)}", chance.choice(LABELS[1:])
-        what = chance.choice(("publish", "publish", "gray", "gray", "gray", "abandon", "promote", "delete", "map"))
+        address, label = f"{scope}/default/{chance.choice(names)}", chance.choice(LABELS[1:])
+        description = chance.choice(
+            ("publish", "publish", "gray", "gray", "gray", "abandon", "promote", "delete", "map")
+        )
         text = f"a={number}\n"
         # Refusals, such as the end of a gray release that does not run, change nothing.
-        if what == "publish":
-            admin.publish(key, text.encode())
-        elif what == "gray":
-            admin.put("/v1/gray/" + key, {"content": text, "labels": [label]}, query={"gray": label})
-        elif what == "delete":
-            admin.delete(config(key))
-        elif what == "map":
+        if description == "publish":
+            admin.publish(address, text.encode())
+        elif description == "gray":
+            admin.put("/v1/gray/" + address, {"content": text, "labels": [label]}, query={"gray": label})
+        elif description == "delete":
+            admin.delete(config_path(address))
+        elif description == "map":
             admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": chance.choice((app, "application"))})
         else:
-            (admin.post if what == "promote" else admin.delete)("/v1/gray/" + key, query={"gray": label})
+            (admin.post if description == "promote" else admin.delete)("/v1/gray/" + address, query={"gray": label})
 
     def read_all():
         """By what the preview would have to name, and by request."""
@@ -305,32 +307,32 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
         for name in names:
             for label in LABELS:
                 headers = {"X-Config-Labels": label} if label else {}
-                key, nacos = f"{place}/default/{name}", f"/nacos/v1/cs/configs?tenant=prod&dataId={name}&group="
+                address, nacos = f"{scope}/default/{name}", f"/nacos/v1/cs/configs?tenant=prod&dataId={name}&group="
                 for causes, path in (
-                    ((key,), config(key)),
-                    ((key,), f"/v1/kv/{key}?raw"),
-                    ((key,), f"/apollo/prod/configfiles/json/{app}/default/{name}?label={label}"),
-                    ((place,), f"/spring/prod/{app}-default.properties"),
-                    ((key,), nacos + app),
-                    ((key, f"G{app}"), f"{nacos}G{app}"),
+                    ((address,), config_path(address)),
+                    ((address,), f"/v1/kv/{address}?raw"),
+                    ((address,), f"/apollo/prod/configfiles/json/{app}/default/{name}?label={label}"),
+                    ((scope,), f"/spring/prod/{app}-default.properties"),
+                    ((address,), nacos + app),
+                    ((address, f"G{app}"), f"{nacos}G{app}"),
                 ):
-                    answer = anyone.get(path, headers=headers)
-                    found[causes, path, label] = answer.body if answer.status == 200 else None
+                    response = anonymous_client.get(path, headers=headers)
+                    found[causes, path, label] = response.body if response.status == 200 else None
         return found
 
     for name in names:
-        admin.publish(f"{place}/default/{name}", b"a=first\n")
+        admin.publish(f"{scope}/default/{name}", b"a=first\n")
     unread = {path for (_, path, _), body in read_all().items() if b"first" not in (body or b"")}
     assert all(f"G{app}" in path for path in unread), unread
     for number in range(chance.randrange(6)):
         change(number)
-    then, before = admin.publish(f"dev/{app}/default/mark.txt", b"x")["revision"], read_all()
+    earlier, before = admin.publish(f"dev/{app}/default/mark.txt", b"x")["revision"], read_all()
     for number in range(10, 10 + chance.randrange(2, 10)):
         change(number)
 
-    seen = preview(admin, scope=place, to=then)
-    admin.post("/v1/rollback", query={"scope": place, "to": then, "previewed": seen["revision"]}, expect=200)
-    named = " ".join(each["message"] for each in seen.get("not_undone", []))
+    seen = preview(admin, scope=scope, to=earlier)
+    admin.post("/v1/rollback", query={"scope": scope, "to": earlier, "previewed": seen["revision"]}, expect=200)
+    named = " ".join(item["message"] for item in seen.get("not_undone", []))
     for (causes, path, label), body in read_all().items():
         if body != before[causes, path, label]:
             # An instance without a label is in no gray release.

@@ -2,14 +2,18 @@
 
 import pytest
 
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 
 ERROR = {"reason": "unknown_log_level", "values": {"text": "loud"}}
 
 
 @pytest.mark.parametrize(
     "actual",
-    [{"error": ERROR}, {"reason": "other", "values": {"text": ERROR}}, message_for("unknown_log_level", text="loud")],
+    [
+        {"error": ERROR},
+        {"reason": "other", "values": {"text": ERROR}},
+        format_message("unknown_log_level", text="loud"),
+    ],
     ids=["error", "cause", "text"],
 )
 def test_compares_the_reason_and_its_values(actual):

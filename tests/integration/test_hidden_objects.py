@@ -9,20 +9,20 @@ import re
 import pytest
 
 from harness import ROOT
-from harness.api_operations import DOES, ENDS_THE_LOGIN, OPERATIONS, RECEIVER
+from harness.api_operations import LOGOUT_OPERATIONS, OPERATIONS, RECEIVER, SAMPLE_REQUESTS
 from harness.client import Client, log_in
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port
 from harness.protocol_requests import (
     CONFIG,
-    FOLDER,
     GRPC_REQUESTS,
+    OBJECT_REVISIONS,
+    PREFIX,
     PREFIXES,
     PROTOCOL_ROUTES,
     REQUESTS,
-    REVISIONS_OF_OBJECTS,
     SECRET,
-    parameters_of,
+    operation_parameters,
     request,
 )
 
@@ -41,14 +41,14 @@ KEYS = {
 CALLERS = ("nobody", *GRANTS, *KEYS)
 
 # These callers have the permission. Users and environments belong to no application, and applications to no environment.
-OF_ALL_ENVIRONMENTS = {caller for caller in CALLERS if caller.endswith(("application", "team"))}
+GLOBAL_CALLERS = {caller for caller in CALLERS if caller.endswith(("application", "team"))}
 ADMINS = {caller for caller in CALLERS if caller.startswith("admin")}
 PERMITTED = {
     ("GET", "/v1/users"): ADMINS,
     ("GET", "/v1/users/{name}"): ADMINS,
     ("GET", "/v1/teams"): {"admin of another environment"},
     ("GET", "/v1/teams/{name}"): {"admin of another environment"},
-    ("GET", "/v1/environments"): OF_ALL_ENVIRONMENTS,
+    ("GET", "/v1/environments"): GLOBAL_CALLERS,
     ("GET", "/v1/environment-keys"): {"admin of another environment"},
     ("GET", "/v1/mappings"): {"admin of another environment"},
     ("GET", "/v1/applications"): {"admin of another environment"},
@@ -57,11 +57,11 @@ PERMITTED = {
 }
 
 
-def variants_of(operation, number):
+def request_variants(operation, number):
     """Requests for an operation of /v1: the one that succeeds for an administrator, and its variants."""
     method, template = operation
-    first = DOES[operation].kwargs(1, number)
-    names = {each["name"] for each in parameters_of(operation)}
+    first = SAMPLE_REQUESTS[operation].kwargs(1, number)
+    names = {parameter["name"] for parameter in operation_parameters(operation)}
     queries = [{}]
     queries += [{"limit": 1}, {"limit": 2}] if "limit" in names else []
     queries += [{"dry_run": "true"}] if "dry_run" in names else []
@@ -72,16 +72,20 @@ def variants_of(operation, number):
     variants = [{**first, "query": first["query"] | query} for query in queries]
     if method != "GET":
         variants += [{**first, "headers": {name: "*"}} for name in ("If-Match", "If-None-Match") if name in names]
-    variants += [{**each, "path": each["path"].replace(CONFIG, SECRET)} for each in variants if CONFIG in each["path"]]
-    return variants + MORE.get(template, [])
+    variants += [
+        {**variant, "path": variant["path"].replace(CONFIG, SECRET)}
+        for variant in variants
+        if CONFIG in variant["path"]
+    ]
+    return variants + EXTRA.get(template, [])
 
 
-MORE = {
+EXTRA = {
     "/v1/compare": [request("/v1/compare", left="dev", right="dev", left_at=1)],
-    "/v1/rollback": [request("/v1/rollback", revision=revision) for revision in REVISIONS_OF_OBJECTS],
+    "/v1/rollback": [request("/v1/rollback", revision=revision) for revision in OBJECT_REVISIONS],
     "/v1/watch": [
         request("/v1/watch", {"items": [{kind: text, "revision": 0}]}, wait="0s")
-        for kind, text in (("address", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))
+        for kind, text in (("address", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", PREFIX))
     ],
     "/v1/schemas/propose": [request("/v1/schemas/propose", {"configs": ["dev/*/*/a.yaml"]})],
     "/v1/gray/preview": [request("/v1/gray/preview", {"configs": [CONFIG], "name": "canary", "percent": 100})],
@@ -94,11 +98,11 @@ MORE = {
 # --- the responses ---
 
 # The revision of the cluster is visible to all callers. It does not tell what has changed.
-HEADERS_THAT_VARY = {"date", "x-request-id", "content-length", "x-consul-index", "x-config-revision"}
-MEMBERS_THAT_VARY = re.compile(r'"(request_id|timestamp|revision)":("[^"]*"|\d+)')
-USE_OF_KEY = re.compile(r',"last_used":"[^"]*","in_use":true')  # the test itself uses the access keys
+VOLATILE_HEADERS = {"date", "x-request-id", "content-length", "x-consul-index", "x-config-revision"}
+VOLATILE_MEMBERS = re.compile(r'"(request_id|timestamp|revision)":("[^"]*"|\d+)')
+KEY_USAGE = re.compile(r',"last_used":"[^"]*","in_use":true')  # the test itself uses the access keys
 # Their responses are about the caller or the node, and their requests name no object.
-NAME_NO_OBJECT = ENDS_THE_LOGIN | {
+NAME_NO_OBJECT = LOGOUT_OPERATIONS | {
     ("POST", "/v1/login"),
     ("POST", "/v1/session"),
     ("PUT", "/v1/session"),
@@ -108,25 +112,27 @@ NAME_NO_OBJECT = ENDS_THE_LOGIN | {
 }
 
 
-def comparable(answer, number):
-    headers = {name: value for name, value in answer.headers.items() if name.lower() not in HEADERS_THAT_VARY}
-    text = MEMBERS_THAT_VARY.sub("", USE_OF_KEY.sub("", answer.content.decode("latin-1")))
-    return answer.status, headers, text if number is None else re.sub(rf"\b{number}\b", "N", text)
+def normalize(response, number):
+    headers = {name: value for name, value in response.headers.items() if name.lower() not in VOLATILE_HEADERS}
+    text = VOLATILE_MEMBERS.sub("", KEY_USAGE.sub("", response.content.decode("latin-1")))
+    return response.status, headers, text if number is None else re.sub(rf"\b{number}\b", "N", text)
 
 
 def responses(node, tokens, numbers):
     """{route: {(caller, request): response}}. `numbers`: by operation, the number or ID that the server has assigned."""
     found = {}
     for caller, token in tokens.items():
-        client = Client(node, token, checked=False)
-        for route in [*(each for each in OPERATIONS if each not in NAME_NO_OBJECT), *PROTOCOL_ROUTES]:
+        client = Client(node, token, validate=False)
+        for route in [*(operation for operation in OPERATIONS if operation not in NAME_NO_OBJECT), *PROTOCOL_ROUTES]:
             if caller in PERMITTED.get(route, ()):
                 continue
             number = numbers.get(route)
-            sent, named = (variants_of(route, n) if route in DOES else REQUESTS[route[1]] for n in (number, "N"))
-            for each, name in zip(sent, named):
-                answer = client.send(route[0], each["path"], each["body"], query=each["query"], headers=each["headers"])
-                found.setdefault(route, {})[caller, repr(name)] = comparable(answer, number)
+            sent, named = (
+                request_variants(route, n) if route in SAMPLE_REQUESTS else REQUESTS[route[1]] for n in (number, "N")
+            )
+            for item, name in zip(sent, named):
+                reply = client.send(route[0], item["path"], item["body"], query=item["query"], headers=item["headers"])
+                found.setdefault(route, {})[caller, repr(name)] = normalize(reply, number)
         client.close()
         grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], token)
         for kind, bodies in GRPC_REQUESTS.items():
@@ -138,7 +144,7 @@ def responses(node, tokens, numbers):
     return found
 
 
-def tokens_of_callers(node, admin):
+def caller_tokens(node, admin):
     admin.put("/v1/teams/games", {}, expect=201)
     for application in ("another", "zoo"):
         admin.put(f"/v1/applications/{application}", {"team": "games"}, expect=201)
@@ -164,10 +170,10 @@ def create_objects(node, admin):
     admin.put("/v1/mappings/nacos-group/GROUP1", {"target": "app1"}, expect=201)
     subscription = {**RECEIVER, "environment": "dev", "application": "app1"}
     admin.put("/v1/notifications/subscriptions/sub1", subscription, expect=201)
-    admin.publish(FOLDER + "application.yaml", "a: 1\n")
+    admin.publish(PREFIX + "application.yaml", "a: 1\n")
     admin.publish(SECRET, "a: 1\n", secret="true")
     revision = admin.publish(CONFIG, "a: 1\n")["revision"]
-    assert revision in REVISIONS_OF_OBJECTS
+    assert revision in OBJECT_REVISIONS
     admin.post("/v1/teams/team1/members", {"user": "user1"}, expect=200)
     admin.post("/v1/teams/team1/grants", {"role": "viewer", "team": "team1"}, expect=200)
     admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
@@ -177,15 +183,15 @@ def create_objects(node, admin):
     admin.put("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
     key = admin.post("/v1/keys", {"application": "app1", "environment": "dev"}, expect=201).json()
     Client(node, key["key"]).read(CONFIG)  # an instance
-    Client(node, key["key"]).read(FOLDER + "application.yaml")
+    Client(node, key["key"]).read(PREFIX + "application.yaml")
     admin.put("/v1/environments/dev", {"steps": {"percents": [100], "every": "1h"}}, expect=200)
-    rollout = admin.publish(FOLDER + "application.yaml", "a: 2\n", expect=202)["rollout"]["name"]
+    rollout = admin.publish(PREFIX + "application.yaml", "a: 2\n", expect=202)["rollout"]["name"]
     admin.put("/v1/environments/dev", {"steps": None}, expect=200)
     return {"{revision}": revision, "{number}": number, "{id}": key["id"], "{rollout}": rollout}
 
 
 def by_operation(numbers):
-    return {at: number for at in OPERATIONS for placeholder, number in numbers.items() if placeholder in at[1]}
+    return {route: number for route in OPERATIONS for placeholder, number in numbers.items() if placeholder in route[1]}
 
 
 @pytest.fixture(scope="module")
@@ -194,7 +200,7 @@ def before_and_after(tmp_path_factory):
         tmp_path_factory.mktemp("hidden"), protocols_nacos="true", protocols_nacos_grpc_port=free_port()
     ).start()
     admin = log_in(node)
-    tokens = tokens_of_callers(node, admin)
+    tokens = caller_tokens(node, admin)
     absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none", "{rollout}": "rollout-9999"}
     before = responses(node, tokens, by_operation(absent))
     yield before, responses(node, tokens, by_operation(create_objects(node, admin)))
@@ -203,7 +209,7 @@ def before_and_after(tmp_path_factory):
 
 
 def test_each_route_has_requests():
-    assert set(OPERATIONS) == set(DOES), "add the operation to DOES in api_operations.py"
+    assert set(OPERATIONS) == set(SAMPLE_REQUESTS), "add the operation to DOES in api_operations.py"
     assert {pattern for _, pattern in PROTOCOL_ROUTES} == set(REQUESTS), "add requests for the route to REQUESTS"
     served = re.findall(r'\{"(\w+)", "\w+", &GrpcClient::', (ROOT / "src/server/api/nacos/grpc_clients.cc").read_text())
     assert set(served) == set(GRPC_REQUESTS), "add requests of this type to GRPC_REQUESTS"

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from harness.command import HTTP_LOAD
-from harness.node import SLOWNESS, TIMEOUT_FACTOR, wait_until
+from harness.node import TIME_SCALE, TIMEOUT_FACTOR, wait_until
 
 pytestmark = pytest.mark.ci
 
@@ -14,17 +14,17 @@ pytestmark = pytest.mark.ci
 @pytest.mark.parametrize(
     "arguments",
     [
-        ("read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
-        ("publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+        ("read", "--connections", "4", "--duration", f"{TIME_SCALE}s", "--warmup", "50ms"),
+        ("publish", "--connections", "4", "--duration", f"{TIME_SCALE}s", "--warmup", "50ms"),
         ("watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2"),
     ],
     ids=lambda arguments: arguments[0],
 )
 def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
-    told = cli.http_load.json(*arguments)
-    assert told["requests"] > 0 and told["lost"] == 0
-    assert set(told["statuses"]) <= {"200", "201"}
-    latency = told["latency_ms"]
+    body = cli.http_load.json(*arguments)
+    assert body["requests"] > 0 and body["lost"] == 0
+    assert set(body["statuses"]) <= {"200", "201"}
+    latency = body["latency_ms"]
     assert 0 < latency["p50"] <= latency["p90"] <= latency["p99"] <= latency["max"]
     text = cli.http_load(*arguments).stdout
     for word in ("p50", "p90", "p99", "max"):
@@ -42,7 +42,7 @@ def test_keeps_an_existing_application(cli, app):
         "--connections",
         "2",
         "--duration",
-        f"{SLOWNESS}s",
+        f"{TIME_SCALE}s",
         "--warmup",
         "0s",
     )
@@ -60,15 +60,15 @@ def test_cleans_up_when_interrupted(cli, app):
 
 
 def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
-    done = subprocess.run(
+    result = subprocess.run(
         [
             "sh",
             "-c",
-            f"ulimit -Sn 256 && exec '{HTTP_LOAD}' read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
+            f"ulimit -Sn 256 && exec '{HTTP_LOAD}' read --threads 2 -c 300 --duration {TIME_SCALE}s --warmup 0s",
         ],
         env=cli.environment(),
         capture_output=True,
         text=True,
         timeout=60 * TIMEOUT_FACTOR,
     )
-    assert done.returncode == 0, done.stderr
+    assert result.returncode == 0, result.stderr

@@ -8,12 +8,12 @@ import time
 
 import pytest
 
-from harness.accounts import kept_files, login, make_key
+from harness.accounts import login, make_key, read_data_files
 from harness.client import Client, log_in
 from harness.command import Command
 from harness.errors import has_reason
-from harness.node import ADMIN_PASSWORD, StartFailed, wait_until
-from harness.signatures import signed_again, token_claims
+from harness.node import ADMIN_PASSWORD, StartError, wait_until
+from harness.signatures import resign_token, token_claims
 
 # --- the first start ---
 
@@ -46,19 +46,19 @@ def test_initial_password_from_the_environment_is_neither_shown_nor_stored(make_
     node = make_node()
     assert login(Client(node), "admin", ADMIN_PASSWORD).status == 200
     assert ADMIN_PASSWORD not in node.output() + node.log()
-    for name, content in kept_files(node):
+    for name, content in read_data_files(node):
         assert ADMIN_PASSWORD.encode() not in content, name
 
 
 def test_rejects_a_weak_initial_password(make_node):
     node = make_node(start=False, admin_password="short")
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         node.start()
     assert "CONFIG_CENTER_ADMIN_PASSWORD" in failed.value.output
     assert failed.value.status != 0
 
 
-def test_data_folder_is_not_accessible_for_others(make_node):
+def test_data_directory_is_not_accessible_for_others(make_node):
     node = make_node(admin_password=None)
     assert stat.S_IMODE(node.data.stat().st_mode) & 0o077 == 0
     for secret in (node.data / "secrets").iterdir():
@@ -68,21 +68,24 @@ def test_data_folder_is_not_accessible_for_others(make_node):
 # --- login and tokens ---
 
 
-def test_login_returns_a_valid_token(node, anyone):
-    answer = login(anyone, "admin", ADMIN_PASSWORD).json()
-    assert set(answer) >= {"token", "expires_at", "user"}
-    me = Client(node, answer["token"]).get("/v1/whoami", expect=200).json()
+def test_login_returns_a_valid_token(node, anonymous_client):
+    response = login(anonymous_client, "admin", ADMIN_PASSWORD).json()
+    assert set(response) >= {"token", "expires_at", "user"}
+    me = Client(node, response["token"]).get("/v1/whoami", expect=200).json()
     assert (me["name"], me["kind"]) == ("admin", "user")
     assert me["grants"][0]["role"] == "admin"
-    assert me["expires_at"] == answer["expires_at"]
+    assert me["expires_at"] == response["expires_at"]
 
 
-def test_wrong_password_and_unknown_user_return_the_same_error(node, anyone, make_user):
+def test_wrong_password_and_unknown_user_return_the_same_error(node, anonymous_client, make_user):
     user = make_user()
-    wrong, unknown = login(anyone, user.name, "wrong password"), login(anyone, "nobody-here", "wrong password")
-    assert wrong.status == unknown.status == 401
-    assert wrong.error == unknown.error
-    assert wrong.error[0] == "unauthenticated"
+    invalid, unknown = (
+        login(anonymous_client, user.name, "wrong password"),
+        login(anonymous_client, "nobody-here", "wrong password"),
+    )
+    assert invalid.status == unknown.status == 401
+    assert invalid.error == unknown.error
+    assert invalid.error[0] == "unauthenticated"
 
 
 @pytest.mark.parametrize(
@@ -98,9 +101,9 @@ def test_wrong_password_and_unknown_user_return_the_same_error(node, anyone, mak
         "Bearer " + "x" * 5000,
     ],
 )
-def test_invalid_token_returns_401(anyone, authorization):
-    answer = anyone.get("/v1/whoami", headers={"Authorization": authorization}, expect=401)
-    assert answer.headers["WWW-Authenticate"].startswith("Bearer")
+def test_invalid_token_returns_401(anonymous_client, authorization):
+    response = anonymous_client.get("/v1/whoami", headers={"Authorization": authorization}, expect=401)
+    assert response.headers["WWW-Authenticate"].startswith("Bearer")
 
 
 def encode(value):
@@ -112,22 +115,22 @@ def test_rejects_forged_tokens(make_node):
     node = make_node(security_jwt_secret=secret)
     token = log_in(node).token
     header, payload, signature = token.split(".")
-    anyone = Client(node)
+    anonymous_client = Client(node)
 
     def status(forged):
-        return anyone.get("/v1/whoami", headers={"Authorization": f"Bearer {forged}"}).status
+        return anonymous_client.get("/v1/whoami", headers={"Authorization": f"Bearer {forged}"}).status
 
     assert json.loads(base64.urlsafe_b64decode(header + "=="))["alg"] == "EdDSA"
     assert (
-        status(signed_again(token, secret)) == 200
+        status(resign_token(token, secret)) == 200
     )  # we do sign as the node does, so the refusals below mean something
-    assert status(signed_again(token, "another secret of more than thirty-two")) == 401
+    assert status(resign_token(token, "another secret of more than thirty-two")) == 401
     assert status(f"{encode({'alg': 'none'}).decode()}.{payload}.") == 401
     with_hmac = encode({"alg": "HS256", "typ": "JWT"}) + b"." + payload.encode()
     assert status((with_hmac + b"." + encode(hmac.digest(secret.encode(), with_hmac, "sha256"))).decode()) == 401
     assert status(f"{header}.{encode({**token_claims(token), 'sub': 'root'}).decode()}.{signature}") == 401
-    assert status(signed_again(token, secret, exp=int(time.time()) - 1)) == 401
-    assert status(signed_again(token, secret, exp=None)) == 401
+    assert status(resign_token(token, secret, exp=int(time.time()) - 1)) == 401
+    assert status(resign_token(token, secret, exp=None)) == 401
     for at in (0, len(token) // 2, len(token) - 2):
         flipped = token[:at] + ("A" if token[at] != "A" else "B") + token[at + 1 :]
         assert status(flipped) == 401
@@ -137,7 +140,7 @@ def test_no_token_outlives_the_secret_that_signed_it(make_node):
     old, new = "the stolen secret, which signs the tokens", "the secret that replaces the stolen one"
     node = make_node(security_jwt_secret=old)
     in_ten_years = time.time() + 3650 * 86400
-    forged = signed_again(log_in(node).token, old, jti="made-up", exp=in_ten_years, renewable_until=in_ten_years)
+    forged = resign_token(log_in(node).token, old, jti="made-up", exp=in_ten_years, renewable_until=in_ten_years)
     console = {"X-Requested-With": "config-center-console"}
     cookie = Client(node, forged).put("/v1/session", headers=console, expect=200).headers["Set-Cookie"]
     renewed = cookie.partition("=")[2].partition(";")[0]
@@ -146,12 +149,12 @@ def test_no_token_outlives_the_secret_that_signed_it(make_node):
     node.restart(security_jwt_secret=new, security_previous_jwt_secret=old)
     for token in (forged, renewed):
         Client(node, token).get("/v1/whoami", expect=200)
-        refused = Client(node, token).put("/v1/session", headers=console, expect=400)
-        assert has_reason(refused, "token_of_previous_secret_not_renewable")
+        rejected = Client(node, token).put("/v1/session", headers=console, expect=400)
+        assert has_reason(rejected, "token_of_previous_secret_not_renewable")
     log_in(node).put("/v1/session", headers=console, expect=200)
 
 
-def test_retry_is_refused_once_the_secret_of_its_fingerprint_is_dropped(make_node):
+def test_retry_is_rejected_once_the_secret_of_its_fingerprint_is_dropped(make_node):
     """The node can no longer tell it from another request, so it neither confirms nor repeats the change."""
     old, new = "the first secret, which signs the tokens", "another secret, which signs the tokens"
     node = make_node(security_jwt_secret=old)
@@ -203,17 +206,17 @@ def test_logout_revokes_the_token_permanently_on_every_connection(make_node):
 
 def test_failed_logins_delay_only_that_user(make_node, tmp_path):
     node = make_node(security_login_failures=3, security_login_lock="24h")  # at first 22 minutes
-    admin, anyone = log_in(node), Client(node)
+    admin, anonymous_client = log_in(node), Client(node)
     for name in ("anna", "bert"):
         admin.put(f"/v1/users/{name}", {"password": f"password of {name}"}, expect=201)
     for _ in range(3):
-        assert login(anyone, "anna", "wrong password").status == 401
-    locked = login(anyone, "anna", "password of anna")
+        assert login(anonymous_client, "anna", "wrong password").status == 401
+    locked = login(anonymous_client, "anna", "password of anna")
     assert locked.status == 429
     assert int(locked.headers["Retry-After"]) > 0
     assert locked.error[0] == "exhausted"
-    assert login(anyone, "bert", "password of bert").status == 200
-    assert login(anyone, "admin", ADMIN_PASSWORD).status == 200
+    assert login(anonymous_client, "bert", "password of bert").status == 200
+    assert login(anonymous_client, "admin", ADMIN_PASSWORD).status == 200
 
     anna = admin.get("/v1/users/anna", expect=200).json()
     assert (
@@ -225,18 +228,18 @@ def test_failed_logins_delay_only_that_user(make_node, tmp_path):
     assert "locked until" in next(line for line in cli("user", "list").stdout.splitlines() if line.startswith("anna"))
     assert "unlocked the user anna" in cli("user", "unlock", "anna").stdout
     assert "locked" not in cli("user", "list").stdout
-    assert login(anyone, "anna", "password of anna").status == 200
+    assert login(anonymous_client, "anna", "password of anna").status == 200
     assert has_reason(cli("user", "unlock", "nobody", expect=1).stderr, "user_not_found", name="nobody")
 
 
 def test_delay_after_failed_logins_ends(make_node):
     node = make_node(security_login_failures=2, security_login_lock="4m")  # at first 3.75 seconds
-    anyone = Client(node)
-    begun = time.monotonic()
+    anonymous_client = Client(node)
+    started = time.monotonic()
     for _ in range(2):
-        login(anyone, "admin", "wrong password")
-    wait_until(lambda: login(anyone, "admin", ADMIN_PASSWORD).status == 200, "the wait ends")
-    assert time.monotonic() > begun + 3.5, "there was none"
+        login(anonymous_client, "admin", "wrong password")
+    wait_until(lambda: login(anonymous_client, "admin", ADMIN_PASSWORD).status == 200, "the wait ends")
+    assert time.monotonic() > started + 3.5, "there was none"
 
 
 @pytest.mark.parametrize(
@@ -250,8 +253,8 @@ def test_delay_after_failed_logins_ends(make_node):
         b'{"username": "admin", "password": "x", "more": 1}',
     ],
 )
-def test_invalid_logins_return_400(anyone, body):
-    anyone.post("/v1/login", body, headers={"Content-Type": "application/json"}, expect=400)
+def test_invalid_logins_return_400(anonymous_client, body):
+    anonymous_client.post("/v1/login", body, headers={"Content-Type": "application/json"}, expect=400)
 
 
 # --- users ---
@@ -281,17 +284,17 @@ def test_passwords_have_a_minimum_and_maximum_length(admin, app, password):
     admin.put(f"/v1/users/bounds-{app}", {"password": password}, expect=400)
 
 
-def test_new_password_ends_all_tokens_of_the_user(admin, anyone, make_user):
+def test_new_password_ends_all_tokens_of_the_user(admin, anonymous_client, make_user):
     user = make_user("viewer")
     path = f"/v1/users/{user.name}/password"
     assert user.put(path, {"password": "a new password", "current_password": "wrong one"}).status in (401, 403)
     assert user.put(path, {"password": "a new password"}).status in (400, 401, 403)
     user.put(path, {"password": "a new password", "current_password": f"password of {user.name}"}, expect=204)
     user.get("/v1/whoami", expect=401)
-    assert login(anyone, user.name, f"password of {user.name}").status == 401
-    assert login(anyone, user.name, "a new password").status == 200
+    assert login(anonymous_client, user.name, f"password of {user.name}").status == 401
+    assert login(anonymous_client, user.name, "a new password").status == 200
     admin.put(path, {"password": "set by the administrator"}, expect=204)
-    assert login(anyone, user.name, "set by the administrator").status == 200
+    assert login(anonymous_client, user.name, "set by the administrator").status == 200
 
 
 def test_user_cannot_set_the_password_of_another(make_user):
@@ -304,16 +307,16 @@ def test_user_cannot_set_the_password_of_another(make_user):
     first.put("/v1/users/admin/password", {"password": "taken over by first"}, expect=403)
 
 
-@pytest.mark.parametrize("how", ["disabled", "deleted"])
-def test_tokens_of_a_deleted_user_are_rejected(admin, anyone, make_user, how):
+@pytest.mark.parametrize("mode", ["disabled", "deleted"])
+def test_tokens_of_a_deleted_user_are_rejected(admin, anonymous_client, make_user, mode):
     user = make_user("viewer")
     path = f"/v1/users/{user.name}"
-    admin.put(path, {"disabled": True}, expect=200) if how == "disabled" else admin.delete(path, expect=200)
+    admin.put(path, {"disabled": True}, expect=200) if mode == "disabled" else admin.delete(path, expect=200)
     user.get("/v1/whoami", expect=401)
-    assert login(anyone, user.name, f"password of {user.name}").status == 401
-    if how == "disabled":
+    assert login(anonymous_client, user.name, f"password of {user.name}").status == 401
+    if mode == "disabled":
         admin.put(path, {"disabled": False}, expect=200)
-        assert login(anyone, user.name, f"password of {user.name}").status == 200
+        assert login(anonymous_client, user.name, f"password of {user.name}").status == 200
 
 
 def test_recreated_user_does_not_inherit_old_tokens(admin, make_user):

@@ -2,8 +2,8 @@
 
 import pytest
 
-from harness.client import config
-from harness.zip_files import unzipped, zipped
+from harness.client import config_path
+from harness.zip_files import make_zip, read_zip
 
 BOM = b"\xef\xbb\xbf"
 
@@ -16,31 +16,31 @@ FILES = {
 
 
 def test_imports_an_application_in_one_commit_and_exports_the_same(admin, app):
-    outcome = admin.post(f"/v1/import/dev/{app}", zipped(FILES), query={"comment": "moved"}, expect=200).json()
+    outcome = admin.post(f"/v1/import/dev/{app}", make_zip(FILES), query={"comment": "moved"}, expect=200).json()
     assert {p["address"] for p in outcome["published"]} == {f"dev/{app}/{name}" for name in FILES}
     assert {p["revision"] for p in outcome["published"]} == {outcome["revision"]}
     for name, content in FILES.items():
         assert admin.read(f"dev/{app}/{name}").body == content
     exported = admin.get(f"/v1/export/dev/{app}", expect=200)
     assert exported.headers["Content-Type"] == "application/zip"
-    assert unzipped(exported.body) == FILES
+    assert read_zip(exported.body) == FILES
 
 
 def test_exports_an_environment_and_imports_it_into_another(admin, app):
     admin.put(f"/v1/environments/from-{app}", {"description": "source"}, expect=201)
     admin.put(f"/v1/environments/to-{app}", {}, expect=201)
     files = {f"{app}-{number}/{name}": content for number in (1, 2) for name, content in FILES.items()}
-    admin.post(f"/v1/import/from-{app}", zipped(files), expect=200)
+    admin.post(f"/v1/import/from-{app}", make_zip(files), expect=200)
     exported = admin.get(f"/v1/export/from-{app}", expect=200).body
-    assert unzipped(exported) == files
+    assert read_zip(exported) == files
     admin.post(f"/v1/import/to-{app}", exported, expect=200)
-    assert unzipped(admin.get(f"/v1/export/to-{app}", expect=200).body) == files
+    assert read_zip(admin.get(f"/v1/export/to-{app}", expect=200).body) == files
 
 
 def test_import_skips_unchanged_configs(admin, app):
-    first = admin.post(f"/v1/import/dev/{app}", zipped(FILES), expect=200).json()
+    first = admin.post(f"/v1/import/dev/{app}", make_zip(FILES), expect=200).json()
     changed = {**FILES, "default/application.yaml": b"a: 9\n"}
-    second = admin.post(f"/v1/import/dev/{app}", zipped(changed), expect=200).json()
+    second = admin.post(f"/v1/import/dev/{app}", make_zip(changed), expect=200).json()
     by_key = {p["address"]: p for p in second["published"]}
     assert by_key[f"dev/{app}/default/application.yaml"]["release"] == 2
     unchanged = [p for p in second["published"] if p.get("unchanged")]
@@ -49,15 +49,15 @@ def test_import_skips_unchanged_configs(admin, app):
 
 
 def test_dry_run_reports_the_result_without_changes(admin, app):
-    outcome = admin.post(f"/v1/import/dev/{app}", zipped(FILES), query={"dry_run": "true"}, expect=200).json()
+    outcome = admin.post(f"/v1/import/dev/{app}", make_zip(FILES), query={"dry_run": "true"}, expect=200).json()
     assert len(outcome["published"]) == len(FILES)
-    admin.get(config(f"dev/{app}/default/application.yaml"), expect=404)
+    admin.get(config_path(f"dev/{app}/default/application.yaml"), expect=404)
     assert admin.items("/v1/configs", application=app) == []
 
 
 def test_imports_nothing_if_one_file_is_invalid(admin, app):
-    answer = admin.post(f"/v1/import/dev/{app}", zipped({**FILES, "default/bad.json": b"{"}), expect=400)
-    assert "bad.json" in answer.error[1]
+    response = admin.post(f"/v1/import/dev/{app}", make_zip({**FILES, "default/bad.json": b"{"}), expect=400)
+    assert "bad.json" in response.error[1]
     assert admin.items("/v1/configs", application=app) == []
 
 
@@ -65,13 +65,13 @@ def test_imports_nothing_if_one_file_is_invalid(admin, app):
     "name", ["../evil.txt", "default/../../evil.txt", "/etc/passwd", "default/a//b", "top-level.txt", "default/a\x01b"]
 )
 def test_import_rejects_invalid_names(admin, app, name):
-    admin.post(f"/v1/import/dev/{app}", zipped({"default/fine.txt": b"x", name: b"x"}), expect=400)
+    admin.post(f"/v1/import/dev/{app}", make_zip({"default/fine.txt": b"x", name: b"x"}), expect=400)
     assert admin.items("/v1/configs", application=app) == []
 
 
 @pytest.mark.parametrize(
     "body",
-    [b"", b"no zip at all", b"PK\x03\x04" + b"\0" * 100, zipped(FILES)[:-30]],
+    [b"", b"no zip at all", b"PK\x03\x04" + b"\0" * 100, make_zip(FILES)[:-30]],
     ids=["empty", "text", "zeros", "cut off"],
 )
 def test_import_rejects_files_that_are_not_zips(admin, app, body):
@@ -79,11 +79,11 @@ def test_import_rejects_files_that_are_not_zips(admin, app, body):
 
 
 def test_import_rejects_a_zip_bomb(node, admin, app):
-    before = node.resident()
-    bomb = zipped({f"default/{number}.txt": b"\0" * (8 << 20) for number in range(100)})
-    answer = admin.post(f"/v1/import/dev/{app}", bomb)
-    assert answer.status in (400, 413)
-    assert node.resident() - before < 200 << 20
+    before = node.resident_bytes()
+    bomb = make_zip({f"default/{number}.txt": b"\0" * (8 << 20) for number in range(100)})
+    response = admin.post(f"/v1/import/dev/{app}", bomb)
+    assert response.status in (400, 413)
+    assert node.resident_bytes() - before < 200 << 20
 
 
 def test_export_of_an_unknown_place_returns_404(admin):
@@ -92,7 +92,7 @@ def test_export_of_an_unknown_place_returns_404(admin):
 
 def test_a_retry_may_pack_the_same_files_again(admin, app):
     def send(files, expect):
-        return admin.post(f"/v1/import/dev/{app}", zipped(files), headers={"Idempotency-Key": app}, expect=expect)
+        return admin.post(f"/v1/import/dev/{app}", make_zip(files), headers={"Idempotency-Key": app}, expect=expect)
 
     send({"default/a.txt": b"1", "default/b.txt": b"2"}, 200)
     assert send({"default/b.txt": b"2", "default/a.txt": b"1"}, 200).headers["X-Config-Repeated"] == "true"

@@ -8,9 +8,9 @@ import pytest
 
 from harness import foreign_servers
 from harness.errors import has_reason
-from harness.old_apollo import OldApollo
-from harness.old_nacos import OldNacos
-from harness.zip_files import packed
+from harness.old_apollo import FakeApollo
+from harness.old_nacos import FakeNacos
+from harness.zip_files import make_uncompressed_zip
 
 SHOP = "server:\n  port: 8080   # the usual\ndb:\n  url: jdbc:mysql://${DB_HOST:db}/shop\n"
 
@@ -48,7 +48,7 @@ CONSUL = {
     "config/shop/data": SHOP,
     "config/shop,dev/data": "server:\n  port: 8081\n",
 }
-CONSUL_HERE = {
+CONSUL_IMPORTED = {
     "application/default/application.properties": ("properties", "logging.level=info"),
     "shop/default/application.yml": ("yaml", SHOP),
     "shop/default/application-dev.yml": ("yaml", "server:\n  port: 8081\n"),
@@ -67,26 +67,28 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
         )
         return "apply", tmp_path / "kv.json", "--to", environment, "--from", "consul"
 
-    def here():
+    def imported_configs():
         return {key.rpartition("/")[2]: content for key, (_, content) in contents(cli, environment).items()}
 
     cli(*write(a="1", b="1", c="1"))
     name = next(item["address"] for item in cli.json("list", environment)).rpartition("/")[0]
     admin.publish(f"{name}/a", b"changed here")
     cli(*write(a="1", b="2", c="1"))
-    assert here() == {"a": "changed here", "b": "2", "c": "1"}
-    refused = cli(*write(a="2", b="2", c="2"), expect=1).stderr
-    assert f"{name}/a" in refused and f"{name}/c" not in refused
-    assert here() == {"a": "changed here", "b": "2", "c": "1"}
+    assert imported_configs() == {"a": "changed here", "b": "2", "c": "1"}
+    rejected = cli(*write(a="2", b="2", c="2"), expect=1).stderr
+    assert f"{name}/a" in rejected and f"{name}/c" not in rejected
+    assert imported_configs() == {"a": "changed here", "b": "2", "c": "1"}
     cli(*write(a="2", b="2", c="2"), "--force")
-    assert here() == {"a": "2", "b": "2", "c": "2"}
+    assert imported_configs() == {"a": "2", "b": "2", "c": "2"}
     assert "published 0 configs" in cli(*write(a="2", b="2", c="2")).stdout
 
 
 @pytest.mark.parametrize("name", ["shop.txt", "cipher-aes-secret"])
 def test_the_cluster_knows_what_was_imported_whatever_the_path_of_the_source(cli, admin, environment, tmp_path, name):
-    def export(file, **more):
-        (tmp_path / file).write_bytes(packed({f"G/{each}": text for each, text in {name: "there", **more}.items()}))
+    def export(file, **kwargs):
+        (tmp_path / file).write_bytes(
+            make_uncompressed_zip({f"G/{candidate}": text for candidate, text in {name: "there", **kwargs}.items()})
+        )
         return "apply", tmp_path / file, "--to", environment, "--from", "nacos"
 
     key = f"{environment}/G/default"
@@ -124,43 +126,48 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
     assert has_reason(seen.stderr, "import_note_spring_layout")
     assert contents(cli, environment) == {}
 
-    done = cli.json("apply", export, "--to", environment, "--from", "consul")
-    assert contents(cli, environment) == CONSUL_HERE
-    assert {each["source"] for each in done["published"]} == {key for key, value in CONSUL.items() if value}
-    assert len({each["revision"] for each in done["published"]}) == 1, "one revision for all"
+    result = cli.json("apply", export, "--to", environment, "--from", "consul")
+    assert contents(cli, environment) == CONSUL_IMPORTED
+    assert {release["source"] for release in result["published"]} == {key for key, value in CONSUL.items() if value}
+    assert len({release["revision"] for release in result["published"]}) == 1, "one revision for all"
     assert "3 unchanged" in cli("apply", export, "--to", environment, "--from", "consul").stdout
 
 
 def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_path):
     (tmp_path / "token").write_text("T0KEN\n")
     with foreign_servers.consul(CONSUL, token="T0KEN") as server:
-        refused = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1)
-        assert "--token-file" in refused.stderr
-        done = cli("apply", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token")
-        assert "T0KEN" not in done.stdout + done.stderr
+        rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1)
+        assert "--token-file" in rejected.stderr
+        result = cli("apply", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token")
+        assert "T0KEN" not in result.stdout + result.stderr
         cli.variables["CONSUL_HTTP_TOKEN"] = "T0KEN"
         assert "3 unchanged" in cli("apply", server.url, "--to", environment, "--from", "consul").stdout
-    assert contents(cli, environment) == CONSUL_HERE
+    assert contents(cli, environment) == CONSUL_IMPORTED
 
 
 def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, environment):
     with foreign_servers.consul(CONSUL) as direct:
         # A proxy gets the whole URL instead of the path.
-        answers = {(method, f"http://consul.invalid{path}"): each for (method, path), each in direct.answers.items()}
-        with foreign_servers.StandIn(answers) as proxy:
+        responses = {
+            (method, f"http://consul.invalid{path}"): value for (method, path), value in direct.responses.items()
+        }
+        with foreign_servers.StubServer(responses) as proxy:
             cli.variables.update(http_proxy=proxy.url, no_proxy="other.invalid")
             cli("apply", "http://consul.invalid", "--to", environment, "--from", "consul")
-            assert contents(cli, environment) == CONSUL_HERE
-            proxy.asked.clear()
+            assert contents(cli, environment) == CONSUL_IMPORTED
+            proxy.requests.clear()
             assert "3 unchanged" in cli("apply", direct.url, "--to", environment, "--from", "consul").stdout
-            assert not proxy.asked
+            assert not proxy.requests
 
 
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
     with foreign_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
-        refused = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1).stderr
+        rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1).stderr
         assert (
-            "2 of 3 configs" in refused and "lonely: " in refused and "shop//b: " in refused and "--exclude" in refused
+            "2 of 3 configs" in rejected
+            and "lonely: " in rejected
+            and "shop//b: " in rejected
+            and "--exclude" in rejected
         )
         assert contents(cli, environment) == {}
         cli("apply", server.url, "--to", environment, "--from", "consul", "--exclude", "lonely", "--exclude", "shop//*")
@@ -169,8 +176,8 @@ def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
 
 def test_imports_everything_as_drafts(cli, environment):
     with foreign_servers.consul(CONSUL) as server:
-        done = cli("apply", server.url, "--to", environment, "--from", "consul", "--draft")
-    assert "saved 3 drafts" in done.stdout
+        result = cli("apply", server.url, "--to", environment, "--from", "consul", "--draft")
+    assert "saved 3 drafts" in result.stdout
     assert contents(cli, environment) == {}
     assert len(cli.json("draft", "list", environment)) == 3
 
@@ -183,7 +190,7 @@ SPRING = {
     "shop-dev.yml": "server:\n  port: 8081\n",
     "order-service.properties": "greeting=hello\n",
 }
-SPRING_HERE = {
+SPRING_IMPORTED = {
     "application/default/application.yml": ("yaml", SPRING["application.yml"]),
     "shop/default/application.yml": ("yaml", SHOP),
     "shop/default/application-dev.yml": ("yaml", SPRING["shop-dev.yml"]),
@@ -199,9 +206,9 @@ def test_imports_a_repository_of_spring(cli, environment, tmp_path, form):
         for name, content in {**SPRING, "README.md": "about"}.items():
             (source / name).write_text(content)
     else:
-        source.write_bytes(packed(SPRING))
+        source.write_bytes(make_uncompressed_zip(SPRING))
     cli("apply", source, "--to", environment, "--from", "spring")
-    assert contents(cli, environment) == SPRING_HERE
+    assert contents(cli, environment) == SPRING_IMPORTED
 
 
 def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, environment):
@@ -212,8 +219,8 @@ def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, en
         ("order-service", "dev"): ["order-service.properties", "application.yml"],
     }
     with foreign_servers.spring(SPRING, sources) as server:
-        refused = cli("apply", server.url, "--to", environment, "--from", "spring", expect=1)
-        assert "--application" in refused.stderr
+        rejected = cli("apply", server.url, "--to", environment, "--from", "spring", expect=1)
+        assert "--application" in rejected.stderr
         cli(
             "apply",
             server.url,
@@ -228,10 +235,10 @@ def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, en
             "--profile",
             "dev",
         )
-    assert contents(cli, environment) == SPRING_HERE
+    assert contents(cli, environment) == SPRING_IMPORTED
 
 
-def test_reads_the_folder_of_each_application_from_a_spring_server(cli, environment):
+def test_reads_the_directory_of_each_application_from_a_spring_server(cli, environment):
     files = {"application.yml": "a: all\n", "shop/application.yml": "a: shop\n", "order/application.yml": "a: order\n"}
     sources = {
         (application, "default"): [f"{application}/application.yml", "application.yml"]
@@ -262,10 +269,10 @@ def test_reads_the_folder_of_each_application_from_a_spring_server(cli, environm
 
 def test_target_application_imports_only_its_own_configs(cli, environment, tmp_path):
     source = tmp_path / "repo.zip"
-    source.write_bytes(packed(SPRING))
-    done = cli("apply", source, "--to", f"{environment}/shop", "--from", "spring")
-    assert "2 configs" in done.stdout or "published 2" in done.stdout
-    assert has_reason(done.stderr, "import_note_shared_skipped", count=1)
+    source.write_bytes(make_uncompressed_zip(SPRING))
+    result = cli("apply", source, "--to", f"{environment}/shop", "--from", "spring")
+    assert "2 configs" in result.stdout or "published 2" in result.stdout
+    assert has_reason(result.stderr, "import_note_shared_skipped", count=1)
     assert set(contents(cli, environment)) == {"shop/default/application.yml", "shop/default/application-dev.yml"}
 
 
@@ -275,7 +282,7 @@ def test_url_needs_the_kind_of_server(cli, environment):
 
 # --- Apollo ---
 
-APOLLO_HERE = {
+APOLLO_IMPORTED = {
     "application/default/TEST.common.properties": ("properties", "currency=EUR\n"),
     "shop/default/application.properties": ("properties", "# the shop\n# where it is\nurl=http://x\na=1\n"),
     "shop/default/rules.yaml": ("yaml", "a: 1 # one\nb: [x]\n"),
@@ -286,24 +293,27 @@ APOLLO_HERE = {
 @pytest.mark.parametrize("service", ["admin", "portal"])
 def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environment, tmp_path, service):
     (tmp_path / "token").write_text("T0KEN")
-    with foreign_servers.recorded(
+    with foreign_servers.replay_server(
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
-        done = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
-    assert has_reason(done.stderr, "import_note_unreleased_changes", count=1)
-    assert contents(cli, environment) == APOLLO_HERE
+        result = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
+    assert has_reason(result.stderr, "import_note_unreleased_changes", count=1)
+    assert contents(cli, environment) == APOLLO_IMPORTED
 
 
 def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal(cli, environment):
     def portal(**applications):
-        answers = {("GET", "/openapi/v1/apps"): (200, [{"appId": name} for name in applications])}
+        responses = {("GET", "/openapi/v1/apps"): (200, [{"appId": name} for name in applications])}
         for name, namespaces in applications.items():
             path = f"/openapi/v1/envs/DEV/apps/{name}/clusters/default/namespaces"
-            answers["GET", f"/openapi/v1/apps/{name}/envclusters"] = 200, [{"env": "DEV", "clusters": ["default"]}]
-            answers["GET", path] = 200, [{"namespaceName": each, "isPublic": "." in each} for each in namespaces]
-            for each in namespaces:
-                answers["GET", f"{path}/{each}/releases/latest"] = 200, {"configurations": {"of": name}}
-        return foreign_servers.StandIn(answers)
+            responses["GET", f"/openapi/v1/apps/{name}/envclusters"] = 200, [{"env": "DEV", "clusters": ["default"]}]
+            responses["GET", path] = (
+                200,
+                [{"namespaceName": namespace, "isPublic": "." in namespace} for namespace in namespaces],
+            )
+            for namespace in namespaces:
+                responses["GET", f"{path}/{namespace}/releases/latest"] = 200, {"configurations": {"of": name}}
+        return foreign_servers.StubServer(responses)
 
     with portal(base=["application", "T.common", "T.alone"], shop=["T.common"], pay=["application"]) as server:
         source = "apply", server.url, "--to", environment, "--from", "apollo", "--application"
@@ -320,8 +330,8 @@ def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal
     }
 
 
-@pytest.mark.parametrize("how", [(), ("--from", "apollo")], ids=["recognised", "named"])
-def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, how):
+@pytest.mark.parametrize("mode", [(), ("--from", "apollo")], ids=["recognised", "named"])
+def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, mode):
     """Seen with version 2.5.2: a file NAME.properties or NAME.yaml contains the JSON of its items."""
 
     def items(*all):
@@ -332,52 +342,52 @@ def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, ho
             ]
         )
 
-    folder = "apollo/shop/LOCAL/shop+"
+    directory = "apollo/shop/LOCAL/shop+"
     source = tmp_path / "export.zip"
     source.write_bytes(
-        packed(
+        make_uncompressed_zip(
             {
                 "apollo/shop/app.metadata": "{}",
                 "shop+TEST.common.appnamespace.metadata": json.dumps(
                     {"name": "TEST.common", "appId": "shop", "format": "properties", "isPublic": True}
                 ),
-                folder + "default+application.properties": items(
+                directory + "default+application.properties": items(
                     ("", "", "# the shop"), ("url", "http://x", "where it is"), ("a", "1", "")
                 ),
-                folder + "default+rules.yaml": items(("content", "a: 1 # one\nb: [x]\n", "")),
-                folder + "default+TEST.common.properties": items(("currency", "EUR", "")),
-                folder + "north+application.properties": items(("a", "2", "")),
-                folder + "north+rules.yaml": "",
-                folder + "north+TEST.common.properties": "[]",
+                directory + "default+rules.yaml": items(("content", "a: 1 # one\nb: [x]\n", "")),
+                directory + "default+TEST.common.properties": items(("currency", "EUR", "")),
+                directory + "north+application.properties": items(("a", "2", "")),
+                directory + "north+rules.yaml": "",
+                directory + "north+TEST.common.properties": "[]",
             }
         )
     )
-    cli("apply", source, "--to", environment, *how)
-    assert contents(cli, environment) == APOLLO_HERE
+    cli("apply", source, "--to", environment, *mode)
+    assert contents(cli, environment) == APOLLO_IMPORTED
 
 
 def test_a_public_namespace_of_an_export_belongs_to_its_owner(cli, environment, tmp_path):
-    with OldApollo({"archive/default/T.all": {"a": "2"}, "base/default/T.all": {"a": "一"}}, {"T.all": "base"}) as old:
-        done = cli(
+    with FakeApollo({"archive/default/T.all": {"a": "2"}, "base/default/T.all": {"a": "一"}}, {"T.all": "base"}) as old:
+        result = cli(
             "apply", old.export(tmp_path / "a.zip"), "--to", environment, "--from", "apollo", "--exclude", "archive+*"
         )
     assert contents(cli, environment) == {"application/default/T.all.properties": ("properties", "a=一\n")}
-    assert "properties-not-ascii" not in done.stderr
+    assert "properties-not-ascii" not in result.stderr
 
 
 # --- Nacos ---
 
 
-def nacos(configs, version=2, betas=None, **more):
+def nacos(configs, version=2, betas=None, **kwargs):
     """`configs`: {(group, dataId): (type, content)} of the namespace dev. `betas`: {(group, dataId): (addresses, content)}."""
-    old = OldNacos({"7f": "dev"}, version, **more)
+    old = FakeNacos({"7f": "dev"}, version, **kwargs)
     for (group, name), (kind, content) in configs.items():
         old.publish(f"7f/{group}/{name}", content, type=kind, beta=(betas or {}).get((group, name)))
     return old
 
 
 def test_a_namespace_that_was_never_created_comes_with_history_and_description(cli, environment):
-    with OldNacos() as old:
+    with FakeNacos() as old:
         old.publish("unlisted/G/a", "1")
         old.publish("unlisted/G/a", "2", by="li", desc="ask Li")
         cli("apply", old.url, "--to", environment, "--from", "nacos", "--source-environment", "unlisted")
@@ -387,15 +397,15 @@ def test_a_namespace_that_was_never_created_comes_with_history_and_description(c
 
 def test_export_of_nacos_keeps_descriptions_and_names_with_a_dot(cli, environment, tmp_path):
     metadata = "metadata:\n- {dataId: .env, group: G, type: text, desc: ask Li}\n"
-    (tmp_path / "a.zip").write_bytes(packed({"G/.env": "A=1", ".metadata.yml": metadata}))
+    (tmp_path / "a.zip").write_bytes(make_uncompressed_zip({"G/.env": "A=1", ".metadata.yml": metadata}))
     cli("apply", tmp_path / "a.zip", "--to", environment, "--from", "nacos")
-    assert [(each["name"], each["comment"]) for each in cli.json("list", environment)] == [(".env", "ask Li")]
+    assert [(item["name"], item["comment"]) for item in cli.json("list", environment)] == [(".env", "ask Li")]
 
 
 def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
     source = tmp_path / "export.zip"
     source.write_bytes(
-        packed(
+        make_uncompressed_zip(
             {
                 "ORDERS/shop.yml": "a: 1\n",
                 "ORDERS/plain": "x",
@@ -421,13 +431,13 @@ def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
 def test_accepts_an_export_of_nacos_without_metadata(cli, environment, tmp_path):
     """Seen with 2.5.1: its older export has a .meta.yml only when a config names an application."""
     source = tmp_path / "export.zip"
-    source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/rates": "eur=1\n"}))
+    source.write_bytes(make_uncompressed_zip({"ORDERS/shop.yml": "a: 1\n", "PAY/rates": "eur=1\n"}))
     cli("apply", source, "--to", environment, "--from", "nacos")
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "PAY/default/rates": ("text", "eur=1\n"),
     }
-    source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
+    source.write_bytes(make_uncompressed_zip({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
     assert has_reason(cli("apply", source, "--to", environment, "--from", "nacos", expect=1).stderr, "not_nacos_export")
 
 
@@ -440,28 +450,28 @@ NACOS = {
 
 @pytest.mark.parametrize("version", [2, 3])
 def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, environment, version):
-    key = f"{environment}/ORDERS/default/shop.yml"
+    address = f"{environment}/ORDERS/default/shop.yml"
     with nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
         assert "would start" in cli("apply", old.url, "--to", environment, "--from", "nacos", "--dry-run").stderr
         for _ in range(2):
             cli("apply", old.url, "--to", environment, "--from", "nacos")
     [gray] = admin.get("/v1/gray", query={"prefix": f"{environment}/"}, expect=200).json()["items"]
-    assert (gray["address"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
+    assert (gray["address"], gray["name"], gray["addresses"]) == (address, "beta", ["10.0.0.7", "127.0.0.1"])
     assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
 
     with nacos(NACOS, version) as old:
         assert "abandoned" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
-    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"] == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
-    key = f"{environment}/ORDERS/default/shop.yml"
+    address = f"{environment}/ORDERS/default/shop.yml"
     with nacos(NACOS, 2) as old:
         cli("apply", old.url, "--to", environment, "--from", "nacos")
-    admin.put(f"/v1/gray/{key}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
+    admin.put(f"/v1/gray/{address}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
     with nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
         assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
-    [gray] = admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"]
+    [gray] = admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"]
     assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
 
 
@@ -479,7 +489,7 @@ def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
 def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
     source = tmp_path / "export.zip"
     source.write_bytes(
-        packed(
+        make_uncompressed_zip(
             {
                 "PAY/cipher-aes-key": "a password",
                 ".metadata.yml": "metadata:\n- {dataId: cipher-aes-key, group: PAY, type: text}\n",
@@ -499,9 +509,9 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
         server.users["nacos"] = "secret word"
         assert "--user" in cli("apply", server.url, "--to", environment, "--from", "nacos", expect=1).stderr
         login = ("--user", "nacos", "--password-file", tmp_path / "password")
-        done = cli("apply", server.url, "--to", environment, "--from", "nacos", *login)
-        assert has_reason(done.stderr, "import_note_namespace", name="dev")
-        assert "secret word" not in done.stdout + done.stderr
+        result = cli("apply", server.url, "--to", environment, "--from", "nacos", *login)
+        assert has_reason(result.stderr, "import_note_namespace", name="dev")
+        assert "secret word" not in result.stdout + result.stderr
         (tmp_path / "wrong").write_text("another word\n")
         assert (
             "password"
@@ -532,7 +542,7 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
             expect=1,
         )
         assert "public, dev" in missing.stderr
-        assert not any("secret" in each.target for each in server.asked), "an address contains no password"
+        assert not any("secret" in request.target for request in server.requests), "an address contains no password"
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "ORDERS/default/plain": ("text", "x"),

@@ -8,11 +8,11 @@ import signal
 
 import pytest
 
-from harness.authority import Authority, name_of
+from harness.authority import CertificateAuthority, peer_common_name
 from harness.client import Client, log_in
 from harness.command import Command
-from harness.node import StartFailed, free_port, wait_until
-from harness.raw import Raw
+from harness.node import StartError, free_port, wait_until
+from harness.raw import RawConnection
 
 
 def on_metrics_port(port, path):
@@ -26,14 +26,14 @@ def on_metrics_port(port, path):
         connection.close()
 
 
-def logged(node, words):
+def find_log_records(node, words):
     return [record for record in node.records() if words in record["message"]]
 
 
 def test_threads_follow_the_processors_that_the_node_may_use(make_node):
     node = make_node(start=False)
     node.start(wrapper=["taskset", "--cpu-list", str(min(os.sched_getaffinity(0)))])
-    assert logged(node, "serving")[0]["io_threads"] == 1
+    assert find_log_records(node, "serving")[0]["io_threads"] == 1
 
 
 def test_variables_of_services_are_ignored(make_node, tmp_path):
@@ -51,7 +51,7 @@ def test_first_password_comes_from_a_file_that_is_not_needed_later(make_node, tm
     file = tmp_path / "password"
     node = make_node(start=False, admin_password=None, variables={"CONFIG_CENTER_ADMIN_PASSWORD_FILE": str(file)})
     file.write_text("")
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         node.start()
     assert "CONFIG_CENTER_ADMIN_PASSWORD_FILE" in failed.value.output
     file.write_text("the password in the file\n")
@@ -65,18 +65,18 @@ def test_node_starts_before_its_name_resolves(make_node):
     address = f"node-a.invalid:{free_port()}"
     node = make_node(start=False, raft_address=address, raft_join="true", raft_secret=os.urandom(32).hex())
     node.start(wait=False)
-    port = wait_until(lambda: logged(node, "not ready yet"), "it listens")[0]["metrics_port"]
-    assert logged(node, "listening on all addresses")
+    port = wait_until(lambda: find_log_records(node, "not ready yet"), "it listens")[0]["metrics_port"]
+    assert find_log_records(node, "listening on all addresses")
     assert (on_metrics_port(port, "/livez"), on_metrics_port(port, "/readyz")) == (200, 503)
 
 
 def test_health_is_checked_without_a_client_certificate(make_node, tmp_path):
-    authority = Authority(tmp_path / "authority")
+    authority = CertificateAuthority(tmp_path / "authority")
     certificate, key = authority.issue("server", names="DNS:config.example.com")
     tls = {"certificate_file": certificate, "key_file": key, "client_ca_file": authority.certificate}
     node = make_node(start=False, server_drain="10m", **{f"server_tls_{name}": file for name, file in tls.items()})
     node.start(wait=False)
-    port = wait_until(node._serving, "the node serves")["metrics_port"]
+    port = wait_until(node._find_serving_record, "the node serves")["metrics_port"]
     settings = {f"CONFIG_CENTER_SERVER_TLS_{name.upper()}": str(file) for name, file in tls.items()}
     in_container = Command(tmp_path / "home", **settings, **node.variables)
     for path in ("/livez", "/readyz", "/readyz?for=writes", "/readyz?" + "&" * 2000, "/metrics"):
@@ -95,7 +95,7 @@ def test_health_is_checked_without_a_client_certificate(make_node, tmp_path):
 
 
 def test_renewed_certificate_is_used_when_its_key_is_there(make_node, tmp_path):
-    authority, mount = Authority(tmp_path / "authority"), tmp_path / "mount"
+    authority, mount = CertificateAuthority(tmp_path / "authority"), tmp_path / "mount"
     old, new = authority.issue("old"), authority.issue("new")
 
     def swap_link(version, certificate, key):
@@ -106,21 +106,21 @@ def test_renewed_certificate_is_used_when_its_key_is_there(make_node, tmp_path):
         (mount / "next").symlink_to(version)
         (mount / "next").replace(mount / "data")
 
-    def shown():
-        with Raw(node, authority.trust()) as raw:
-            return name_of(raw)
+    def served_certificate():
+        with RawConnection(node, authority.trust()) as raw:
+            return peer_common_name(raw)
 
     swap_link("1", *old)
     node = make_node(server_tls_certificate_file=mount / "data/tls.crt", server_tls_key_file=mount / "data/tls.key")
     swap_link("2", new[0], old[1])
-    wait_until(lambda: logged(node, "the old certificate stays in use"), "it reports the half-renewed pair")
-    assert shown() == "old"
+    wait_until(lambda: find_log_records(node, "the old certificate stays in use"), "it reports the half-renewed pair")
+    assert served_certificate() == "old"
     swap_link("3", *new)
-    wait_until(lambda: shown() == "new", "it uses the new certificate")
+    wait_until(lambda: served_certificate() == "new", "it uses the new certificate")
 
 
 def test_first_login_command_works_with_tls(make_node, tmp_path):
-    certificate, key = Authority(tmp_path / "authority").issue("server", names="DNS:localhost")
+    certificate, key = CertificateAuthority(tmp_path / "authority").issue("server", names="DNS:localhost")
     node = make_node(admin_password=None, server_tls_certificate_file=certificate, server_tls_key_file=key)
     printed = re.search(r"log in with +config-center (.*)", node.output())[1]
     Command(tmp_path / "home")(*shlex.split(printed))

@@ -12,11 +12,11 @@ import urllib.parse
 import pytest
 
 from harness import pasted
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port, wait_until
-from harness.raw import Raw, request
+from harness.raw import RawConnection, request
 
 REPORTS = "/v1/instances/reports"
 
@@ -30,45 +30,45 @@ def node(tmp_path_factory):
 
 
 @pytest.fixture
-def key(app):
+def address(app):
     return f"dev/{app}/default/application.properties"
 
 
 class Program:
     """An instance with the address 10.0.0.7, by any protocol. It has the content `pool=5` of `revision`."""
 
-    def __init__(self, node, admin, key):
-        self.node, self.admin, self.key, self.app = node, admin, key, key.split("/")[1]
-        self.revision = admin.publish(key, b"pool=5\n")["revision"]
+    def __init__(self, node, admin, address):
+        self.node, self.admin, self.config_address, self.app = node, admin, address, address.split("/")[1]
+        self.revision = admin.publish(address, b"pool=5\n")["revision"]
         self.token = admin.post("/v1/keys", {"application": self.app}, expect=201).json()["key"]
         self.nacos = {"tenant": "dev", "group": self.app, "dataId": "application.properties"}
         self.md5 = hashlib.md5(b"pool=5\n").hexdigest()
 
     def send(self, target, method="GET", body=None, **headers):
         headers = {"X_Config_Instance": "10.0.0.7"} | headers
-        return Raw(self.node).send(request(method, target, self.token, body, **headers))
+        return RawConnection(self.node).send(request(method, target, self.token, body, **headers))
 
     def read(self, target=None, **headers):
-        with self.send(target or config(self.key), **headers) as connection:
-            assert connection.answer()[0] == 200
+        with self.send(target or config_path(self.config_address), **headers) as connection:
+            assert connection.read_response()[0] == 200
 
-    def report(self, state, reason="", **more):
-        body = {"state": state, "reason": reason, "configs": [{"address": self.key, **more}]}
+    def report(self, state, reason="", **kwargs):
+        body = {"state": state, "reason": reason, "configs": [{"address": self.config_address, **kwargs}]}
         Client(self.node, self.token).post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=204)
 
     def listed(self, caller=None):
-        return (caller or self.admin).items("/v1/instances", address=self.key)
+        return (caller or self.admin).items("/v1/instances", address=self.config_address)
 
     def shows(self, *names):
-        return [tuple(each.get(name) for name in names) for each in self.listed()]
+        return [tuple(item.get(name) for name in names) for item in self.listed()]
 
     # Each of these begins to wait, and returns the connection.
 
     def native(self):
-        return self.send(f"{config(self.key)}?after={self.revision}&wait=60s")
+        return self.send(f"{config_path(self.config_address)}?after={self.revision}&wait=60s")
 
     def events(self):
-        return self.send(config(self.key), Accept="text/event-stream", Last_Event_ID=self.revision)
+        return self.send(config_path(self.config_address), Accept="text/event-stream", Last_Event_ID=self.revision)
 
     def prefix(self):
         body = {"wait": "60s", "items": [{"prefix": f"dev/{self.app}/", "revision": self.revision}]}
@@ -97,34 +97,36 @@ class Program:
         return client
 
     def consul(self):
-        return self.send(f"/v1/kv/{self.key}?index={self.revision}&wait=60s")
+        return self.send(f"/v1/kv/{self.config_address}?index={self.revision}&wait=60s")
 
-    def consul_folder(self):
+    def consul_prefix(self):
         return self.send(f"/v1/kv/dev/{self.app}/?recurse&index={self.revision}&wait=60s")
 
-    WAITS = (native, events, prefix, apollo, agollo, nacos_http, nacos_grpc, consul, consul_folder)
+    WAITS = (native, events, prefix, apollo, agollo, nacos_http, nacos_grpc, consul, consul_prefix)
 
 
 @pytest.fixture
-def program(node, admin, key):
-    return Program(node, admin, key)
+def program(node, admin, address):
+    return Program(node, admin, address)
 
 
-@pytest.mark.parametrize("wait", Program.WAITS, ids=lambda each: each.__name__)
+@pytest.mark.parametrize("wait", Program.WAITS, ids=lambda item: item.__name__)
 def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_again_and_again(program, wait):
     connection = wait(program)
     wait_until(lambda: program.shows("release", "state") == [(1, "running")], "it is listed")
     address = program.listed()[0]["ip"]
 
-    def start_again():
+    def relaunch():
         nonlocal connection
         connection.close()
         program.listed()  # a round trip, in which the node notices the end
-        Client(program.node, program.token).get(config(program.key), headers={"X-Config-Instance": address})
+        Client(program.node, program.token).get(
+            config_path(program.config_address), headers={"X-Config-Instance": address}
+        )
         connection = wait(program)
         return program.shows("state") == [("lost",)]
 
-    wait_until(start_again, "it is lost")
+    wait_until(relaunch, "it is lost")
     connection.close()
 
 
@@ -132,24 +134,26 @@ def test_only_the_first_to_try_a_gray_release_must_ask_again_soon(admin, program
     other = f"dev/{program.app}/blue/application.properties"
     admin.publish(other, b"pool=1\n")
     rule = {"content": "pool=9\n", "members": ["10.0.0.7", "127.0.0.1"]}
-    admin.put("/v1/gray/" + program.key, rule, query={"gray": "canary"}, expect=201)
-    got = Client(program.node, program.token).get(config(program.key), headers={"X-Config-Instance": "10.0.0.7"})
+    admin.put("/v1/gray/" + program.config_address, rule, query={"gray": "canary"}, expect=201)
+    got = Client(program.node, program.token).get(
+        config_path(program.config_address), headers={"X-Config-Instance": "10.0.0.7"}
+    )
     program.revision, program.md5 = int(got.headers["X-Config-Revision"]), hashlib.md5(b"pool=9\n").hexdigest()
     program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
-    began = time.monotonic()
+    started_at = time.monotonic()
     with contextlib.ExitStack() as stack:
-        target = f"{config(program.key)}?after={program.revision}&wait=60s"
+        target = f"{config_path(program.config_address)}?after={program.revision}&wait=60s"
         control = stack.enter_context(program.send(target, X_Config_Instance="10.0.0.8"))
         waits = [program.native, program.prefix, program.apollo, program.nacos_http, program.consul]
-        stream, *polls = (stack.enter_context(wait()) for wait in [program.events, *waits, program.consul_folder])
-        assert [poll.answer()[0] for poll in polls] == [304, 200, 304, 200, 200, 200]
-        with program.send(f"/v1/kv/dev/{program.app}/blue/?recurse&index={program.revision}&wait=60s") as folder:
-            assert folder.answer()[0] == 200, "Spring Cloud Consul goes on to its other folders"
+        stream, *polls = (stack.enter_context(wait()) for wait in [program.events, *waits, program.consul_prefix])
+        assert [poll.read_response()[0] for poll in polls] == [304, 200, 304, 200, 200, 200]
+        with program.send(f"/v1/kv/dev/{program.app}/blue/?recurse&index={program.revision}&wait=60s") as directory:
+            assert directory.read_response()[0] == 200, "Spring Cloud Consul goes on to its other folders"
         received = b""
         while b":\n\n" not in received:
             received += (part := stream.socket.recv(4096))
             assert part
-        assert time.monotonic() - began < 15, "the usual heartbeat; polls are longer"
+        assert time.monotonic() - started_at < 15, "the usual heartbeat; polls are longer"
         assert not select.select([control.socket], [], [], 0)[0]
 
 
@@ -169,17 +173,17 @@ def test_reader_is_listed_in_an_unknown_state(program, target):
 
 def test_pipeline_is_no_instance(node, admin, program, tmp_path):
     token = admin.post("/v1/keys", {"application": program.app, "role": "publisher"}, expect=201).json()["key"]
-    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("get", program.key)
+    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("get", program.config_address)
     program.token = token
-    program.read(f"/v1/kv/{program.key}", X_Config_Instance="")
+    program.read(f"/v1/kv/{program.config_address}", X_Config_Instance="")
     assert program.listed() == []
-    program.read(f"/v1/kv/{program.key}?index=1&wait=60s", X_Config_Instance="")
+    program.read(f"/v1/kv/{program.config_address}?index=1&wait=60s", X_Config_Instance="")
     assert program.shows("protocol", "release") == [("consul", 1)], "a program that waits is one"
 
 
 def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program):
     program.read()
-    refused = admin.publish(program.key, b"pool=0\n")["revision"]
+    refused = admin.publish(program.config_address, b"pool=0\n")["revision"]
     program.read()
     program.report("applied", revision=program.revision)
     assert program.shows("release", "state") == [(2, "unknown")], "that report is about the first release"
@@ -187,15 +191,15 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     [listed] = program.listed()
     assert (listed["release"], listed["state"], listed["refusal"]["release"]) == (1, "refused", 2)
     assert listed["refusal"]["reason"].startswith("the pool is empty\\x1B!") and len(listed["refusal"]["reason"]) < 310
-    [count] = admin.get("/v1/instances/counts", query={"address": program.key}, expect=200).json()["items"]
+    [count] = admin.get("/v1/instances/counts", query={"address": program.config_address}, expect=200).json()["items"]
     assert (count["release"], count["states"]["refused"]) == (2, 1)
     assert "[0 of 1 instances]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
 
-    admin.publish(program.key, b"pool=6\n")
+    admin.publish(program.config_address, b"pool=6\n")
     program.read()
     program.report("applied")
     assert program.shows("release", "state") == [(3, "applied")]
-    listed = cli("instances", program.key)
+    listed = cli("instances", program.config_address)
     assert "release 2: the pool is empty" in listed.stdout
     assert " last refused release 2: the pool is empty\\x1B" in listed.stderr, "a terminal cuts the table"
     assert "the pool is empty" not in program.node.output()
@@ -206,17 +210,22 @@ def test_reason_is_only_for_those_who_may_see_the_content(admin, make_user, prog
     program.read()
     program.report("refused", "pool=5")
     assert program.listed(viewer)[0]["refusal"]["reason"] == "pool=5"
-    admin.put("/v1/gray/" + program.key, {"content": "pool=9\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    admin.put(
+        "/v1/gray/" + program.config_address,
+        {"content": "pool=9\n", "percent": 100},
+        query={"gray": "canary"},
+        expect=201,
+    )
     program.read()
     program.report("refused", "pool=9")
     assert program.listed()[0]["refusal"]["reason"] == "pool=9"
-    refusal = program.listed(viewer)[0]["refusal"]
-    assert refusal["gray"] == "canary" and "reason" not in refusal
+    rejection = program.listed(viewer)[0]["refusal"]
+    assert rejection["gray"] == "canary" and "reason" not in rejection
 
 
 def test_report_reaches_only_the_instance_of_its_own_credential(node, admin, program):
     program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
-    body = {"state": "refused", "configs": [{"address": program.key, "revision": program.revision}]}
+    body = {"state": "refused", "configs": [{"address": program.config_address, "revision": program.revision}]}
     for application, status in ((program.app, 204), ("another", 403)):
         liar = Client(node, admin.post("/v1/keys", {"application": application}, expect=201).json()["key"])
         liar.post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=status)
@@ -226,9 +235,11 @@ def test_report_reaches_only_the_instance_of_its_own_credential(node, admin, pro
 
 def test_example_of_the_page_reports(node, admin):
     program = Program(node, admin, "prod/shop/default/application.properties")
-    program.key = "prod/shop/default/application.yaml"
-    admin.publish(program.key, b"pool: {size: 0}\n")
-    Client(node, program.token).get(config(program.key), headers={"X-Config-Instance": "shop-3"}, expect=200)
+    program.config_address = "prod/shop/default/application.yaml"
+    admin.publish(program.config_address, b"pool: {size: 0}\n")
+    Client(node, program.token).get(
+        config_path(program.config_address), headers={"X-Config-Instance": "shop-3"}, expect=200
+    )
     [example] = pasted.blocks("docs/users/instances.md", "report")
     subprocess.run(["sh", "-c", example], env=os.environ | {"KEY": program.token, "SERVER": node.url}, check=True)
     assert program.shows("instance", "state") == [("shop-3", "refused")]
@@ -236,9 +247,9 @@ def test_example_of_the_page_reports(node, admin):
 
 def test_client_of_apollo_that_has_missed_a_read_is_told_again(admin, program):
     program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
-    program.revision = admin.publish(program.key, b"pool=6\n")["revision"]
+    program.revision = admin.publish(program.config_address, b"pool=6\n")["revision"]
     with program.apollo() as connection:
-        status, _, body = connection.answer()
+        status, _, body = connection.read_response()
     assert (status, json.loads(body)[0]["notificationId"]) == (200, program.revision)
     assert program.shows("release", "behind") == [(1, True)]
 
@@ -251,22 +262,22 @@ def test_explain_searches_the_configs_of_a_client_of_nacos(admin, cli, program):
     assert (source["config"], source["value"]) == (f"dev/{program.app}/default/order.yaml", "7")
 
 
-def test_list_says_that_it_is_filling_after_a_restart(make_node, key):
+def test_list_reports_that_it_is_filling_after_a_restart(make_node, address):
     node = make_node()
     assert "filling" not in log_in(node).get("/v1/instances", expect=200).json()
     node.restart()
     assert log_in(node).get("/v1/instances", expect=200).json()["filling"]
 
 
-def test_a_list_that_is_filling_does_not_show_that_a_rule_selects_no_instance(make_node, key):
+def test_a_list_that_is_filling_does_not_show_that_a_rule_selects_no_instance(make_node, address):
     def warns(name):
         admin = log_in(node)
-        admin.get(f"/v1/configs/{key}", headers={"X-Config-Instance": "pod-1"}, expect=200)
+        admin.get(f"/v1/configs/{address}", headers={"X-Config-Instance": "pod-1"}, expect=200)
         rule = {"content": "a: 2\n", "labels": ["canray"], "percent": 50}
-        return "selects_no_instance" in admin.put(f"/v1/gray/{key}", rule, query={"gray": name}, expect=201).json()
+        return "selects_no_instance" in admin.put(f"/v1/gray/{address}", rule, query={"gray": name}, expect=201).json()
 
     node = make_node()
-    log_in(node).publish(key, b"a: 1\n")
+    log_in(node).publish(address, b"a: 1\n")
     assert warns("before")
     node.restart()
     assert not warns("after")
@@ -276,11 +287,11 @@ def test_first_read_with_a_new_key_counts_right_after_the_read_of_somebody_else(
     node = make_node()
     admin = log_in(node)
     for number in range(25):
-        key = f"dev/app{number}/default/a.yaml"
-        admin.publish(key, b"a: 1\n")
+        address = f"dev/app{number}/default/a.yaml"
+        admin.publish(address, b"a: 1\n")
         with contextlib.closing(Client(node, admin.token)) as person:
-            person.read(key)
+            person.read(address)
         created = admin.post("/v1/keys", {"application": f"app{number}"}, expect=201).json()
         with contextlib.closing(Client(node, created["key"])) as instance:
-            instance.read(key)
-        assert admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"], number
+            instance.read(address)
+        assert admin.get("/v1/instances", query={"address": address}, expect=200).json()["items"], number

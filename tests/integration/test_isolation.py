@@ -10,9 +10,9 @@ import socket
 import pytest
 
 from harness.client import log_in
-from harness.expensive_requests import FOLDER, create_application, expensive_changes, expensive_requests, responses_to
+from harness.expensive_requests import PREFIX, create_application, expensive_changes, expensive_requests, repeat_request
 from harness.node import Node
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 # These need little work, so much of it is the small part that every request has, and that stays on the I/O thread.
 CHEAP = {"instances", "Consul, blocking query far behind"}
@@ -38,10 +38,10 @@ def access_key(admin):
 def changes(admin, access_key):
     yield expensive_changes(admin)
     for name in ("sealed", "kept"):  # lists with a secret are not compressed, and take longer to send
-        admin.delete(f"/v1/configs/{FOLDER}{name}.yaml", expect=200)
+        admin.delete(f"/v1/configs/{PREFIX}{name}.yaml", expect=200)
 
 
-def processor_time(node):
+def cpu_time(node):
     """Nanoseconds by name of the thread."""
     used = collections.Counter()
     for thread in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir():
@@ -53,34 +53,34 @@ def processor_time(node):
 @pytest.mark.unsanitized  # with a sanitizer it takes minutes
 @pytest.mark.parametrize("name", sorted(expensive_requests().keys() - CHEAP))
 def test_io_thread_does_little_of_the_work(node, access_key, name):
-    responses = responses_to(expensive_requests()[name], node.port, access_key)
+    responses = repeat_request(expensive_requests()[name], node.port, access_key)
     next(responses)  # may make an answer once, which would hide the work of each further request
-    before = processor_time(node)
-    while (used := processor_time(node) - before).total() < 50e6:
+    before = cpu_time(node)
+    while (used := cpu_time(node) - before).total() < 50e6:
         next(responses)
     assert 0 < used["cc-io"] < used.total() / 3, used
 
 
 @pytest.mark.unsanitized
 def test_io_thread_does_not_parse_the_published_config_for_a_small_publish(node, admin, changes):
-    responses = responses_to(changes["publish over an encrypted value"], node.port, admin.token, [400])
-    before = processor_time(node)
-    while (used := processor_time(node) - before).total() < 50e6:
+    responses = repeat_request(changes["publish over an encrypted value"], node.port, admin.token, [400])
+    before = cpu_time(node)
+    while (used := cpu_time(node) - before).total() < 50e6:
         next(responses)
     assert used["cc-io"] < used.total() / 3, used
 
 
 @pytest.mark.unsanitized
 def test_io_thread_leaves_the_checks_of_many_small_publishes_to_a_worker(node, admin, changes):
-    responses = responses_to(changes["publish of small YAML"], node.port, admin.token, [200, 201])
-    before = processor_time(node)
-    while (used := processor_time(node) - before).total() < 300e6:
+    responses = repeat_request(changes["publish of small YAML"], node.port, admin.token, [200, 201])
+    before = cpu_time(node)
+    while (used := cpu_time(node) - before).total() < 300e6:
         next(responses)
     assert used["cc-io"] < used.total() / 2, used
 
 
 def test_search_on_a_worker_finds_the_same_sources(node):
-    admin = log_in(node, checked=False)
+    admin = log_in(node, validate=False)
     files = {
         "default/application.yaml": "spring.config.import: db.yaml, missing.yaml\nspring.profiles.include: eu\n",
         "default/application-eu.properties": "a=eu\n",
@@ -89,12 +89,12 @@ def test_search_on_a_worker_finds_the_same_sources(node):
         "north/db.yaml": "spring.config.import: pool.yaml\n",
         "default/pool.yaml": "size: 1\n---\nspring.config.activate.on-profile: us\nsize: 2\n",
     }
-    admin.post("/v1/import/dev/sources", zipped({name: text.encode() for name, text in files.items()}), expect=200)
+    admin.post("/v1/import/dev/sources", make_zip({name: text.encode() for name, text in files.items()}), expect=200)
     quick, slow = (
         admin.get(f"/spring/dev/sources/{profiles}/north", expect=200).json()["propertySources"]
         for profiles in ("p0", ",".join(f"p{number}" for number in range(95)))
     )
-    assert "dev/sources/default/pool.yaml" in [one["name"] for one in quick]
+    assert "dev/sources/default/pool.yaml" in [item["name"] for item in quick]
     assert slow == quick
 
 
@@ -102,41 +102,41 @@ def test_search_on_a_worker_finds_the_same_sources(node):
 def test_compression_does_not_wait_for_that_of_another_application(node, admin):
     def overtakes(attempt):
         keys = [f"dev/zipped/default/{attempt}-{number}.txt" for number in range(12)]
-        for key in keys:
-            admin.publish(key, os.urandom(500_000).hex())
+        for address in keys:
+            admin.publish(address, os.urandom(500_000).hex())
         admin.publish(f"dev/other/default/{attempt}.txt", os.urandom(20_000).hex())
         with contextlib.ExitStack() as stack:
             waiting = [stack.enter_context(socket.create_connection((node.host, node.port))) for _ in keys]
             fields = f"Host: a\r\nAuthorization: Bearer {admin.token}\r\nAccept-Encoding: gzip\r\n"
-            for key, connection in zip(keys, waiting):
-                connection.sendall(f"GET /v1/configs/{key} HTTP/1.1\r\n{fields}\r\n".encode())
+            for address, connection in zip(keys, waiting):
+                connection.sendall(f"GET /v1/configs/{address} HTTP/1.1\r\n{fields}\r\n".encode())
             select.select(waiting, [], [])
-            next(responses_to(("GET", f"/v1/configs/dev/other/default/{attempt}.txt", None), node.port, admin.token))
+            next(repeat_request(("GET", f"/v1/configs/dev/other/default/{attempt}.txt", None), node.port, admin.token))
             return len(select.select(waiting, [], [], 0)[0]) < len(waiting)
 
     assert any(overtakes(attempt) for attempt in range(5))  # in one queue it never does
 
 
-def time_of_io_thread(node, access_key, request):
+def io_thread_time(node, access_key, request):
     """Nanoseconds for one repetition of the request: the least of several, because other work only adds to it."""
-    responses, times = responses_to(request, node.port, access_key), []
+    responses, times = repeat_request(request, node.port, access_key), []
     for _ in range(8):
-        before = processor_time(node)
+        before = cpu_time(node)
         for _ in range(5):
             next(responses)
-        times.append((processor_time(node) - before)["cc-io"] / 5)
+        times.append((cpu_time(node) - before)["cc-io"] / 5)
     return min(times)
 
 
 @pytest.mark.unsanitized
 @pytest.mark.parametrize("name", sorted(CHEAP))
 def test_cheap_request_takes_the_time_of_a_few_small_reads(node, access_key, name):
-    small = time_of_io_thread(node, access_key, ("GET", f"/v1/kv/{FOLDER}small.yaml", None))
-    assert time_of_io_thread(node, access_key, expensive_requests()[name]) < 20 * small
+    small = io_thread_time(node, access_key, ("GET", f"/v1/kv/{PREFIX}small.yaml", None))
+    assert io_thread_time(node, access_key, expensive_requests()[name]) < 20 * small
 
 
 def test_request_that_moves_to_a_background_thread_counts_once_for_the_rate_limit(make_node):
     node = make_node(limits_requests_per_user=1)  # a burst of two
-    admin = log_in(node, checked=False)
-    admin.post("/v1/import/dev/costly", zipped({f"default/{number}.txt": b"x" for number in range(200)}), expect=200)
-    assert admin.get(f"/v1/kv/{FOLDER}?recurse&index=1").status == 200  # far behind
+    admin = log_in(node, validate=False)
+    admin.post("/v1/import/dev/costly", make_zip({f"default/{number}.txt": b"x" for number in range(200)}), expect=200)
+    assert admin.get(f"/v1/kv/{PREFIX}?recurse&index=1").status == 200  # far behind

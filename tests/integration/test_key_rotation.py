@@ -6,9 +6,9 @@ import shutil
 
 from harness import change_requests
 from harness.apollo import signature
-from harness.client import Client, config, draft, log_in
+from harness.client import Client, config_path, draft_path, log_in
 from harness.command import Command
-from harness.encryption import MAGIC, bytes_of, retired, rows_of, wraps_of
+from harness.encryption import MAGIC, query_state, read_data_bytes, read_wrapped_keys, wait_until_keys_retired
 from harness.errors import has_reason
 
 OLD, NEW = "the first encryption key, long enough for it", "the second encryption key, which is as long"
@@ -23,7 +23,7 @@ def fill(admin):
     for version in (1, 2):
         admin.publish(SECRET, f"{version} {value}", secret="true")
         admin.publish(VALUES, f"{PADDING}version={version}\npassword={value}\n")
-    admin.put(draft(SECRET), f"draft {value}".encode(), expect=200)
+    admin.put(draft_path(SECRET), f"draft {value}".encode(), expect=200)
     steps = {"percents": [50, 100], "every": "1h", "webhook": HOOK}
     for key, content in ((SECRET, "gray"), (VALUES, f"password={value}\n")):
         body = {"content": content, "percent": 10, "steps": steps}
@@ -36,14 +36,14 @@ def fill(admin):
 
 
 def stored_cells(node):
-    tables = [name for (name,) in rows_of(node, "SELECT name FROM sqlite_schema WHERE type = 'table'")]
-    cells = [cell for table in tables for row in rows_of(node, f"SELECT * FROM {table}") for cell in row]
+    tables = [name for (name,) in query_state(node, "SELECT name FROM sqlite_schema WHERE type = 'table'")]
+    cells = [cell for table in tables for row in query_state(node, f"SELECT * FROM {table}") for cell in row]
     return [cell.encode() if isinstance(cell, str) else cell for cell in cells if isinstance(cell, str | bytes)]
 
 
-def first_release(admin, key):
+def first_release(admin, address):
     """With its value decrypted: old releases are sent as they are stored."""
-    text = admin.read(key, release=1).text
+    text = admin.read(address, release=1).text
     (value,) = re.findall(r"SEALED\(.*\)", text)
     return text.replace(value, admin.post("/v1/decrypt/dev/shop", {"encrypted": value}, expect=200).json()["value"])
 
@@ -54,39 +54,43 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     value, request, access_key = fill(admin)
     (before,) = admin.get("/v1/encryption", expect=200).json()["uses"]
     assert (before["contents"], before["values"], before["credentials"]) == (8, 4, 6)
-    shown = change_requests.read(admin, request)
-    ((*_, old_keyring),) = wraps_of(node)
-    assert old_keyring in bytes_of(node)
+    current = change_requests.read(admin, request)
+    ((*_, old_keyring),) = read_wrapped_keys(node)
+    assert old_keyring in read_data_bytes(node)
 
     node.restart(security_encryption_key=NEW, security_previous_encryption_key=OLD)
     admin = log_in(node)
-    told = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("cluster", "encryption", "rotate", "--yes")
-    assert "nothing needs an old key" in told.stdout
-    (after,) = retired(admin)["uses"]
+    result = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)(
+        "cluster", "encryption", "rotate", "--yes"
+    )
+    assert "nothing needs an old key" in result.stdout
+    (after,) = wait_until_keys_retired(admin)["uses"]
     assert after["id"] != before["id"] and after == before | {"id": after["id"]}
-    assert old_keyring not in bytes_of(node), "the old encryption key opens nothing in the files"
+    assert old_keyring not in read_data_bytes(node), "the old encryption key opens nothing in the files"
     old_id = bytes.fromhex(before["id"])
     marks = (MAGIC + old_id, base64.urlsafe_b64encode(MAGIC + old_id), value.encode())
     assert not [cell for cell in stored_cells(node) if any(mark in cell for mark in marks)], "also in future tables"
     assert has_reason(
-        admin.put(config(VALUES), f"password={value}\n".encode(), expect=400), "sealed_value_out_of_scope"
+        admin.put(config_path(VALUES), f"password={value}\n".encode(), expect=400), "sealed_value_out_of_scope"
     )
-    (renewed,) = re.findall(r"SEALED\(.*\)", admin.get(config(VALUES), headers={"X-Config-Values": "encrypted"}).text)
+    (renewed,) = re.findall(
+        r"SEALED\(.*\)", admin.get(config_path(VALUES), headers={"X-Config-Values": "encrypted"}).text
+    )
     assert renewed != value and admin.publish(VALUES, admin.read(VALUES).body)["unchanged"]
 
     del node.settings["security_previous_encryption_key"]
     node.restart()
     admin = log_in(node)
-    assert retired(admin)["uses"] == [after]
+    assert wait_until_keys_retired(admin)["uses"] == [after]
     assert first_release(admin, SECRET) == "1 correct-horse"
     assert first_release(admin, VALUES).endswith("version=1\npassword=correct-horse\n")
-    assert renewed in admin.get(draft(SECRET), expect=200).text
-    assert change_requests.read(admin, request) == shown
+    assert renewed in admin.get(draft_path(SECRET), expect=200).text
+    assert change_requests.read(admin, request) == current
     change_requests.publish(admin, request)
     admin.post("/v1/gray/" + SECRET, {}, query={"gray": "canary"}, expect=200)
     assert admin.read(SECRET).text == "gray"
     target = "/apollo/dev/configs/shop/default/application"
-    Client(node, checked=False).get(target, headers=signature(access_key["key"], target), expect=200)
+    Client(node, validate=False).get(target, headers=signature(access_key["key"], target), expect=200)
 
 
 def test_a_backup_restores_with_the_key_of_its_time(make_node, tmp_path):
@@ -94,14 +98,14 @@ def test_a_backup_restores_with_the_key_of_its_time(make_node, tmp_path):
     fill(log_in(node))
     backups = {OLD: tmp_path / "before.ccbackup", NEW: tmp_path / "after.ccbackup"}
 
-    def backup(key, *arguments, **more):
-        return Command(tmp_path / "home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)("backup", *arguments, **more)
+    def backup(key, *arguments, **kwargs):
+        return Command(tmp_path / "home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)("backup", *arguments, **kwargs)
 
     backup(OLD, "create", backups[OLD], "--data-dir", node.data)
     node.restart(security_encryption_key=NEW, security_previous_encryption_key=OLD)
     admin = log_in(node)
     admin.post("/v1/encryption/rotate", expect=200)
-    retired(admin)
+    wait_until_keys_retired(admin)
     backup(NEW, "create", backups[NEW], "--data-dir", node.data)
 
     del node.settings["security_previous_encryption_key"]

@@ -10,9 +10,9 @@ import uuid
 
 import pytest
 
-from harness.client import Client, config, log_in, releases
-from harness.node import SLOWNESS, TIMEOUT_FACTOR
-from harness.zip_files import zipped
+from harness.client import Client, config_path, log_in, releases_path
+from harness.node import TIME_SCALE, TIMEOUT_FACTOR
+from harness.zip_files import make_zip
 
 pytestmark = [pytest.mark.disk, pytest.mark.ci]
 
@@ -30,16 +30,16 @@ class Attempt:
     def send(self, client):
         headers = {"Idempotency-Key": self.request_id}
         if len(self.contents) == 1:
-            ((key, content),) = self.contents.items()
-            answer = client.put(config(key), content, headers=headers)
+            ((address, content),) = self.contents.items()
+            response = client.put(config_path(address), content, headers=headers)
         else:
             files = {key.split("/", 2)[2]: content for key, content in self.contents.items()}
             environment, application, _ = next(iter(self.contents)).split("/", 2)
-            answer = client.post(f"/v1/import/{environment}/{application}", zipped(files), headers=headers)
-        if answer.status in (200, 201):
-            body = answer.json()
+            response = client.post(f"/v1/import/{environment}/{application}", make_zip(files), headers=headers)
+        if response.status in (200, 201):
+            body = response.json()
             self.outcome = body.get("published", [body])
-        return answer
+        return response
 
     @property
     def revision(self):
@@ -51,18 +51,18 @@ class Publisher:
     files at a time, completely or not at all."""
 
     def __init__(self, number, seed, node, token):
-        self.number, self.dice = number, random.Random(seed)
+        self.number, self.rng = number, random.Random(seed)
         self.client = Client(
-            node, token, checked=False
+            node, token, validate=False
         )  # without checks against the OpenAPI document, which would take too long here
         self.acknowledged, self.lost, self.failure = [], None, None
         self._thread = threading.Thread(target=self._run)
 
     def _contents(self):
         marker = f"{self.number} {uuid.uuid4()}\n"
-        content = (marker * self.dice.randrange(1, 120)).encode()
+        content = (marker * self.rng.randrange(1, 120)).encode()
         if self.number % 2:
-            name = self.dice.choice(["shared", f"own{self.number}-0", f"own{self.number}-1", f"own{self.number}-2"])
+            name = self.rng.choice(["shared", f"own{self.number}-0", f"own{self.number}-1", f"own{self.number}-2"])
             return {f"dev/kill/default/{name}": content}
         return {f"dev/import{self.number}/default/{part}": content for part in ("a", "b", "c")}
 
@@ -71,7 +71,7 @@ class Publisher:
             while True:
                 attempt = Attempt(self.number, self._contents())
                 try:
-                    answer = attempt.send(self.client)
+                    response = attempt.send(self.client)
                 except OSError:  # the connection ended without an answer
                     self.lost = attempt
                     return
@@ -80,7 +80,7 @@ class Publisher:
                         self.lost = attempt
                         return
                     raise
-                assert answer.status in (200, 201), answer
+                assert response.status in (200, 201), response
                 self.acknowledged.append(attempt)
         except BaseException as error:
             self.failure = error
@@ -95,38 +95,40 @@ class Publisher:
             raise self.failure
 
 
-def check_there(reader, attempt):
+def check_present(reader, attempt):
     """Every config has the acknowledged version and content, and all have the same revision."""
-    assert len({one["revision"] for one in attempt.outcome}) == 1
-    for one in attempt.outcome:
-        content = attempt.contents[one["address"]]
-        answer = reader.read(one["address"], release=one["release"])
-        assert answer.body == content, f"{one['address']} version {one['release']} is not what was acknowledged"
-        assert answer.revision == one["revision"]
+    assert len({item["revision"] for item in attempt.outcome}) == 1
+    for item in attempt.outcome:
+        content = attempt.contents[item["address"]]
+        response = reader.read(item["address"], release=item["release"])
+        assert response.body == content, f"{item['address']} version {item['release']} is not what was acknowledged"
+        assert response.revision == item["revision"]
 
 
 def check_once(reader, attempt):
     """Its content is in each config's history exactly once."""
-    for key, content in attempt.contents.items():
+    for address, content in attempt.contents.items():
         digest = hashlib.sha256(content).hexdigest()
-        found = [r for r in reader.items(releases(key), limit=1000) if r["sha256"] == digest]
-        assert len(found) == 1, f"{key} has the content of one request {len(found)} times"
+        found = [r for r in reader.items(releases_path(address), limit=1000) if r["sha256"] == digest]
+        assert len(found) == 1, f"{address} has the content of one request {len(found)} times"
 
 
-def check_whole(reader, attempt):
+def check_atomic(reader, attempt):
     """An unanswered request took effect completely or not at all."""
-    there = 0
-    for key, content in attempt.contents.items():
-        answer = reader.get(releases(key), query={"limit": 1000})
-        if answer.status == 200:
-            there += hashlib.sha256(content).hexdigest() in {r["sha256"] for r in answer.json()["items"]}
-    assert there in (0, len(attempt.contents)), f"{there} of {len(attempt.contents)} configs of one import are there"
+    existing = 0
+    for address, content in attempt.contents.items():
+        response = reader.get(releases_path(address), query={"limit": 1000})
+        if response.status == 200:
+            existing += hashlib.sha256(content).hexdigest() in {r["sha256"] for r in response.json()["items"]}
+    assert existing in (0, len(attempt.contents)), (
+        f"{existing} of {len(attempt.contents)} configs of one import are there"
+    )
 
 
 def check_histories(reader):
     """Versions without gaps, increasing revisions, and correct checksums."""
     for item in reader.items("/v1/configs", limit=1000):
-        history = reader.items(releases(item["address"]), limit=1000)
+        history = reader.items(releases_path(item["address"]), limit=1000)
         assert [r["release"] for r in history] == list(range(len(history), 0, -1)), item["address"]
         revisions = [r["revision"] for r in history]
         assert revisions == sorted(set(revisions), reverse=True), item["address"]
@@ -138,55 +140,55 @@ def check_histories(reader):
 @pytest.mark.parametrize("rounds", [20, pytest.param(100, marks=pytest.mark.stress)])
 def test_kill_9_at_random_moments_loses_nothing(make_node, rounds):
     print(f"KILL_SEED={SEED}")
-    dice = random.Random(SEED)
+    rng = random.Random(SEED)
     node = make_node(raft_snapshot_entries=32, variables={"LOG_LEVEL": "info"})
     admin = log_in(node)
-    everything, newest = [], 0
+    everything, latest = [], 0
     for _ in range(rounds):
-        publishers = [Publisher(number, dice.random(), node, admin.token) for number in range(4)]
+        publishers = [Publisher(number, rng.random(), node, admin.token) for number in range(4)]
         for publisher in publishers:
             publisher.start()
-        threading.Event().wait(dice.uniform(0.01, 0.25) * SLOWNESS)
+        threading.Event().wait(rng.uniform(0.01, 0.25) * TIME_SCALE)
         node.kill()
         for publisher in publishers:
             publisher.join()
         node.start()
-        reader = Client(node, admin.token, checked=False)
+        reader = Client(node, admin.token, validate=False)
         acknowledged = [a for publisher in publishers for a in publisher.acknowledged]
         lost = [publisher.lost for publisher in publishers if publisher.lost]
         # in the order of each publisher, and after everything from before
         for publisher in publishers:
             revisions = [a.revision for a in publisher.acknowledged]
             assert revisions == sorted(set(revisions)), "a publisher saw revisions go back"
-            assert all(revision > newest for revision in revisions), "a revision was given twice"
+            assert all(revision > latest for revision in revisions), "a revision was given twice"
         revision = reader.get("/v1/cluster", expect=200).json()["revision"]
-        newest = max([newest, *(a.revision for a in acknowledged)])
-        assert revision >= newest, "the node went back"
+        latest = max([latest, *(a.revision for a in acknowledged)])
+        assert revision >= latest, "the node went back"
         for attempt in acknowledged:
-            check_there(reader, attempt)
+            check_present(reader, attempt)
         # unanswered requests took effect completely or not at all, and have one result when repeated
         for attempt in lost:
-            check_whole(reader, attempt)
-            answer = attempt.send(reader)
-            assert answer.status in (200, 201), answer
-            check_there(reader, attempt)
+            check_atomic(reader, attempt)
+            response = attempt.send(reader)
+            assert response.status in (200, 201), response
+            check_present(reader, attempt)
             check_once(reader, attempt)
             first = attempt.outcome
             assert attempt.send(reader).headers["X-Config-Repeated"] == "true"
             assert attempt.outcome == first
-        newest = max([newest, *(a.revision for a in lost)])
+        latest = max([latest, *(a.revision for a in lost)])
         everything += acknowledged + lost
-        for attempt in dice.sample(everything, min(10, len(everything))):
-            check_there(reader, attempt)
+        for attempt in rng.sample(everything, min(10, len(everything))):
+            check_present(reader, attempt)
     assert len(everything) > rounds, "hardly anything was published"
     seen = [a.revision for a in everything]
     assert len(seen) == len(set(seen)), "two commits have one revision"
-    check_histories(Client(node, admin.token, checked=False))
+    check_histories(Client(node, admin.token, validate=False))
     node.stop()
     node.start()
-    reader = Client(node, admin.token, checked=False)
+    reader = Client(node, admin.token, validate=False)
     for attempt in everything:
-        check_there(reader, attempt)
+        check_present(reader, attempt)
     taken = len(re.findall(r'"took a snapshot"', node.log()))
     assert taken >= rounds / 10, "hardly any snapshot was taken: a kill in the middle of one is not tried"
     print(f"{len(everything)} commits over {rounds} kills, {taken} snapshots")

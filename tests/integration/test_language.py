@@ -17,8 +17,8 @@ def chinese(cli, node):
 
 
 def test_every_text_has_a_translation():
-    done = subprocess.run(["/usr/bin/python3", ROOT / "script/translations", BINARY], capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
+    result = subprocess.run(["/usr/bin/python3", ROOT / "script/translations", BINARY], capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_help_is_in_chinese(chinese):
@@ -41,43 +41,47 @@ def test_messages_tables_and_errors_are_in_chinese(chinese, tmp_path):
     published = chinese("publish", "qa/shop/default/a.yaml", "--file", content)
     assert published.stdout.startswith("已发布 qa/shop/default/a.yaml：版本 1，修订号 ")
     assert published.stderr.startswith("将新建")
-    refused = chinese("delete", "qa/shop/default/a.yaml", expect=2)
-    assert refused.stderr == "config-center delete: 需要确认：删除 qa/shop/default/a.yaml；请加上 --yes\n"
+    rejected = chinese("delete", "qa/shop/default/a.yaml", expect=2)
+    assert rejected.stderr == "config-center delete: 需要确认：删除 qa/shop/default/a.yaml；请加上 --yes\n"
     unknown = chinese("publsh", expect=2)
     assert "未知命令“publsh”；您是否想输入“publish”？" in unknown.stderr
 
 
-def test_errors_of_the_server_are_in_chinese(chinese, key):
-    def refusal(*words, content="a: 2\n"):
-        return chinese("publish", *words, "--file", "-", input=content, expect=1).stderr
+def test_errors_of_the_server_are_in_chinese(chinese, address):
+    def get_rejection(*args, content="a: 2\n"):
+        return chinese("publish", *args, "--file", "-", input=content, expect=1).stderr
 
-    chinese("publish", key, "--file", "-", input="a: 1\n")
-    assert re.search(f"配置 {key} 在修订号 1 之后已被修改：admin 于 .* 发布了版本 1。", refusal(key, "--if-match", "1"))
-    assert "第 2 行" in refusal(key, content="a: 1\na: 2\n")
+    chinese("publish", address, "--file", "-", input="a: 1\n")
+    assert re.search(
+        f"配置 {address} 在修订号 1 之后已被修改：admin 于 .* 发布了版本 1。", get_rejection(address, "--if-match", "1")
+    )
+    assert "第 2 行" in get_rejection(address, content="a: 1\na: 2\n")
     assert "用户“nobody”不存在" in chinese("user", "disable", "nobody", expect=1).stderr
-    draft = chinese("draft", "save", key, "--file", "-", input="a: 1\na: 2\n")
+    draft = chinese("draft", "save", address, "--file", "-", input="a: 1\na: 2\n")
     assert "第 2 行" in draft.stderr and "duplicate" not in draft.stderr
 
 
-def test_violations_of_a_schema_are_in_chinese(chinese, admin, key):
-    admin.publish(key, b"a: x\n")
-    admin.publish(key, b"a: 1\nq: 1\n")
-    admin.put(f"/v1/schemas/{key}", {"required": ["q"], "properties": {"a": {"type": "integer"}}}, expect=(200, 201))
+def test_violations_of_a_schema_are_in_chinese(chinese, admin, address):
+    admin.publish(address, b"a: x\n")
+    admin.publish(address, b"a: 1\nq: 1\n")
+    admin.put(
+        f"/v1/schemas/{address}", {"required": ["q"], "properties": {"a": {"type": "integer"}}}, expect=(200, 201)
+    )
     for dry_run in ([], ["--dry-run"]):
-        told = chinese("publish", key, "--file", "-", *dry_run, input="a: x\n", expect=1).stderr
-        assert "缺少“q”" in told and "“a”必须是整数，实际为“x”" in told
-    error = admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=400).json()["error"]
+        output = chinese("publish", address, "--file", "-", *dry_run, input="a: x\n", expect=1).stderr
+        assert "缺少“q”" in output and "“a”必须是整数，实际为“x”" in output
+    error = admin.post(f"/v1/releases/{address}", query={"rollback": 1}, expect=400).json()["error"]
     assert error["message"].startswith("release 1 of ")
     assert [context["reason"] for context in error["values"]["context"]] == ["version_of_config"]
 
 
-def test_a_repeated_refusal_has_the_same_reason_and_values(admin, key):
-    admin.publish(key, b"a: 1\n")
+def test_a_repeated_rejection_has_the_same_reason_and_values(admin, address):
+    admin.publish(address, b"a: 1\n")
     headers = {"Idempotency-Key": "refused", "If-Match": '"1"'}
-    first, again = (admin.put(f"/v1/configs/{key}", b"a: 2\n", headers=headers, expect=412) for _ in range(2))
+    first, again = (admin.put(f"/v1/configs/{address}", b"a: 2\n", headers=headers, expect=412) for _ in range(2))
     error = again.json()["error"]
     assert again.headers["X-Config-Repeated"] == "true" and error == first.json()["error"]
-    assert (error["reason"], error["values"]["key"], error["values"]["expected"]) == ("config_changed", key, 1)
+    assert (error["reason"], error["values"]["key"], error["values"]["expected"]) == ("config_changed", address, 1)
     assert error["values"]["change"]["reason"] == "change_published"
 
 
@@ -89,18 +93,18 @@ def test_words_of_the_api_are_translated_in_tables(chinese):
     assert "拥有其范围内的全部权限" in chinese("user", "roles").stdout
 
 
-def test_a_dry_run_does_not_speak_in_the_past_tense(cli, chinese, admin, app, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    folder = tmp_path / "configs"
-    folder.mkdir()
-    (folder / "application.yaml").write_text("a: 2\n")
+def test_a_dry_run_does_not_speak_in_the_past_tense(cli, chinese, admin, app, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    directory = tmp_path / "configs"
+    directory.mkdir()
+    (directory / "application.yaml").write_text("a: 2\n")
     for words, in_english, in_chinese in (
         (("app", "delete", app, "--with-configs"), "would end", "将终止"),
-        (("apply", folder, "--to", f"dev/{app}/default", "--force"), "would change", "将修改"),
+        (("apply", directory, "--to", f"dev/{app}/default", "--force"), "would change", "将修改"),
     ):
         assert in_english in cli(*words, "--dry-run").stdout
-        shown = chinese(*words, "--dry-run").stdout
-        assert in_chinese in shown and not re.search("已(终止|修改)", shown)
+        output = chinese(*words, "--dry-run").stdout
+        assert in_chinese in output and not re.search("已(终止|修改)", output)
 
 
 def test_output_for_programs_is_the_same_in_every_language(cli, chinese):

@@ -6,21 +6,21 @@ import os
 import pytest
 
 from harness.command import Command
-from harness.errors import message_for
+from harness.errors import format_message
 
 
 @pytest.fixture
 def lint(tmp_path):
     command = Command(tmp_path)
-    return lambda *arguments, **more: command("lint", *arguments, **more)
+    return lambda *arguments, **kwargs: command("lint", *arguments, **kwargs)
 
 
 def test_prints_one_line_of_json_per_file(lint, tmp_path):
     (tmp_path / "good.yaml").write_text("port: 8080\n")
     (tmp_path / "differs.yaml").write_text("files:\n  mode: 0644\n")
     (tmp_path / "broken.json").write_text('{"a": 1, "a": 2}')
-    done = lint("good.yaml", "differs.yaml", "broken.json", "-o", "json", expect=1)
-    good, differs, broken = map(json.loads, done.stdout.splitlines())
+    result = lint("good.yaml", "differs.yaml", "broken.json", "-o", "json", expect=1)
+    good, differs, broken = map(json.loads, result.stdout.splitlines())
     assert good == {"file": "good.yaml", "verdict": "ok", "problems": []}
     assert differs["verdict"] == "warn" and broken["verdict"] == "refuse"
     [problem] = differs["problems"]
@@ -40,23 +40,26 @@ def test_some_warnings_need_a_given_parser(lint, tmp_path):
     (tmp_path / "a.properties").write_text("log=x\nlog.level=y\n")
     (tmp_path / "a.yaml").write_text("port: 1\nPort: 2\n")
     assert lint("a.properties", "a.yaml").stdout == ""
-    told = lint("a.properties", "a.yaml", "--parser", "typesafe-config", "--parser", "go-yaml").stdout.splitlines()
+    reported = lint("a.properties", "a.yaml", "--parser", "typesafe-config", "--parser", "go-yaml").stdout.splitlines()
 
     def warning(problem, parser, treated_as, fix):
-        reading = message_for("parsers_treat_it", parsers=parser, count=1, what=message_for(treated_as))
-        return f"warning: {message_for(problem)}: {reading}. {message_for(fix)}"
+        reading = format_message("parsers_treat_it", parsers=parser, count=1, what=format_message(treated_as))
+        return f"warning: {format_message(problem)}: {reading}. {format_message(fix)}"
 
     parent_key = warning("lint_parent_key", "Typesafe Config", "as_no_value", "fix_rename_one")
     key_case = warning("lint_key_case", "go-yaml", "as_same_key_in_viper", "fix_keep_one")
-    assert told == [f"a.properties:1:1: {parent_key} [properties-parent-key]", f"a.yaml:2:1: {key_case} [yaml-case]"]
+    assert reported == [
+        f"a.properties:1:1: {parent_key} [properties-parent-key]",
+        f"a.yaml:2:1: {key_case} [yaml-case]",
+    ]
 
 
 def test_corrects_only_unambiguous_problems(lint, tmp_path):
     file = tmp_path / "a.yaml"
     file.write_bytes(b"# pool\r\nday: 2026-12-18\t# now\r\ncountry: NO\r\nversion: 1.10\r\n")
     os.chmod(file, 0o640)
-    done = lint("a.yaml", "--fix")
-    assert "fixed" in done.stderr and "country" not in done.stderr and "NO" in done.stdout
+    result = lint("a.yaml", "--fix")
+    assert "fixed" in result.stderr and "country" not in result.stderr and "NO" in result.stdout
     assert file.read_bytes() == b'# pool\r\nday: "2026-12-18" # now\r\ncountry: NO\r\nversion: 1.10\r\n'
     assert file.stat().st_mode & 0o777 == 0o640
 

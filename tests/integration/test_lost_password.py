@@ -1,4 +1,4 @@
-"""Password reset without a login, for users who can read the data folder of a node."""
+"""Password reset without a login, for users who can read the data directory of a node."""
 
 import os
 import stat
@@ -17,11 +17,11 @@ def test_resets_a_password_without_a_login(make_node, tmp_path):
     assert Client(node).post("/v1/login", {"username": "admin", "password": ADMIN_PASSWORD}).status == 429
     cli = Command(tmp_path / "home")
     reset = ("user", "reset-password", "admin", "--data-dir", node.data)
-    made = cli.json(*reset)
-    admin = log_in(node, "admin", made["password"])
+    created = cli.json(*reset)
+    admin = log_in(node, "admin", created["password"])
     assert before.get("/v1/whoami").status == 401, "all logins of the user have ended"
     record = admin.get("/v1/audit", query={"limit": 100}, expect=200).json()["items"]
-    record = next(each for each in record if each["action"] == "user.reset-password")
+    record = next(item for item in record if item["action"] == "user.reset-password")
     assert (record["actor"], record["target"], record["address"]) == ("system", "admin", f"local user {os.getuid()}")
 
     (tmp_path / "new").write_text("a password of my own\n")
@@ -42,7 +42,7 @@ def test_resets_a_password_without_a_login(make_node, tmp_path):
     assert "password" in cli(*reset, "--password-file", tmp_path / "short", expect=1).stderr
 
 
-def test_reset_needs_access_to_the_folder_of_a_running_node(make_node, tmp_path):
+def test_reset_needs_access_to_the_directory_of_a_running_node(make_node, tmp_path):
     node = make_node()
     socket = node.data / "control.sock"
     assert stat.S_ISSOCK(socket.stat().st_mode) and stat.S_IMODE(socket.stat().st_mode) & 0o077 == 0

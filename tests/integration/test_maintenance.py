@@ -1,4 +1,4 @@
-"""Maintenance of a node's data folder, scheduled and on request."""
+"""Maintenance of a node's data directory, scheduled and on request."""
 
 import os
 import time
@@ -7,7 +7,7 @@ import pytest
 
 from harness.client import log_in
 from harness.command import Command
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.node import wait_until
 from harness.shifted_clock import DAY
 from harness.state_file import edited_state
@@ -18,12 +18,12 @@ def cli(tmp_path):
     return Command(tmp_path / "home")
 
 
-def left(folder, days):
+def left(directory, days):
     """Since so many days, by the clock of the machine."""
-    folder.mkdir(parents=True)
-    (folder / "state.db").write_bytes(b"x" * 1000)
-    os.utime(folder, (time.time() - days * DAY,) * 2)
-    return folder
+    directory.mkdir(parents=True)
+    (directory / "state.db").write_bytes(b"x" * 1000)
+    os.utime(directory, (time.time() - days * DAY,) * 2)
+    return directory
 
 
 def pass_days(node, days):
@@ -51,11 +51,11 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
         left(node.data / "tmp" / "config-center-backup-2", 0),
     )
 
-    told = cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")
-    assert told["due"] and {each["path"] for each in told["removed"]} == {str(old), str(crashed)}
+    body = cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")
+    assert body["due"] and {item["path"] for item in body["removed"]} == {str(old), str(crashed)}
     assert old.exists() and crashed.exists()
     assert (
-        f"removed {old} (1002 B, {message_for('leftover_of_restore')})"
+        f"removed {old} (1002 B, {format_message('leftover_of_restore')})"
         in cli("node", "maintenance", "--data-dir", node.data).stdout
     )
     assert not old.exists() and not crashed.exists() and new.exists() and working.exists()
@@ -69,7 +69,7 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
 def test_node_runs_it_by_schedule(make_node, clock):
     node = make_node(variables=clock.environment, maintenance_schedule_cron="* * * * *")
     old, set_aside = left(node.data / "tmp" / "config-center-backup-1", 31), left(node.data / "before-restore-old", 31)
-    clock.pass_minutes_until(lambda: not old.exists(), "it was removed")
+    clock.advance_until(lambda: not old.exists(), "it was removed")
     wait_until(lambda: node.metrics()["config_center_maintenance_success_total"] >= 1, "it was counted", 10)
     assert set_aside.exists(), "that it is old says the clock of this machine alone"
     assert node.metrics()["config_center_maintenance_last_success_timestamp_seconds"] > 0

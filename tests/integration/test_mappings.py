@@ -10,7 +10,7 @@ from harness.client import Client, log_in
 from harness.errors import has_reason
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port, wait_until
-from harness.zip_files import zipped
+from harness.zip_files import make_zip
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +30,7 @@ def cli(command, admin):
 @pytest.fixture
 def client(node, admin):
     """For the protocols of other products."""
-    return Client(node, admin.token, checked=False)
+    return Client(node, admin.token, validate=False)
 
 
 @pytest.fixture
@@ -40,8 +40,8 @@ def group(app):
 
 def read_as_nacos(client, group, data_id, tenant=""):
     query = {"tenant": tenant, "group": group, "dataId": data_id, "accessToken": client.token}
-    answer = client.get("/nacos/v1/cs/configs", query=query, expect=(200, 404))
-    return answer.text if answer.status == 200 else None
+    response = client.get("/nacos/v1/cs/configs", query=query, expect=(200, 404))
+    return response.text if response.status == 200 else None
 
 
 def md5(text):
@@ -61,13 +61,13 @@ def test_nacos_clients_read_the_targets_of_their_names(cli, admin, client, app, 
     cli("app", "mapping", "delete", "nacos-group", group, "--yes")
     assert read_as_nacos(client, group, f"{app}.url", f"7f-{app}") is None
     records = admin.items("/v1/audit", target=f"nacos-group/{group}")
-    assert sorted((each["action"], each.get("before"), each.get("after")) for each in records) == [
+    assert sorted((record["action"], record.get("before"), record.get("after")) for record in records) == [
         ("mapping.delete", {"target": app}, None),
         ("mapping.put", None, {"target": app}),
     ]
 
 
-def test_invalid_mappings_are_refused_with_advice(cli):
+def test_invalid_mappings_are_rejected_with_advice(cli):
     assert "nacos-group" in cli("app", "mapping", "set", "group", "G", "shop", expect=2).stderr
     assert "prod" in cli("app", "mapping", "set", "nacos-namespace", "7f", "prdo", expect=1).stderr
     assert "local" in cli("app", "mapping", "set", "consul-datacenter", "eu", "dc1", expect=1).stderr
@@ -111,7 +111,7 @@ def test_a_mapping_gives_no_access(node, cli, admin, app, group):
     key = admin.post("/v1/keys", {"application": group}, expect=201).json()["key"]
     cli("app", "mapping", "set", "nacos-group", group, app)
     query = {"group": group, "dataId": "a", "accessToken": key}
-    Client(node, checked=False).get("/nacos/v1/cs/configs", query=query, expect=403)
+    Client(node, validate=False).get("/nacos/v1/cs/configs", query=query, expect=403)
     assert app not in Client(node, key).get("/v1/mappings", expect=200).text
 
 
@@ -138,8 +138,8 @@ def test_asks_before_instances_lose_a_config(cli, admin, client, app, group):
     assert read_as_nacos(client, group, "a") == "here"
     wait_until(lambda: admin.items("/v1/instances", address=f"dev/{app}/default/a"), "the instance is known")
 
-    told = cli("app", "mapping", "set", "nacos-group", group, app + "x", expect=2).stderr
-    assert f"1 instance would lose dev/{app}/default/a: 127.0.0.1" in told and "--yes" in told
+    output = cli("app", "mapping", "set", "nacos-group", group, app + "x", expect=2).stderr
+    assert f"1 instance would lose dev/{app}/default/a: 127.0.0.1" in output and "--yes" in output
     assert read_as_nacos(client, group, "a") == "here"
     assert "warning" in cli("app", "mapping", "set", "nacos-group", group, app + "x", "--yes").stderr
     assert read_as_nacos(client, group, "a") is None
@@ -148,15 +148,17 @@ def test_asks_before_instances_lose_a_config(cli, admin, client, app, group):
 def losses(admin, method, mapping, target=None):
     """The preview, as tuples: the config, the one that they get instead, and the instances."""
     arguments = ({"target": target},) if target else ()
-    answer = getattr(admin, method)(f"/v1/mappings/{mapping}", *arguments, query={"dry_run": "true"}, expect=(200, 204))
-    found = answer.json().get("losses", []) if answer.body else []
-    return [(each["address"], each.get("instead"), each["instances"]) for each in found]
+    response = getattr(admin, method)(
+        f"/v1/mappings/{mapping}", *arguments, query={"dry_run": "true"}, expect=(200, 204)
+    )
+    found = response.json().get("losses", []) if response.body else []
+    return [(item["address"], item.get("instead"), item["instances"]) for item in found]
 
 
 def test_the_preview_names_only_the_instances_that_send_the_name(admin, client, app, group):
     key, other = f"dev/{app}/default/a", f"dev/{app}-2/default/a"
-    for each in (key, other):
-        admin.publish(each, "here")
+    for config_address in (key, other):
+        admin.publish(config_address, "here")
     admin.put(f"/v1/mappings/nacos-group/{group}", {"target": app}, expect=201)
     for name, sent in (("mapped", group), ("direct", app)):
         query = {"accessToken": client.token, "group": sent, "dataId": "a"}
@@ -169,9 +171,9 @@ def test_the_preview_names_only_the_instances_that_send_the_name(admin, client, 
 
 
 def test_the_preview_knows_labels_and_data_centers(admin, client, app):
-    key, of_eu = f"dev/{app}/default/application.yaml", f"dev/{app}/eu/application.yaml"
-    for each in (key, of_eu):
-        admin.publish(each, "a: 1\n")
+    key, eu_address = f"dev/{app}/default/application.yaml", f"dev/{app}/eu/application.yaml"
+    for config_address in (key, eu_address):
+        admin.publish(config_address, "a: 1\n")
     admin.put(f"/v1/mappings/spring-label/{app}", {"target": "default"}, expect=201)
     for name, path in (("plain", ""), ("labelled", f"/{app}")):
         client.get(f"/spring/dev/{app}/default{path}", headers={"X-Config-Instance": name}, expect=200)
@@ -179,19 +181,19 @@ def test_the_preview_knows_labels_and_data_centers(admin, client, app):
         client.get(f"/v1/kv/{key}", query=query, headers={"X-Config-Instance": name}, expect=200)
 
     assert losses(admin, "delete", f"spring-label/{app}") == [(key, None, ["labelled"])]
-    assert losses(admin, "put", f"spring-label/{app}", "eu") == [(key, of_eu, ["labelled"])]
+    assert losses(admin, "put", f"spring-label/{app}", "eu") == [(key, eu_address, ["labelled"])]
     assert losses(admin, "put", f"spring-label/{app}", "main") == []
     assert losses(admin, "put", "consul-datacenter/eu", "local") == [(key, None, ["named"])]
 
 
 def test_labels_of_spring(cli, admin, client, app):
     def read(label):
-        answer = client.get(f"/spring/dev/{app}/default/{label}", expect=(200, 404))
-        if answer.status == 404:
-            assert "mapping set spring-label" in answer.text
+        response = client.get(f"/spring/dev/{app}/default/{label}", expect=(200, 404))
+        if response.status == 404:
+            assert "mapping set spring-label" in response.text
             return None
-        assert answer.json()["label"] == label.replace("(_)", "/")
-        return next(each["source"]["at"] for each in answer.json()["propertySources"] if each["source"])
+        assert response.json()["label"] == label.replace("(_)", "/")
+        return next(source["source"]["at"] for source in response.json()["propertySources"] if source["source"])
 
     for cluster in ("default", "main", "eu"):
         admin.publish(f"dev/{app}/{cluster}/application.properties", f"at={cluster}\n")
@@ -207,8 +209,8 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
     client.put(path + "?dc=dc1", b"europe", expect=200)
     for method, target in (("PUT", path), ("DELETE", path), ("GET", path), ("PUT", "/v1/txn")):
         for parameter in ("dc", "datacenter"):
-            refused = client.send(method, f"{target}?{parameter}=eu", b"[]", expect=500).text
-            assert refused.startswith("No path to datacenter") and "mapping set consul-datacenter" in refused
+            rejected = client.send(method, f"{target}?{parameter}=eu", b"[]", expect=500).text
+            assert rejected.startswith("No path to datacenter") and "mapping set consul-datacenter" in rejected
 
     cli("app", "mapping", "set", "consul-datacenter", "eu", "local", "--yes")
     assert client.get(path + "?dc=eu&raw", expect=200).text == "europe"
@@ -217,21 +219,21 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
     assert client.get("/v1/agent/self", expect=200).json()["Config"]["Datacenter"] == "eu"
 
 
-@pytest.mark.parametrize("place", ["prod", "prod/{}", "prod/{}/default"])
+@pytest.mark.parametrize("scope", ["prod", "prod/{}", "prod/{}/default"])
 @pytest.mark.parametrize("options", [(), ("--from", "nacos")])
-def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, place, options):
+def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, scope, options):
     export = tmp_path / "export.zip"
-    export.write_bytes(zipped({f"{group}/{app}.yaml": "a: 1\n", ".meta.yml": ""}))
+    export.write_bytes(make_zip({f"{group}/{app}.yaml": "a: 1\n", ".meta.yml": ""}))
     cli("app", "mapping", "set", "nacos-group", group, app)
     cli("app", "mapping", "set", "nacos-data-id", f"{app}.yaml", "application.yaml")
-    assert "Nacos client" not in cli("apply", export, "--to", place.format(app), *options).stderr
+    assert "Nacos client" not in cli("apply", export, "--to", scope.format(app), *options).stderr
     assert read_as_nacos(client, group, f"{app}.yaml", "prod") == "a: 1\n"
 
 
 def test_the_server_imports_by_the_mappings_too(cli, admin, client, app, group):
-    export = zipped({f"{group}/a.yaml": "a: 1\n", ".meta.yml": ""})
-    refused = admin.post(f"/v1/import/prod/{app}", export, expect=400)
-    assert has_reason(refused, "nacos_export_group_not_mapped", group=group, application=app)
+    export = make_zip({f"{group}/a.yaml": "a: 1\n", ".meta.yml": ""})
+    rejected = admin.post(f"/v1/import/prod/{app}", export, expect=400)
+    assert has_reason(rejected, "nacos_export_group_not_mapped", group=group, application=app)
     cli("app", "mapping", "set", "nacos-group", group, app)
     admin.post("/v1/import/prod", export, expect=200)
     assert read_as_nacos(client, group, "a.yaml", "prod") == "a: 1\n"
@@ -239,7 +241,7 @@ def test_the_server_imports_by_the_mappings_too(cli, admin, client, app, group):
 
 def test_an_import_names_the_mapping_that_clients_need(cli, client, app, group, tmp_path):
     export = tmp_path / "export.zip"
-    export.write_bytes(zipped({f"{group}/a.yaml": "a: 1\n"}))
+    export.write_bytes(make_zip({f"{group}/a.yaml": "a: 1\n"}))
     notes = cli("apply", export, "--to", f"prod/{app}", "--from", "nacos", "--source-environment", f"id-{app}").stderr
     for line in notes.splitlines():
         if "Run: config-center " in line:
@@ -250,7 +252,7 @@ def test_an_import_names_the_mapping_that_clients_need(cli, client, app, group, 
 
 def test_settings_only_seed_a_new_cluster_and_backups_keep_mappings(make_node, command, tmp_path):
     def targets():
-        return {each["name"]: each["target"] for each in log_in(node).get("/v1/mappings", expect=200).json()["items"]}
+        return {item["name"]: item["target"] for item in log_in(node).get("/v1/mappings", expect=200).json()["items"]}
 
     node = make_node(protocols_nacos_groups="G=shop")
     assert targets() == {"public": "dev", "G": "shop"} and "has no effect" not in node.log()
@@ -274,7 +276,7 @@ def order(node, cli, admin, client, app, group):
     for data_id in ("order.yml", "pay.yml", "rest.yml"):
         client.post("/nacos/v1/cs/configs", query={"group": group, "dataId": data_id, "content": data_id}, expect=200)
     key = admin.post("/v1/keys", {"application": f"{app}-order", "role": "publisher"}, expect=201).json()["key"]
-    return Client(node, key, checked=False)
+    return Client(node, key, validate=False)
 
 
 def test_a_service_reads_and_writes_only_its_part_of_a_group(admin, order, app, group):
@@ -295,11 +297,11 @@ def test_lists_and_fuzzy_watches_of_a_divided_group_have_what_the_caller_can_rea
     admin.publish(f"dev/{app}-order/default/pay-copy.yml", "1")
     for caller, names in ((client, ["order.yml", "pay.yml", "rest.yml"]), (order, ["order.yml"])):
         page = caller.get("/nacos/v3/admin/cs/config/list", query={"groupName": group}, expect=200).json()["data"]
-        assert sorted(each["dataId"] for each in page["pageItems"]) == names
+        assert sorted(item["dataId"] for item in page["pageItems"]) == names
 
     grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], order.token)
     grpc.request("ConfigFuzzyWatchRequest", {"groupKeyPattern": f"dev>>{group}>>*", "watchType": "WATCH"})
-    assert [each["groupKey"] for each in grpc.push()["contexts"]] == [f"order.yml+{group}+dev"]
+    assert [context["groupKey"] for context in grpc.push()["contexts"]] == [f"order.yml+{group}+dev"]
     for service in ("pay", "order"):
         admin.publish(f"dev/{app}-{service}/default/{service}-2.yml", "1")
     assert grpc.push()["groupKey"] == f"order-2.yml+{group}+dev"

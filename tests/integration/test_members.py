@@ -3,7 +3,7 @@ response is checked against the OpenAPI document."""
 
 import pytest
 
-from harness.client import config, log_in
+from harness.client import config_path, log_in
 from harness.errors import has_reason
 from harness.node import free_port, wait_until
 
@@ -20,7 +20,7 @@ def observer(admin):
     """An observer with the ID 2 that has never started."""
     address = f"127.0.0.1:{free_port()}"
     added = admin.post("/v1/cluster/members", {"node": 2, "address": address, "observer": True}, expect=200).json()
-    assert [(each["node"], each["membership"]) for each in added["members"]] == [(1, "voter"), (2, "observer")]
+    assert [(member["node"], member["membership"]) for member in added["members"]] == [(1, "voter"), (2, "observer")]
     return address
 
 
@@ -49,7 +49,7 @@ def test_last_voter_cannot_be_removed(admin, observer):
 
 def test_removed_node_is_not_listed(admin, observer):
     left = admin.delete("/v1/cluster/members/2", expect=200).json()
-    assert [each["node"] for each in left["members"]] == [1]
+    assert [member["node"] for member in left["members"]] == [1]
     assert "node 2" in admin.delete("/v1/cluster/members/2", expect=404).error[1]
 
 
@@ -63,29 +63,29 @@ def test_records_each_change_with_its_result(admin, observer):
     admin.delete("/v1/cluster/members/9", expect=404)
     admin.delete("/v1/cluster/members/2", expect=200)
 
-    def audited():
+    def audit_records():
         items = admin.items("/v1/audit")
         return {
-            (each["action"], each["target"], each["outcome"]) for each in items if each["action"].startswith("node.")
+            (item["action"], item["target"], item["outcome"]) for item in items if item["action"].startswith("node.")
         }
 
-    wanted = {
+    expected = {
         ("node.add", f"node 2 at {observer}", "done"),
         ("node.remove", "node 9", "not_found"),
         ("node.remove", "node 2", "done"),
     }
-    wait_until(lambda: audited() == wanted, "all of it is in the audit")
+    wait_until(lambda: audit_records() == expected, "all of it is in the audit")
 
 
 def test_single_node_needs_its_generated_encryption_key_to_become_a_cluster(make_node):
     """As docs/operators/cluster.md describes it."""
-    key = "dev/shop/default/password.txt"
+    address = "dev/shop/default/password.txt"
     node = make_node()
-    log_in(node).publish(key, b"correct-horse", secret="true")
+    log_in(node).publish(address, b"correct-horse", secret="true")
     node.stop()
     node.settings.update(raft_secret=SECRET, raft_address=f"127.0.0.1:{free_port()}")
-    refused = node.start(wait=False)
-    assert refused.wait_end() != 0 and has_reason(node.log(), "wrong_encryption_key")
+    rejected = node.start(wait=False)
+    assert rejected.wait_for_exit() != 0 and has_reason(node.log(), "wrong_encryption_key")
     node.settings["security_encryption_key_file"] = node.data / "secrets" / "encryption_key"
     node.start()
-    assert log_in(node).get(config(key), expect=200).body == b"correct-horse"
+    assert log_in(node).get(config_path(address), expect=200).body == b"correct-horse"

@@ -6,17 +6,17 @@ import socket
 
 import pytest
 
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.node import wait_until
 from harness.raw import request
 
-KEY = "dev/http/default/a.yaml"
+ADDRESS = "dev/http/default/a.yaml"
 
 pytestmark = pytest.mark.unsanitized  # sanitizers keep freed memory
 
 
 def test_empty_node_needs_little_memory(make_node):
-    assert make_node().resident() < 16 << 20
+    assert make_node().resident_bytes() < 16 << 20
 
 
 @pytest.mark.needs("ulimit -Hn 10500", lambda: resource.getrlimit(resource.RLIMIT_NOFILE)[1] >= 10_500)
@@ -25,15 +25,15 @@ def test_serves_others_during_ten_thousand_idle_connections(make_node):
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     node = make_node()
     admin = log_in(node)
-    admin.publish(KEY, b"a: 1\n")
-    before = node.resident()
+    admin.publish(ADDRESS, b"a: 1\n")
+    before = node.resident_bytes()
     idle = [socket.create_connection(("127.0.0.1", node.port)) for _ in range(10_000)]
     wait_until(lambda: node.metrics()["config_center_http_connections"] >= 10_000, "all are accepted")
     for _ in range(50):
         client = Client(node, admin.token)
-        assert client.read(KEY).body == b"a: 1\n"
+        assert client.read(ADDRESS).body == b"a: 1\n"
         client.close()
-    grown = node.resident() - before
+    grown = node.resident_bytes() - before
     assert grown < 10_000 * 8192, f"{grown // 10_000} bytes for each idle connection"
     for connection in idle[::2]:
         connection.sendall(request("GET", "/livez"))
@@ -51,7 +51,7 @@ def test_clients_that_do_not_read_use_limited_memory(make_node):
     admin = log_in(node)
     large = "dev/shop/default/large.txt"
     admin.publish(large, random.Random(1).randbytes(1 << 19).hex())
-    before = node.resident()
+    before = node.resident_bytes()
     sockets = []
     authorization = f"Host: x\r\nAuthorization: Bearer {admin.token}\r\n"
     for number in range(250):
@@ -59,15 +59,15 @@ def test_clients_that_do_not_read_use_limited_memory(make_node):
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         connection.connect(("127.0.0.1", node.port))
         target = (
-            f"GET {config(large)} HTTP/1.1\r\n{authorization}\r\n"
+            f"GET {config_path(large)} HTTP/1.1\r\n{authorization}\r\n"
             if number < 200
-            else f"GET {config('dev/shop/default/busy')} HTTP/1.1\r\n{authorization}Accept: text/event-stream\r\n\r\n"
+            else f"GET {config_path('dev/shop/default/busy')} HTTP/1.1\r\n{authorization}Accept: text/event-stream\r\n\r\n"
         )
         connection.sendall(target.encode())
         sockets.append(connection)
     for number in range(2000):
         admin.publish("dev/shop/default/busy", f"{number}")
-    grown = node.resident() - before
+    grown = node.resident_bytes() - before
     assert grown < 64 << 20, f"{grown >> 20} MiB more for clients that read nothing"
     assert admin.read(large).status == 200  # and others are served
     for connection in sockets:

@@ -9,27 +9,27 @@ import threading
 
 import pytest
 
-from harness.authority import Authority
-from harness.client import Client, config, log_in
+from harness.authority import CertificateAuthority
+from harness.client import Client, config_path, log_in
 from harness.node import BINARY, wait_until
 from harness.watchers import poll, wait_for_watchers
 
 TYPES = {}  # types of the documented metrics, by name
-LABELS, EXPORTED, MOST = {}, {}, {}
+LABELS, EXPORTED, MAX = {}, {}, {}
 
 
 @pytest.fixture(scope="module", autouse=True)
 def catalog():
     """The metrics of a node according to the program: config-center node metrics."""
-    done = subprocess.run(
+    result = subprocess.run(
         [BINARY, "node", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
     )
-    told = json.loads(done.stdout)
-    for metric in told["metrics"]:
+    report = json.loads(result.stdout)
+    for metric in report["metrics"]:
         TYPES[metric["name"]] = metric["type"]
         LABELS[metric["name"]] = set(metric["labels"])
         EXPORTED[metric["name"]] = metric["exported"]
-    MOST.update((label["name"], label["most"]) for label in told["labels"])
+    MAX.update((label["name"], label["most"]) for label in report["labels"])
 
 
 LINE = re.compile(
@@ -72,42 +72,45 @@ class Page:
 def scrape(node, path="/metrics"):
     connection = http.client.HTTPConnection("127.0.0.1", node.metrics_port, timeout=30)
     connection.request("GET", path)
-    answer = connection.getresponse()
-    text = answer.read().decode()
+    response = connection.getresponse()
+    text = response.read().decode()
     connection.close()
-    assert answer.status == 200
-    assert answer.headers["Content-Type"].startswith("text/plain") and "version=0.0.4" in answer.headers["Content-Type"]
+    assert response.status == 200
+    assert (
+        response.headers["Content-Type"].startswith("text/plain")
+        and "version=0.0.4" in response.headers["Content-Type"]
+    )
     return Page(text)
 
 
-def family_of(page, sample):
+def metric_family(page, sample):
     return re.sub("_(bucket|sum|count)$", "", sample) if sample not in page.types else sample
 
 
-def test_page_has_the_prometheus_format_and_all_documented_metrics(node, admin, key):
-    admin.publish(key, b"a: 1\n")
-    admin.delete(config(key), expect=200)
+def test_page_has_the_prometheus_format_and_all_documented_metrics(node, admin, address):
+    admin.publish(address, b"a: 1\n")
+    admin.delete(config_path(address), expect=200)
     page = scrape(node)
     assert page.types.items() <= TYPES.items()
     alone = ("always", "after the first request", "once there is an environment", "on the leader")
     missing = {name for name, when in EXPORTED.items() if when in alone} - {
-        family_of(page, name) for name, _ in page.samples
+        metric_family(page, name) for name, _ in page.samples
     }
     assert not missing
     for name, labels in page.samples:
-        assert {label for label, _ in labels} - {"le"} == LABELS[family_of(page, name)], name
+        assert {label for label, _ in labels} - {"le"} == LABELS[metric_family(page, name)], name
 
 
 def test_labels_have_only_the_values_of_the_catalog(node, admin):
     """For any requests, in any number."""
-    stranger = Client(node, checked=False)
+    stranger = Client(node, validate=False)
     before = None
     for rounds in range(2):  # the second round uses existing objects, and adds no label values
         for number in range(rounds * 100, rounds * 100 + 100):
             stranger.get(f"/nowhere/{number}?x={number}")
             stranger.get(f"/v1/configs/env{number}/app/default/{number}")
             stranger.post("/v1/login", {"username": f"nobody{number}", "password": "wrong"})
-            admin.get(config(f"env{number}/app/default/{number}"), expect=404)
+            admin.get(config_path(f"env{number}/app/default/{number}"), expect=404)
         strange_methods(node, rounds)
         page = scrape(node)
         assert before is None or len(page.samples) <= before
@@ -117,8 +120,8 @@ def test_labels_have_only_the_values_of_the_catalog(node, admin):
         for label, value in labels:
             values.setdefault(label, set()).add(value)
     for label, found in values.items():
-        assert MOST[label] == 0 or len(found) <= MOST[label], f"{label}: {sorted(found)}"
-    assert values["environment"] <= {each["name"] for each in admin.get("/v1/environments").json()["items"]}
+        assert MAX[label] == 0 or len(found) <= MAX[label], f"{label}: {sorted(found)}"
+    assert values["environment"] <= {item["name"] for item in admin.get("/v1/environments").json()["items"]}
 
 
 def strange_methods(node, rounds):
@@ -132,18 +135,18 @@ def strange_methods(node, rounds):
 def test_measures_the_delay_of_watchers_after_a_commit(make_node):
     node = make_node()
     admin = log_in(node)
-    key = "dev/shop/default/a"
+    address = "dev/shop/default/a"
 
     def count():
         return scrape(node).value("config_center_watch_delay_seconds_count")
 
-    at = admin.publish(key, b"1")["revision"]
+    at = admin.publish(address, b"1")["revision"]
     assert count() == 0  # no request waited
-    waiting = [poll(node, admin, key, at) for _ in range(20)]
+    waiting = [poll(node, admin, address, at) for _ in range(20)]
     wait_for_watchers(node, 20)
-    admin.publish(key, b"2")
-    for each in waiting:
-        each.result()
+    admin.publish(address, b"2")
+    for item in waiting:
+        item.result()
     wait_until(count, "it is measured, which is after the answers")
     page = scrape(node)
     assert 1 <= count() <= 64  # once for each I/O thread that had some of them
@@ -153,30 +156,30 @@ def test_measures_the_delay_of_watchers_after_a_commit(make_node):
 def test_counts_reads_logins_and_denials(make_node):
     node = make_node()
     admin = log_in(node)
-    key = "dev/shop/default/a"
+    address = "dev/shop/default/a"
     assert scrape(node).value("config_center_deletes_total", environment="dev") == 0
     assert any(name == "config_center_deletes_total" for name, _ in scrape(node).samples)  # without any deletion
-    admin.publish(key, b"1")
+    admin.publish(address, b"1")
     before = scrape(node)
     for _ in range(7):
-        admin.get(config(key))
-    admin.get(config("dev/shop/default/b"), expect=404)
-    admin.get(config("dev/shop/default/a%2F"), expect=404)
-    stranger = Client(node, checked=False)
+        admin.get(config_path(address))
+    admin.get(config_path("dev/shop/default/b"), expect=404)
+    admin.get(config_path("dev/shop/default/a%2F"), expect=404)
+    stranger = Client(node, validate=False)
     stranger.post("/v1/login", {"username": "admin", "password": "wrong"})
     admin.put("/v1/users/vera", {"password": "correct horse battery staple"}, expect=201)
     vera = log_in(node, "vera", "correct horse battery staple")
     for _ in range(3):
-        vera.get(config(key), expect=403)
+        vera.get(config_path(address), expect=403)
     after = scrape(node)
 
-    def grown(name, **labels):
+    def increase(name, **labels):
         return after.value(name, **labels) - before.value(name, **labels)
 
-    assert grown("config_center_reads_total", environment="dev") == 7
-    assert grown("config_center_logins_total", outcome="unauthenticated") == 1
-    assert grown("config_center_logins_total", outcome="done") == 1
-    assert grown("config_center_permission_denials_total") == 3
+    assert increase("config_center_reads_total", environment="dev") == 7
+    assert increase("config_center_logins_total", outcome="unauthenticated") == 1
+    assert increase("config_center_logins_total", outcome="done") == 1
+    assert increase("config_center_permission_denials_total") == 3
     assert after.value("config_center_log_write_duration_seconds_count") > 0
 
 
@@ -185,8 +188,8 @@ def test_start_time_is_constant(node):
     assert len({scrape(node).value("process_start_time_seconds") for _ in range(20)}) == 1
 
 
-def test_histograms_are_cumulative_and_end_at_infinity(node, admin, key):
-    admin.publish(key, b"a: 1\n")
+def test_histograms_are_cumulative_and_end_at_infinity(node, admin, address):
+    admin.publish(address, b"a: 1\n")
     page = scrape(node)
     series = {}
     for (name, labels), value in page.samples.items():
@@ -210,7 +213,7 @@ def test_counts_requests_by_route_method_and_status(make_node):
     for number in range(5):
         admin.publish(f"dev/shop/default/{number}", b"x")
     for _ in range(7):
-        admin.get(config("dev/shop/default/none"), expect=404)
+        admin.get(config_path("dev/shop/default/none"), expect=404)
     admin.get("/livez")  # earlier requests of this connection are now counted
     after = scrape(node)
     route = next(
@@ -219,13 +222,13 @@ def test_counts_requests_by_route_method_and_status(make_node):
         if name == "config_center_http_requests_total" and dict(labels)["route"].startswith("/v1/configs/{")
     )
 
-    def grown(**labels):
+    def increase(**labels):
         return after.value("config_center_http_requests_total", route=route, **labels) - before.value(
             "config_center_http_requests_total", route=route, **labels
         )
 
-    assert grown(method="PUT", status="201") == 5
-    assert grown(method="GET", status="404") == 7
+    assert increase(method="PUT", status="201") == 5
+    assert increase(method="GET", status="404") == 7
     assert after.value("config_center_publishes_total", environment="dev") == 5
     assert after.value("config_center_configs") == 5
     assert after.value("config_center_config_bytes") == 5
@@ -237,7 +240,7 @@ def test_counts_requests_by_route_method_and_status(make_node):
 
 def test_unknown_paths_do_not_become_labels(make_node):
     node = make_node()
-    client = Client(node, checked=False)
+    client = Client(node, validate=False)
     for number in range(200):
         client.get(f"/nowhere/{number}")
     routes = {
@@ -246,23 +249,23 @@ def test_unknown_paths_do_not_become_labels(make_node):
     assert not any("nowhere" in route for route in routes)
 
 
-def test_counts_waiting_requests(node, admin, key):
-    def timed():
+def test_counts_waiting_requests(node, admin, address):
+    def duration_count():
         return scrape(node).value(
             "config_center_http_request_duration_seconds_count", route="/v1/configs/{env}/{app}/{cluster}/{name...}"
         )
 
-    at = admin.publish(key, b"a: 1\n")["revision"]
+    at = admin.publish(address, b"a: 1\n")["revision"]
     admin.get("/livez")  # earlier requests of this connection are now counted
-    before = timed()
-    waiting = [poll(node, admin, key, at) for _ in range(3)]
+    before = duration_count()
+    waiting = [poll(node, admin, address, at) for _ in range(3)]
     wait_for_watchers(node, 3)
-    admin.publish(key, b"a: 2\n")
-    for each in waiting:
-        each.result()
+    admin.publish(address, b"a: 2\n")
+    for item in waiting:
+        item.result()
     wait_for_watchers(node, 0)
     admin.get("/livez")
-    assert timed() == before + 1  # long polls say nothing about the speed of the server
+    assert duration_count() == before + 1  # long polls say nothing about the speed of the server
 
 
 def test_page_is_consistent_under_load(node, admin, app):
@@ -302,7 +305,7 @@ def test_path_and_port_are_configurable(make_node):
     connection = http.client.HTTPConnection("127.0.0.1", node.metrics_port, timeout=30)
     connection.request("GET", "/metrics")
     assert connection.getresponse().status == 404
-    assert Client(node, checked=False).get("/figures").status == 404  # not on the port of the API
+    assert Client(node, validate=False).get("/figures").status == 404  # not on the port of the API
 
 
 def test_can_be_disabled(make_node):
@@ -310,7 +313,7 @@ def test_can_be_disabled(make_node):
 
 
 def test_metrics_have_their_own_address_and_tls(make_node, tmp_path):
-    authority = Authority(tmp_path / "authority")
+    authority = CertificateAuthority(tmp_path / "authority")
     certificate, key = authority.issue("server")
     node = make_node(
         monitoring_host="127.0.0.2",

@@ -2,9 +2,9 @@
 
 import pytest
 
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.node import Node, free_port
-from harness.old_apollo import signed
+from harness.old_apollo import signature_headers
 
 SECRET = "0123456789abcdef0123456789abcdef"
 # Of the password "nacos", as Spring Security made it for the first user of Nacos.
@@ -31,7 +31,7 @@ def node(tmp_path_factory):
 
 @pytest.fixture
 def stranger(node):
-    return Client(node, checked=False)
+    return Client(node, validate=False)
 
 
 def properties(app, environment="dev"):
@@ -47,8 +47,8 @@ def test_open_application_opens_nothing_else(admin, stranger, app, protocol):
     def read(application, environment="dev"):
         return stranger.get(READS[protocol].format(env=environment, app=application))
 
-    for key in (properties(app), properties(app, "prod"), properties(f"{app}-other")):
-        admin.publish(key, "a=own-value")
+    for address in (properties(app), properties(app, "prod"), properties(f"{app}-other")):
+        admin.publish(address, "a=own-value")
     admin.publish(properties(f"{app}-secret"), "a=own-value", secret="true")
     admin.publish(properties("application"), "b=shared-value")
     set_open(admin, app, dev=True)
@@ -72,25 +72,25 @@ def test_lists_name_only_open_applications(admin, stranger, app, path):
     assert "closed" not in listed
 
 
-def test_open_application_cannot_be_changed_or_read_under_a_foreign_host_name(admin, stranger, app, key):
-    admin.publish(key, "a: 1")
+def test_open_application_cannot_be_changed_or_read_under_a_foreign_host_name(admin, stranger, app, address):
+    admin.publish(address, "a: 1")
     set_open(admin, app, dev=True)
-    stranger.put(config(key), b"a: 2", expect=401)
-    stranger.get(config(key), headers={"Host": "rebound.example.com"}, expect=401)
+    stranger.put(config_path(address), b"a: 2", expect=401)
+    stranger.get(config_path(address), headers={"Host": "rebound.example.com"}, expect=401)
 
 
-def test_closing_ends_a_watch(admin, stranger, app, key):
-    admin.publish(key, "a: 1")
+def test_closing_ends_a_watch(admin, stranger, app, address):
+    admin.publish(address, "a: 1")
     set_open(admin, app, dev=True)
-    with stranger.events(config(key)) as events:
+    with stranger.events(config_path(address)) as events:
         assert events.next()["data"]["release"] == 1
         set_open(admin, app, dev=False)
         while event := events.next():
             assert "release" not in event["data"]
 
 
-def test_only_its_administrators_open_an_application(admin, make_user, app, key):
-    admin.publish(key, "a: 1")
+def test_only_its_administrators_open_an_application(admin, make_user, app, address):
+    admin.publish(address, "a: 1")
     set_open(make_user("publisher"), app, dev=True, expect=403)
     set_open(make_user("admin", application=app), "application", dev=True, expect=403)
     set_open(make_user("admin", application=app), app, dev=True)
@@ -103,7 +103,7 @@ def test_new_environment_with_the_name_of_a_deleted_one_is_closed(admin, strange
     admin.delete("/v1/environments/trial", expect=200)
     admin.put("/v1/environments/trial", {}, expect=201)
     admin.publish(properties(app, "trial"), "a=1")
-    stranger.get(config(properties(app, "trial")), expect=401)
+    stranger.get(config_path(properties(app, "trial")), expect=401)
 
 
 def test_command_line_opens_shows_and_closes(cli, app):
@@ -118,18 +118,18 @@ def test_command_line_opens_shows_and_closes(cli, app):
 def test_secret_of_apollo_signs_for_its_application_until_it_is_revoked(admin, stranger, app):
     def status(application, secret=SECRET):
         target = f"/configs/{application}/default/application"
-        return stranger.get(f"/apollo/dev{target}", headers=signed(application, secret, target)).status
+        return stranger.get(f"/apollo/dev{target}", headers=signature_headers(application, secret, target)).status
 
     def take_over(application):
-        wanted = {"application": application, "environment": "dev", "apollo_secret": SECRET}
-        return admin.post("/v1/keys", wanted, expect=201).json()["id"]
+        desired = {"application": application, "environment": "dev", "apollo_secret": SECRET}
+        return admin.post("/v1/keys", desired, expect=201).json()["id"]
 
     twin = f"{app}-twin"
-    for each in (app, twin):
-        admin.publish(properties(each), "a=1")
+    for application in (app, twin):
+        admin.publish(properties(application), "a=1")
     taken = take_over(app)
     assert (status(app), status(app, SECRET[::-1]), status(twin)) == (200, 401, 401)
-    stranger.get(config(properties(app)), headers={"Authorization": f"Bearer {SECRET}"}, expect=401)
+    stranger.get(config_path(properties(app)), headers={"Authorization": f"Bearer {SECRET}"}, expect=401)
     take_over(twin)
     admin.delete(f"/v1/keys/{taken}", expect=200)
     assert take_over(app) == taken
@@ -141,7 +141,7 @@ def test_password_of_nacos_works_until_it_is_changed_here(node, admin, stranger,
         return stranger.post("/nacos/v1/auth/login", query={"username": app, "password": password}).status
 
     admin.put(f"/v1/users/{app}", {"password_hash": BCRYPT}, expect=201)
-    assert [status(each) for each in ("nacos", "nacos\0more", BCRYPT)] == [200, 403, 403]
+    assert [status(item) for item in ("nacos", "nacos\0more", BCRYPT)] == [200, 403, 403]
     change = {"current_password": "nacos", "password": "a good password"}
     log_in(node, app, "nacos").put(f"/v1/users/{app}/password", change, expect=204)
     admin.put(f"/v1/users/{app}", {"password_hash": BCRYPT}, expect=409)
@@ -149,7 +149,7 @@ def test_password_of_nacos_works_until_it_is_changed_here(node, admin, stranger,
 
 
 @pytest.mark.parametrize("hashed", [BCRYPT.replace("$10$", "$31$"), BCRYPT[:-1], "$1$salt$qJH7.N4xYta3aEG/dfqo/0"])
-def test_other_or_costly_hash_is_refused(admin, app, hashed):
+def test_other_or_costly_hash_is_rejected(admin, app, hashed):
     admin.put(f"/v1/users/{app}", {"password_hash": hashed}, expect=400)
 
 

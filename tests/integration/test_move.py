@@ -4,24 +4,24 @@ import itertools
 
 import pytest
 
-from harness.client import draft, log_in, releases
+from harness.client import draft_path, log_in, releases_path
 from harness.command import Command
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.node import free_port
-from harness.old_apollo import OldApollo
+from harness.old_apollo import FakeApollo
 from harness.old_companies import (
     DEV,
     DISABLED_SECRET,
+    PAY_SECRET,
     PROD,
     RULES,
-    SECRET_OF_PAY,
-    apollo_client_gets,
-    apollo_of_a_company,
     edit,
-    nacos_client_gets,
-    nacos_of_a_company,
+    read_as_apollo,
+    read_as_nacos,
+    sample_apollo,
+    sample_nacos,
 )
-from harness.old_nacos import OldNacos
+from harness.old_nacos import FakeNacos
 
 pytestmark = pytest.mark.ci
 
@@ -52,7 +52,7 @@ def plan(tmp_path):
 @pytest.fixture
 def pro(cli, plan):
     """The environment PRO of an Apollo whose move is planned."""
-    with apollo_of_a_company() as portal:
+    with sample_apollo() as portal:
         cli(
             "apply",
             portal.url,
@@ -68,8 +68,8 @@ def pro(cli, plan):
         yield portal.environments["PRO"]
 
 
-def history(admin, key):
-    return [(each["author"], each["comment"]) for each in reversed(admin.items(releases(key)))]
+def history(admin, address):
+    return [(item["author"], item["comment"]) for item in reversed(admin.items(releases_path(address)))]
 
 
 def as_user(admin, name):
@@ -85,41 +85,41 @@ def revision(admin):
 
 
 def test_apollo_moves_with_two_commands_and_one_edit(cli, node, admin, plan, pro):
-    assert SECRET_OF_PAY not in plan.read_text() and "db-1" not in plan.read_text()
+    assert PAY_SECRET not in plan.read_text() and "db-1" not in plan.read_text()
     assert admin.items("/v1/applications") == []
     edit(plan, "to: fat", "to: staging")
     assert "no differences" in cli("apply", plan).stdout
 
-    def gets(place, secret=None):
-        return apollo_client_gets(node, "prod", place, secret)
+    def read(location, secret=None):
+        return read_as_apollo(node, "prod", location, secret)
 
-    assert apollo_client_gets(node, "staging", "shop/default/application")["pool"] == "5"
-    assert gets("shop/north/application") == {"db": "db-1", "pool": "10"}
-    assert gets("shop/default/application?dataCenter=shajq") == {"db": "db-shanghai"}
-    assert list(gets("shop/default/rules")) == list(RULES)
-    assert gets("shop/default/TEST1.common") == {"timeout": "60", "greeting": "你好"}
+    assert read_as_apollo(node, "staging", "shop/default/application")["pool"] == "5"
+    assert read("shop/north/application") == {"db": "db-1", "pool": "10"}
+    assert read("shop/default/application?dataCenter=shajq") == {"db": "db-shanghai"}
+    assert list(read("shop/default/rules")) == list(RULES)
+    assert read("shop/default/TEST1.common") == {"timeout": "60", "greeting": "你好"}
 
-    assert gets("pay/default/application.yml", SECRET_OF_PAY) == {"content": "merchant: 4711\n"}
-    assert gets("pay/default/application.yml") == gets("pay/default/application.yml", DISABLED_SECRET) == 401
+    assert read("pay/default/application.yml", PAY_SECRET) == {"content": "merchant: 4711\n"}
+    assert read("pay/default/application.yml") == read("pay/default/application.yml", DISABLED_SECRET) == 401
 
     assert (
-        gets("shop/default/application?ip=10.0.0.7")["pool"]
-        == gets("shop/default/application?label=blue")["pool"]
+        read("shop/default/application?ip=10.0.0.7")["pool"]
+        == read("shop/default/application?label=blue")["pool"]
         == "50"
     )
-    assert (gets("report/default/TEST1.common")["timeout"], gets("base/default/TEST1.common")["timeout"]) == ("1", "5")
-    assert admin.get(draft("prod/shop/default/planned.properties")).text == "soon=yes\n"
-    assert gets("shop/default/planned") == 404
+    assert (read("report/default/TEST1.common")["timeout"], read("base/default/TEST1.common")["timeout"]) == ("1", "5")
+    assert admin.get(draft_path("prod/shop/default/planned.properties")).text == "soon=yes\n"
+    assert read("shop/default/planned") == 404
 
     assert history(admin, SHOP) == [("apollo/zhang", "first"), ("apollo/li", "sale; more load")]
-    assert admin.items(releases(SHOP))[0]["time"] == "2025-01-01T00:04:00.000Z"
+    assert admin.items(releases_path(SHOP))[0]["time"] == "2025-01-01T00:04:00.000Z"
     assert history(admin, "prod/shop/default/rules.properties") == [
         ("apollo/zhang", "good"),
         ("apollo/li", "bad (rolled back)"),
         ("apollo/wang", "rollback of bad; about rules"),
     ]
     cli("rollback", SHOP, "1", "--yes")
-    assert gets("shop/default/application")["pool"] == "5"
+    assert read("shop/default/application")["pool"] == "5"
 
 
 def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, pro):
@@ -132,19 +132,19 @@ def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, p
     zhang.publish(SHOP, "a=1")
     zhang.publish("prod/pay/default/application.yml", "a: 1", expect=403)
     li.publish("fat/pay/default/application.yml", "a: 1")
-    li.put(draft("prod/pay/default/application.yml"), "a: 1", expect=200)
+    li.put(draft_path("prod/pay/default/application.yml"), "a: 1", expect=200)
     li.publish("prod/pay/default/application.yml", "a: 1", expect=403)
     zhao.publish("prod/application/default/TEST1.common.properties", "a=1")
     zhao.publish("prod/base/default/application.properties", "a=1", expect=403)
     zhao.publish(SHOP, "a=2", expect=403)
 
 
-def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_capitals(cli, node, admin, plan, pro):
+def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_case(cli, node, admin, plan, pro):
     cli("apply", plan)
     wang = as_user(admin, "wang")
     wang.put("/v1/applications/SHOP", {"team": "FIN"}, expect=403)
     wang.put("/v1/applications/PAY", {"team": "FIN"}, expect=201)
-    assert apollo_client_gets(node, "prod", "SHOP/default/application")["db"] == "db-1"
+    assert read_as_apollo(node, "prod", "SHOP/default/application")["db"] == "db-1"
 
 
 def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
@@ -163,14 +163,14 @@ def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
         key["enabled"] = not key["enabled"]
     cli("apply", plan)
     assert [comment for _, comment in history(admin, SHOP)] == ["first", "sale; more load", "11", "12"]
-    admin.get(draft("prod/shop/default/planned.properties"), expect=404)
-    assert apollo_client_gets(node, "prod", "report/default/TEST1.common") == 401
-    assert apollo_client_gets(node, "prod", "report/default/TEST1.common", "a-secret-for-report")["timeout"] == "5"
-    assert apollo_client_gets(node, "prod", "pay/default/application.yml", SECRET_OF_PAY) == 401
+    admin.get(draft_path("prod/shop/default/planned.properties"), expect=404)
+    assert read_as_apollo(node, "prod", "report/default/TEST1.common") == 401
+    assert read_as_apollo(node, "prod", "report/default/TEST1.common", "a-secret-for-report")["timeout"] == "5"
+    assert read_as_apollo(node, "prod", "pay/default/application.yml", PAY_SECRET) == 401
 
     pro.release("shop/default/application", {"db": "db-2", "pool": "12"})
     cli("apply", plan)
-    assert apollo_client_gets(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
+    assert read_as_apollo(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
 
 
 def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, plan, pro):
@@ -178,8 +178,8 @@ def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, pl
     admin.publish("prod/shop/SHAJQ/application.properties", "db=hotfix\n")
     cli("delete", "prod/shop/default/broken.xml", "--yes")
     admin.delete(f"/v1/gray/{SHOP}", query={"gray": "apollo"}, expect=200)
-    admin.delete(draft("prod/shop/default/planned.properties"), expect=200)
-    admin.put(draft("prod/shop/default/rules.properties"), "mine=1", expect=200)
+    admin.delete(draft_path("prod/shop/default/planned.properties"), expect=200)
+    admin.put(draft_path("prod/shop/default/rules.properties"), "mine=1", expect=200)
     cli("key", "delete", admin.items("/v1/keys")[0]["id"], "--yes")
     cli("app", "set", "shop", "--no-anonymous-read", "prod", "--description", "ours", "--team", "FIN")
     cli("app", "delete", "report", "--yes")
@@ -189,11 +189,11 @@ def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, pl
     pro.release("shop/SHAJQ/application", {"db": "also changed there"})
 
     before = len(admin.items("/v1/audit"))
-    done = cli.json("apply", plan, expect=1)
-    changes = {each["action"] for each in admin.items("/v1/audit")[:-before] if each.get("revision")}
+    result = cli.json("apply", plan, expect=1)
+    changes = {record["action"] for record in admin.items("/v1/audit")[:-before] if record.get("revision")}
     assert changes <= {"import.mark"}
-    assert [each["names"] for each in done["problems"]] == [["prod/shop/SHAJQ/application.properties"]]
-    assert {"user/zhao", "application/report", "prod/shop/default/broken.xml"} < set(done["notes"][0]["names"])
+    assert [problem["names"] for problem in result["problems"]] == [["prod/shop/SHAJQ/application.properties"]]
+    assert {"user/zhao", "application/report", "prod/shop/default/broken.xml"} < set(result["notes"][0]["names"])
 
 
 def test_a_right_that_is_removed_from_the_plan_ends(cli, admin, plan, pro):
@@ -214,10 +214,10 @@ def test_a_user_who_only_has_the_same_name_gets_no_rights(cli, admin, plan, pro)
     log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1")
 
 
-def test_a_move_does_not_open_configs_that_were_here_before(cli, anyone, admin, plan, pro):
+def test_a_migration_does_not_open_configs_that_were_here_before(cli, anonymous_client, admin, plan, pro):
     admin.publish("prod/application/default/ours.yaml", "a: 1")
     assert "anyone could then also read" in cli("apply", plan, expect=1).stdout
-    anyone.get("/v1/configs/prod/application/default/ours.yaml", expect=401)
+    anonymous_client.get("/v1/configs/prod/application/default/ours.yaml", expect=401)
 
 
 def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
@@ -226,18 +226,18 @@ def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
         "shop/default/application": {"a": "1"},
         "shop/default/big.txt": {"content": "x" * 1_900_000},
     }
-    with OldApollo(released, public={"T.all": "base"}) as old:
+    with FakeApollo(released, public={"T.all": "base"}) as old:
         old.start_gray_release("base/default/T.all", {"a": "2"}, addresses=["10.0.0.7"], application="shop")
         cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
         assert "server.max_content" in plan.read_text() and has_reason(plan.read_text(), "import_gray_too_narrow")
         old.release("later/default/application", {"a": "1"})
         problems = cli.json("apply", plan, expect=1)["problems"]
-        assert sorted(name for each in problems for name in each["names"]) == [
+        assert sorted(name for problem in problems for name in problem["names"]) == [
             "later+default+application",
             "prod/application/default/T.all.properties",
             "prod/shop/default/big.txt",
         ]
-        assert apollo_client_gets(node, "prod", "shop/default/application") == {"a": "1"}
+        assert read_as_apollo(node, "prod", "shop/default/application") == {"a": "1"}
 
         old.end_gray_release("base/default/T.all")
         edit(plan, "exclude: []", "exclude: [later+*, big.txt]")
@@ -245,20 +245,20 @@ def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
 
 
 def test_an_interrupted_move_continues_and_reads_no_history_twice(cli, admin, plan):
-    with OldApollo() as old:
+    with FakeApollo() as old:
         for number in range(210):
             for value in "12":
                 old.release(f"shop/default/n{number:03}", {"a": value})
         cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
-        old.interfere = lambda request: (503, "restarting") if "/n205/" in request.path else None
+        old.intercept = lambda request: (503, "restarting") if "/n205/" in request.path else None
         assert "Run it again to continue" in cli("apply", plan, expect=1).stderr
         arrived = len(cli.json("list", "prod"))
         assert 0 < arrived < 210
 
-        old.interfere, old.asked = lambda request: None, []
+        old.intercept, old.requests = lambda request: None, []
         cli("apply", plan)
-        assert sum(each.path.endswith("/releases/all") for each in old.asked) == 210 - arrived
-    assert [each["release"] for each in cli.json("list", "prod")] == [2] * 210
+        assert sum(request.path.endswith("/releases/all") for request in old.requests) == 210 - arrived
+    assert [item["release"] for item in cli.json("list", "prod")] == [2] * 210
 
 
 def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro):
@@ -279,29 +279,29 @@ def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro
 
 @pytest.mark.parametrize("version", [2, 3])
 def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, version):
-    with nacos_of_a_company(version) as old:
+    with sample_nacos(version) as old:
         cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
         assert "$2a$" not in plan.read_text() and "of-pay" not in plan.read_text()
         edit(plan, ": common\n", ": application\n")
         assert "no differences" in cli("apply", plan, "--password-stdin", input="nacos").stdout
 
-    def gets(data_id, *login, **more):
-        return nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/{data_id}", *login, **more)
+    def read(data_id, *login, **kwargs):
+        return read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/{data_id}", *login, **kwargs)
 
     for namespace, name in (DEV, "dev"), (PROD, "prod"), ("", "public"), ("never-created", "unlisted"):
-        assert nacos_client_gets(node, f"{namespace}/DEFAULT_GROUP/order.yml", "nacos", "nacos") == f"db: of-{name}\n"
-    assert gets("order.yml") == 403
-    assert gets("cipher-aes-pay.properties", "pay", "pay123") == "password=of-pay\n"
-    assert gets("order.yml", "order", "order123", headers={"Vipserver-Tag": "canary"}) == "db: of-canary\n"
+        assert read_as_nacos(node, f"{namespace}/DEFAULT_GROUP/order.yml", "nacos", "nacos") == f"db: of-{name}\n"
+    assert read("order.yml") == 403
+    assert read("cipher-aes-pay.properties", "pay", "pay123") == "password=of-pay\n"
+    assert read("order.yml", "order", "order123", headers={"Vipserver-Tag": "canary"}) == "db: of-canary\n"
 
     key = admin.post("/v1/keys", {"application": "order", "environment": "prod"}, expect=201).json()["key"]
     for login in ("order", "order123"), ("any", key):
-        assert gets("order-prod.yml", *login) == "size: 3\n"
-        assert gets("order-eu.yml", *login) == 404
+        assert read("order-prod.yml", *login) == "size: 3\n"
+        assert read("order-eu.yml", *login) == 404
         for other in "pay-prod.yml", "cipher-aes-pay.properties", "routes.json", ".env":
-            assert gets(other, *login) == 403
-        assert nacos_client_gets(node, f"{PROD}/application/private.yml", *login) == 403
-    assert gets("common.yml", "any", key) == "log: info\n"
+            assert read(other, *login) == 403
+        assert read_as_nacos(node, f"{PROD}/application/private.yml", *login) == 403
+    assert read("common.yml", "any", key) == "log: info\n"
     log_in(node, "order", "order123").publish("prod/order/default/order.yml", "a: 1")
     log_in(node, "pay", "pay123").publish("prod/pay/default/pay.yml", "a: 1", expect=403)
     log_in(node, "nacos", "nacos").get("/v1/users", expect=403)
@@ -314,30 +314,30 @@ def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, vers
 
 def test_the_administrator_of_nacos_gets_no_configs_that_were_here_before(cli, node, admin, plan):
     admin.publish("dev/ours/default/a.yml", "a: 1")
-    with OldNacos(needs_login=True) as old:
+    with FakeNacos(needs_login=True) as old:
         old.publish("/G/a", "1")
         cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
         assert "team grant" in cli("apply", plan, "--password-stdin", input="nacos", expect=1).stdout
-        assert nacos_client_gets(node, "/ours/a.yml", "nacos", "nacos") == 403
+        assert read_as_nacos(node, "/ours/a.yml", "nacos", "nacos") == 403
         for role in "publisher", "secrets":
             cli("team", "grant", "ROLE_ADMIN", role, "--environment", "dev", "--all-applications")
         cli("apply", plan, "--password-stdin", input="nacos")
 
 
 def test_a_permission_for_a_group_covers_more_services_than_a_team_has_roles(cli, node, plan):
-    with OldNacos(needs_login=True) as old:
+    with FakeNacos(needs_login=True) as old:
         for number in range(101):
             old.publish(f"/DEFAULT_GROUP/s{number:03}.yml", "a: 1")
         old.add_user("order", "order123", "readers")
         old.permit("readers", ":DEFAULT_GROUP:*", "r")
         cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
         cli("apply", plan, "--password-stdin", input="nacos")
-    assert nacos_client_gets(node, "/DEFAULT_GROUP/s100.yml", "order", "order123") == "a: 1"
+    assert read_as_nacos(node, "/DEFAULT_GROUP/s100.yml", "order", "order123") == "a: 1"
 
 
 @pytest.fixture
 def nacos():
-    with nacos_of_a_company() as old:
+    with sample_nacos() as old:
         yield old
 
 
@@ -345,7 +345,7 @@ def plan_nacos(cli, plan, old):
     cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
 
 
-def move_nacos(cli, plan, expect=0):
+def migrate_nacos(cli, plan, expect=0):
     return cli("apply", plan, "--password-stdin", input="nacos", expect=expect).stdout
 
 
@@ -353,9 +353,9 @@ def test_a_user_of_ldap_does_not_get_the_password_that_nacos_stores_for_all_of_t
     for user in "LDAP_wang", "LDAP_order":
         nacos.add_user(user, "nacos", "payments")
     plan_nacos(cli, plan, nacos)
-    move_nacos(cli, plan)
+    migrate_nacos(cli, plan)
     for login in ("LDAP_wang", "nacos"), ("wang", "nacos"), ("LDAP_order", "nacos"), ("order", "order123"):
-        assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/cipher-aes-pay.properties", *login) == 403
+        assert read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/cipher-aes-pay.properties", *login) == 403
     assert "  wang:\n    existing: true\n" in plan.read_text()
 
 
@@ -364,17 +364,17 @@ def test_a_permission_of_nacos_is_a_regular_expression(cli, node, plan, nacos):
     nacos.permit("reports", f"{PROD}:DEFAULT_GROUP:config/order.*", "r")
     nacos.permit("reports", f"{PROD}:(A|B):*", "r")
     plan_nacos(cli, plan, nacos)
-    move_nacos(cli, plan)
-    assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/order-prod.yml", "report", "pay123") == "size: 3\n"
-    assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/pay-prod.yml", "report", "pay123") == 403
-    assert "(A|B)" in plan.read_text().partition(message_for("plan_about_left_behind"))[2]
+    migrate_nacos(cli, plan)
+    assert read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/order-prod.yml", "report", "pay123") == "size: 3\n"
+    assert read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/pay-prod.yml", "report", "pay123") == 403
+    assert "(A|B)" in plan.read_text().partition(format_message("plan_about_left_behind"))[2]
 
 
 def test_a_repeated_move_names_the_logins_that_have_changed_in_nacos(cli, plan, nacos):
     plan_nacos(cli, plan, nacos)
-    move_nacos(cli, plan)
+    migrate_nacos(cli, plan)
     nacos.users = {"nacos": "nacos", "order": "pay123", "later": "order123"}
-    output = move_nacos(cli, plan)
+    output = migrate_nacos(cli, plan)
     assert "cannot log in here\n  later\n" in output and "the same changes here\n  order, pay\n" in output
 
 
@@ -382,15 +382,15 @@ def test_a_team_gets_no_configs_by_taking_the_name_of_their_application(cli, adm
     plan_nacos(cli, plan, nacos)
     cli("team", "add", "others")
     cli("app", "add", "pay", "--team", "others")
-    assert "belong to the team others" in move_nacos(cli, plan, expect=1)
+    assert "belong to the team others" in migrate_nacos(cli, plan, expect=1)
     admin.get("/v1/configs/prod/pay/default/pay-prod.yml", expect=404)
     edit(plan, "pay-prod.yml\n  pay:\n", "pay-prod.yml\n  pay:\n    team: others\n")
     edit(plan, "\nteams:\n", "\nteams:\n  others:\n    existing: true\n")
-    move_nacos(cli, plan)
+    migrate_nacos(cli, plan)
 
 
 def test_what_was_deleted_after_a_killed_move_stays_deleted(cli, admin, plan):
-    with OldNacos() as old:
+    with FakeNacos() as old:
         for number in range(15):
             old.add_user(f"u{number:02}", "pay123")
         old.publish("/G/a", "1")
@@ -407,7 +407,7 @@ def test_what_was_deleted_after_a_killed_move_stays_deleted(cli, admin, plan):
 
 @pytest.mark.parametrize("fault", ["expired history", "clock ahead"])
 def test_a_repeated_move_adds_no_release_twice(cli, admin, plan, fault):
-    with OldNacos() as old:
+    with FakeNacos() as old:
         if fault == "clock ahead":
             old.numbers = itertools.count(100 * 365 * 24 * 60)
         for content in "12":
@@ -419,16 +419,18 @@ def test_a_repeated_move_adds_no_release_twice(cli, admin, plan, fault):
         for content in "34":
             old.publish("/G/a", content)
         cli("apply", plan)
-    key = "dev/G/default/a"
-    assert [admin.read(key, release=each["release"]).text for each in admin.items(releases(key))] == list("4321")
+    address = "dev/G/default/a"
+    assert [admin.read(address, release=item["release"]).text for item in admin.items(releases_path(address))] == list(
+        "4321"
+    )
 
 
 @pytest.fixture
 def open_nacos(cli, plan):
     """A Nacos without a login, after its move."""
-    with OldNacos({"old": "old"}) as old:
-        for place in "/DEFAULT_GROUP/order.yml", "/DEFAULT_GROUP/cart.yml", "/SENTINEL_GROUP/rules", "old/G/a":
-            old.publish(place, "a: 1")
+    with FakeNacos({"old": "old"}) as old:
+        for location in "/DEFAULT_GROUP/order.yml", "/DEFAULT_GROUP/cart.yml", "/SENTINEL_GROUP/rules", "old/G/a":
+            old.publish(location, "a: 1")
         old.publish("/DEFAULT_GROUP/cipher-kms-order.yml", "wteTbw9Oj61cWwIn", key="b896195a22834176")
         cli("apply", old.url, "--from", "nacos", "--plan", plan)
         edit(plan, "to: old", 'to: ""')
@@ -438,9 +440,9 @@ def open_nacos(cli, plan):
 
 def test_clients_without_a_login_read_only_what_has_moved(node, admin, open_nacos):
     admin.publish("dev/ours/default/a.yml", "a: 1")
-    assert nacos_client_gets(node, "/DEFAULT_GROUP/order.yml") == "a: 1"
-    assert nacos_client_gets(node, "/DEFAULT_GROUP/missing.yml") == 404
-    assert nacos_client_gets(node, "/ours/a.yml") == 403
+    assert read_as_nacos(node, "/DEFAULT_GROUP/order.yml") == "a: 1"
+    assert read_as_nacos(node, "/DEFAULT_GROUP/missing.yml") == 404
+    assert read_as_nacos(node, "/ours/a.yml") == 403
     admin.get("/v1/environments/old", expect=404)
 
 
@@ -448,22 +450,22 @@ def test_what_the_old_server_has_deleted_goes_with_prune(cli, node, plan, open_n
     open_nacos.delete("/SENTINEL_GROUP/rules")
     assert "--prune" in cli("apply", plan, expect=1).stdout
     cli("apply", plan, "--prune", "--yes")
-    assert nacos_client_gets(node, "/SENTINEL_GROUP/rules") == 404
+    assert read_as_nacos(node, "/SENTINEL_GROUP/rules") == 404
 
 
 def test_prune_deletes_no_config_that_has_slipped_between_two_pages(cli, admin, plan):
-    with OldNacos() as old:
+    with FakeNacos() as old:
         for number in range(201):
             old.publish(f"/G/n{number}", "1")
         cli("apply", old.url, "--from", "nacos", "--plan", plan)
         cli("apply", plan)
 
-        def replace_the_first(request):
+        def replace_first(request):
             if request.query.get("pageNo") == "2" and ("", "G", "n5") in old.configs:
                 old.delete("/G/n5")
                 old.publish("/G/new", "1")
 
-        old.interfere = replace_the_first
+        old.intercept = replace_first
         cli("apply", plan, "--prune", "--yes", expect=1)
     admin.get("/v1/configs/dev/G/default/n200", expect=200)
 
@@ -471,12 +473,12 @@ def test_prune_deletes_no_config_that_has_slipped_between_two_pages(cli, admin, 
 def test_another_division_moves_configs_unless_they_were_changed_here(cli, node, admin, plan, open_nacos):
     edit(plan, ": cart\n", ": basket\n")
     cli("apply", plan, "--prune", "--yes")
-    assert {each["application"] for each in cli.json("list", "dev")} == {"order", "basket", "SENTINEL_GROUP"}
+    assert {item["application"] for item in cli.json("list", "dev")} == {"order", "basket", "SENTINEL_GROUP"}
 
     admin.publish("dev/basket/default/cart.yml", "a: hotfix")
     edit(plan, ": basket\n", ": order\n")
     assert "dev/basket/default/cart.yml was changed here" in cli("apply", plan, expect=1).stderr
-    assert nacos_client_gets(node, "/DEFAULT_GROUP/cart.yml") == "a: hotfix"
+    assert read_as_nacos(node, "/DEFAULT_GROUP/cart.yml") == "a: hotfix"
 
 
 def test_a_mapping_that_was_changed_here_stays(cli, admin, plan, open_nacos):

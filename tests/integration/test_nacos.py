@@ -9,7 +9,7 @@ import urllib.parse
 import pytest
 
 from harness.client import Client, log_in
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 from harness.nacos_grpc import NacosGrpc
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
 
@@ -28,7 +28,7 @@ def node(tmp_path_factory):
 
 @pytest.fixture
 def nacos(node):
-    client = Client(node, checked=False)
+    client = Client(node, validate=False)
 
     def send(method, path, form=None, expect=200, headers=None, **query):
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
@@ -51,11 +51,11 @@ def grpc(node):
         client.close()
 
 
-def key_of(admin, app):
+def create_access_key(admin, app):
     return admin.post("/v1/keys", {"application": app, "environment": "dev"}, expect=201).json()
 
 
-def password_of(user):
+def user_credentials(user):
     return {"username": user.name, "password": f"password of {user.name}"}
 
 
@@ -89,11 +89,13 @@ def test_passwords_in_a_query_are_not_logged(node, nacos):
     nacos("GET", CONFIGS, dataId="a", group="g", username="a-password-as-name", password="a-wrong-password", expect=403)
     nacos("GET", CONFIGS, dataId="a", group="g", **AS_ADMIN, expect=404)
 
-    def refused_logins():
+    def rejected_logins():
         # Equal refusals that follow each other quickly share one record.
-        return sum(each.get("count", 1) for each in admin.items("/v1/audit", action="login", outcome="unauthenticated"))
+        return sum(
+            record.get("count", 1) for record in admin.items("/v1/audit", action="login", outcome="unauthenticated")
+        )
 
-    wait_until(lambda: refused_logins() >= 3, "all logins are recorded")
+    wait_until(lambda: rejected_logins() >= 3, "all logins are recorded")
     records = json.dumps(admin.items("/v1/audit", limit=1000))
     for secret in ("a-wrong-password", "a-password-as-name", "a-wrong-token", ADMIN_PASSWORD):
         assert secret not in node.log() + records
@@ -112,7 +114,7 @@ def test_accepts_large_content_with_the_token_after_it(nacos, app):
 
 def test_accepts_a_credential_wherever_nacos_does(admin, nacos, grpc, app):
     admin.publish(f"dev/{app}/default/a", b"1")
-    config, key = {"dataId": "a", "group": app}, key_of(admin, app)["key"]
+    config, key = {"dataId": "a", "group": app}, create_access_key(admin, app)["key"]
     poll = {"Listening-Configs": f"a\2{app}\2\1"}
     for sent in (
         AS_ADMIN,
@@ -139,14 +141,14 @@ def test_many_requests_with_a_password_share_a_login(node, admin, make_user, app
     user = make_user("viewer")
 
     def read(_):
-        client = Client(node, checked=False)
-        status = client.get(CONFIGS, query={"dataId": "a", "group": app, **password_of(user)}).status
+        client = Client(node, validate=False)
+        status = client.get(CONFIGS, query={"dataId": "a", "group": app, **user_credentials(user)}).status
         client.close()
         return status
 
     with concurrent.futures.ThreadPoolExecutor(40) as pool:
         assert set(pool.map(read, range(200))) == {404}
-    log_in(node, user.name, password_of(user)["password"])
+    log_in(node, user.name, user_credentials(user)["password"])
 
     def logins():
         return admin.items("/v1/audit", action="login", actor=user.name, limit=1000)
@@ -162,7 +164,7 @@ def test_many_clients_log_in_at_once_in_every_way(node, admin, app):
     admin.publish(f"dev/{app}/default/a", "1")
     login = {"username": name, "password": password}
     form = urllib.parse.urlencode(login)
-    ways = [
+    methods = [
         ("POST", "/v1/login", json.dumps(login)),
         ("POST", "/nacos/v1/auth/login", form),
         ("POST", "/nacos/v3/auth/user/login", form),
@@ -170,17 +172,17 @@ def test_many_clients_log_in_at_once_in_every_way(node, admin, app):
     ]
     with contextlib.ExitStack() as stack:
         connections = []
-        for way in ways * 50:
+        for method in methods * 50:
             connections.append(
                 stack.enter_context(contextlib.closing(http.client.HTTPConnection(node.host, node.port)))
             )
-            connections[-1].request(*way)
+            connections[-1].request(*method)
         assert {connection.getresponse().status for connection in connections} == {200}
 
 
 def test_a_remembered_credential_ends_at_once(admin, make_user, nacos, app):
-    changed, deleted, key = make_user("viewer"), make_user("viewer"), key_of(admin, app)
-    credentials = [password_of(changed), password_of(deleted), {"username": "key", "password": key["key"]}]
+    changed, deleted, key = make_user("viewer"), make_user("viewer"), create_access_key(admin, app)
+    credentials = [user_credentials(changed), user_credentials(deleted), {"username": "key", "password": key["key"]}]
     for sent in credentials:
         nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=404)
     admin.put(f"/v1/users/{changed.name}/password", {"password": "quite another password"}, expect=204)
@@ -192,7 +194,7 @@ def test_a_remembered_credential_ends_at_once(admin, make_user, nacos, app):
 
 
 def test_wrong_passwords_lock_the_user_also_if_the_right_one_is_remembered(make_user, nacos, app):
-    right = password_of(make_user("viewer"))
+    right = user_credentials(make_user("viewer"))
 
     def status(sent):
         return nacos("GET", CONFIGS, dataId="a", group=app, **sent, expect=None).status
@@ -206,7 +208,7 @@ def test_wrong_passwords_lock_the_user_also_if_the_right_one_is_remembered(make_
 
 
 def test_dubbo_finds_no_test_config_with_the_key_of_its_application(admin, nacos, grpc, app):
-    key = key_of(admin, app)["key"]
+    key = create_access_key(admin, app)["key"]
     probe = {"group": "Dubbo-Nacos-Test", "dataId": "Dubbo-Nacos-Test"}
     assert grpc(key).request("ConfigQueryRequest", probe)["errorCode"] == 300
     nacos("GET", CONFIGS, **probe, accessToken=key, expect=404)
@@ -223,7 +225,7 @@ def test_a_new_cipher_config_is_secret(admin, make_user, nacos, grpc, app):
         nacos("GET", CONFIGS, dataId=name, group=app, accessToken=viewer.token, expect=403)
         nacos("GET", ADMIN_API, dataId=name, groupName=app, accessToken=viewer.token, expect=403)
     listed = nacos("GET", ADMIN_API + "/list", groupName=app, accessToken=viewer.token).json()["data"]["pageItems"]
-    assert [(each["dataId"], "md5" in each) for each in listed] == [("cipher-a", False), ("cipher-b", False)]
+    assert [(item["dataId"], "md5" in item) for item in listed] == [("cipher-a", False), ("cipher-b", False)]
 
     admin.publish(f"dev/{app}/default/cipher-c", b"1")
     nacos("POST", CONFIGS, {"dataId": "cipher-c", "group": app, "content": "2", "accessToken": admin.token})
@@ -238,7 +240,7 @@ def test_a_new_listener_with_an_old_text_gets_a_push(admin, grpc, app):
     assert client.push()["dataId"] == "a"
 
 
-def test_unsupported_parameters_are_refused(admin, nacos, grpc, app):
+def test_unsupported_parameters_are_rejected(admin, nacos, grpc, app):
     admin.publish(f"dev/{app}/default/a", b"1")
     config = {"dataId": "a", "group": app, "content": "2"}
     for name in "tag grayName grayRuleExp show export exportV2 import clone delType ids".split():
@@ -268,8 +270,8 @@ def test_admin_api_publishes_reads_and_deletes(admin, nacos, app):
     assert found.items() >= (config | {"content": "{}", "type": "text", "desc": "first"}).items()
     admin.put(f"/v1/schemas/dev/{app}/default/a.json", {"type": "object"}, expect=201)
     for headers in (token, token | {"betaIps": "10.0.0.7"}):
-        refused = nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400)
-        assert has_reason(refused.text, "violation_wrong_value", expected=message_for("described_object"))
+        rejected = nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400)
+        assert has_reason(rejected.text, "violation_wrong_value", expected=format_message("described_object"))
     assert nacos("DELETE", ADMIN_API, **config, headers=token).json() == done
     nacos("GET", ADMIN_API, **config, headers=token, expect=404)
 
@@ -279,23 +281,23 @@ def test_admin_api_lists_what_the_caller_may_read(admin, nacos, app):
         admin.publish(f"dev/{app}/default/{name}", b"{}")
     admin.delete(f"/v1/configs/dev/{app}/default/gone", expect=200)
     admin.publish(f"dev/{app}-other/default/c", b"1")
-    key = key_of(admin, app)["key"]
+    key = create_access_key(admin, app)["key"]
 
-    def listed(expect=200, **query):
+    def list_items(expect=200, **query):
         return nacos("GET", ADMIN_API + "/list", accessToken=key, expect=expect, **query).json()["data"]
 
     def names(**query):
-        return [each["dataId"] for each in listed(**query)["pageItems"]]
+        return [item["dataId"] for item in list_items(**query)["pageItems"]]
 
     assert names() == ["a.json", "b.json", "b.txt"]
     assert names(dataId="b*") == names(dataId="*b*.*", groupName="app*") == ["b.json", "b.txt"]
     assert names(dataId="b") == names(pageNo=9) == []
     assert names(type="json,yaml") == ["a.json", "b.json"]
     assert names(pageSize=2, pageNo=2) == ["b.txt"]
-    assert listed(pageSize=2).items() >= {"totalCount": 3, "pageNumber": 1, "pagesAvailable": 2}.items()
-    listed(groupName=f"{app}-other", expect=403)
-    for refused in ({"appName": "x"}, {"configDetail": "x"}, {"pageNo": 0}, {"search": "accurate", "dataId": "*"}):
-        listed(**refused, expect=400)
+    assert list_items(pageSize=2).items() >= {"totalCount": 3, "pageNumber": 1, "pagesAvailable": 2}.items()
+    list_items(groupName=f"{app}-other", expect=403)
+    for rejected in ({"appName": "x"}, {"configDetail": "x"}, {"pageNo": 0}, {"search": "accurate", "dataId": "*"}):
+        list_items(**rejected, expect=400)
 
 
 # --- beta releases ---
@@ -342,14 +344,14 @@ def test_the_beta_release_of_a_secret_config_is_secret(admin, make_user, nacos, 
 # --- fuzzy watch ---
 
 
-def fuzzy_watch(client, pattern, **more):
-    return client.request("ConfigFuzzyWatchRequest", {"groupKeyPattern": pattern, "watchType": "WATCH", **more})
+def fuzzy_watch(client, pattern, **kwargs):
+    return client.request("ConfigFuzzyWatchRequest", {"groupKeyPattern": pattern, "watchType": "WATCH", **kwargs})
 
 
 def test_fuzzy_watch_reports_created_and_deleted_configs_that_the_caller_may_read(admin, grpc, app):
     for key in (f"{app}/default/route-a", f"{app}/default/other", f"{app}-other/default/route-a"):
         admin.publish("dev/" + key, b"1")
-    client = grpc(key_of(admin, app)["key"], abilityTable={})
+    client = grpc(create_access_key(admin, app)["key"], abilityTable={})
     assert client.push()["abilityTable"] == {"fuzzyWatch": True}
     assert fuzzy_watch(client, "public>>*>>route-*", initializing=True)["success"]
     assert client.push()["contexts"] == [{"groupKey": f"route-a+{app}+public", "changedType": "ADD_CONFIG"}]
@@ -365,14 +367,14 @@ def test_fuzzy_watch_reports_created_and_deleted_configs_that_the_caller_may_rea
     assert fuzzy_watch(client, "public>>*>>route-*", watchType="CANCEL_WATCH")["success"]
     admin.publish(f"dev/{app}/default/route-d", b"1")
     fuzzy_watch(client, "public>>*>>route-*", receivedGroupKeys=[f"route-{name}+{app}+public" for name in "ac"])
-    assert [(each["groupKey"][:7], each["changedType"]) for each in client.push()["contexts"]] == [
+    assert [(context["groupKey"][:7], context["changedType"]) for context in client.push()["contexts"]] == [
         ("route-d", "ADD_CONFIG"),
         ("route-a", "DELETE_CONFIG"),
     ]
 
 
 def test_fuzzy_watch_ends_with_its_key(admin, grpc, app):
-    key = key_of(admin, app)
+    key = create_access_key(admin, app)
     client = grpc(key["key"])
     assert fuzzy_watch(client, f"dev>>{app}>>*")["success"]
     admin.delete(f"/v1/keys/{key['id']}", expect=(200, 204))
@@ -389,17 +391,17 @@ def test_fuzzy_watch_has_limits(admin, grpc, app):
 
 def test_lists_and_fuzzy_watches_use_the_mapped_names(admin, nacos, grpc, app):
     admin.publish(f"dev/{app}/default/a", b"1")
-    key, group = key_of(admin, app)["key"], app.upper()
+    key, group = create_access_key(admin, app)["key"], app.upper()
     before = grpc(key)
     assert fuzzy_watch(before, "dev>>*>>*")["success"]
     admin.put(f"/v1/mappings/nacos-group/{group}", {"target": app})
     before.received.read()  # the node closes the connection, so that the client watches again
     for pattern, found in (("*", group), (group, group), (app, app)):
         listed = nacos("GET", ADMIN_API + "/list", groupName=pattern, accessToken=key).json()["data"]["pageItems"]
-        assert [each["groupName"] for each in listed] == [found]
+        assert [item["groupName"] for item in listed] == [found]
         client = grpc(key)
         fuzzy_watch(client, f"dev>>{pattern}>>*")
-        assert [each["groupKey"] for each in client.push()["contexts"]] == [f"a+{found}+dev"]
+        assert [context["groupKey"] for context in client.push()["contexts"]] == [f"a+{found}+dev"]
 
 
 # --- access keys for several groups ---
@@ -415,16 +417,16 @@ READS_IN_EACH_PROTOCOL = [
 
 def test_access_key_reads_several_applications_with_or_without_secrets(node, admin, cli, app):
     applications = [f"{app}-{name}" for name in ("a", "b", "c")]
-    for each in applications:
-        admin.publish(f"dev/{each}/default/application.properties", "password=hunter2\n", secret="true")
+    for application in applications:
+        admin.publish(f"dev/{application}/default/application.properties", "password=hunter2\n", secret="true")
     for arguments, revealed in (
         (applications[:2], applications[:2]),
         (["--role", "viewer"], applications),
         (["--role", "viewer", "--no-secrets"], []),
     ):
-        client = Client(node, cli.json("key", "create", "--environment", "dev", *arguments)["key"], checked=False)
+        client = Client(node, cli.json("key", "create", "--environment", "dev", *arguments)["key"], validate=False)
         for path in READS_IN_EACH_PROTOCOL:
-            assert [each for each in applications if "hunter2" in client.get(path.format(each)).text] == revealed, path
+            assert [item for item in applications if "hunter2" in client.get(path.format(item)).text] == revealed, path
         client.put(f"/v1/configs/dev/{applications[0]}/default/a", b"a", expect=403)
     assert "--role viewer" in cli("key", "create", "--environment", "dev", expect=2).stderr
 
@@ -440,17 +442,17 @@ def test_one_connection_gets_more_pushes_than_fit_in_a_default_flow_control_wind
 
 
 def test_push_does_not_confirm_a_guess_of_a_secret(admin, make_user, grpc, app):
-    key, publisher = f"dev/{app}/default/a.yaml", make_user("publisher", application=app)
-    admin.publish(key, b"pin: 4711\n", secret="true")
-    publisher.delete(f"/v1/configs/{key}", expect=200)
+    config_address, publisher = f"dev/{app}/default/a.yaml", make_user("publisher", application=app)
+    admin.publish(config_address, b"pin: 4711\n", secret="true")
+    publisher.delete(f"/v1/configs/{config_address}", expect=200)
     client, address = grpc(publisher.token), {"dataId": "a.yaml", "group": app, "tenant": "dev"}
     listen = {"listen": True, "configListenContexts": [{**address, "md5": ""}]}
     client.request("ConfigBatchListenRequest", listen)
-    publisher.post("/v1/rollback", query={"scope": key, "release": 1}, expect=200)
+    publisher.post("/v1/rollback", query={"scope": config_address, "release": 1}, expect=200)
     assert client.push()["dataId"] == "a.yaml"
     client.request("ConfigBatchListenRequest", listen)  # ends the repetition of the push
     client.pushed = b""
-    publisher.publish(key, b"pin: 4711\n")
+    publisher.publish(config_address, b"pin: 4711\n")
     assert client.push()["dataId"] == "a.yaml"
 
 
@@ -461,29 +463,29 @@ def test_clients_get_the_declared_type_whatever_the_format_is(admin, nacos, app)
         assert nacos("GET", CONFIGS, **names).headers["Config-Type"] == served
     admin.publish(f"dev/{app}/default/a.yaml", "edited here")
     listed = nacos("GET", ADMIN_API + "/list", type="html", **names).json()["data"]["pageItems"]
-    assert [each["type"] for each in listed] == ["html"]
+    assert [item["type"] for item in listed] == ["html"]
 
 
 def test_a_data_key_stays_with_its_content(admin, command, nacos, grpc, app):
-    names, key = {"dataId": "cipher-kms-a.json", "group": app}, f"dev/{app}/default/cipher-kms-a.json"
+    names, address = {"dataId": "cipher-kms-a.json", "group": app}, f"dev/{app}/default/cipher-kms-a.json"
     client = grpc(admin.token)
 
     def read(tenant="dev"):
-        answer = nacos("GET", CONFIGS, **names, tenant=tenant, accessToken=admin.token)
+        response = nacos("GET", CONFIGS, **names, tenant=tenant, accessToken=admin.token)
         reply = client.request("ConfigQueryRequest", names | {"tenant": tenant})
-        assert (reply["encryptedDataKey"], reply["contentType"]) == (answer.headers["Encrypted-Data-Key"], "json")
-        return answer.text, reply["encryptedDataKey"]
+        assert (reply["encryptedDataKey"], reply["contentType"]) == (response.headers["Encrypted-Data-Key"], "json")
+        return response.text, reply["encryptedDataKey"]
 
     first = names | {"content": "Zmlyc3Q=", "type": "json", "encryptedDataKey": "k1+/="}
     nacos("POST", CONFIGS, first, accessToken=admin.token)
     client.request(
         "ConfigPublishRequest", names | {"content": "c2Vj", "additionMap": {"type": "json", "encryptedDataKey": "k2"}}
     )
-    admin.publish(key, "c2Vj")
+    admin.publish(address, "c2Vj")
     assert read() == ("c2Vj", "k2")
-    admin.publish(key, "{}")
+    admin.publish(address, "{}")
     assert read() == ("{}", "")
-    admin.post(f"/v1/releases/{key}", query={"rollback": "1"}, expect=200)
+    admin.post(f"/v1/releases/{address}", query={"rollback": "1"}, expect=200)
     assert read() == ("Zmlyc3Q=", "k1+/=")
 
     command.variables["CONFIG_CENTER_TOKEN"] = admin.token
@@ -500,8 +502,8 @@ def test_a_data_key_stays_with_its_content(admin, command, nacos, grpc, app):
 def test_health_checks_need_no_login(nacos):
     for check in ("liveness", "readiness"):
         assert nacos("GET", f"/nacos/v1/console/health/{check}").text == "OK"
-        for folder in ("v2/console/health", "v3/admin/core/state"):
-            assert nacos("GET", f"/nacos/{folder}/{check}").json()["data"] == "ok"
+        for directory in ("v2/console/health", "v3/admin/core/state"):
+            assert nacos("GET", f"/nacos/{directory}/{check}").json()["data"] == "ok"
     assert nacos("GET", "/nacos/actuator/health").json() == {"status": "UP"}
     nacos("GET", "/nacos/v1/console/namespaces", expect=501)
 
@@ -511,13 +513,13 @@ def test_an_upload_is_published_only_if_it_is_complete(node, admin, nacos, app):
     body = "".join(
         f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n' for name, text in form.items()
     )
-    client, headers = Client(node, admin.token, checked=False), {"Content-Type": "multipart/form-data; boundary=b"}
+    client, headers = Client(node, admin.token, validate=False), {"Content-Type": "multipart/form-data; boundary=b"}
     client.post(CONFIGS, body.encode(), headers=headers, expect=400)
     client.post(CONFIGS, f"{body}--b--\r\n".encode(), headers=headers, expect=200)
-    token = key_of(admin, app)["key"]
+    token = create_access_key(admin, app)["key"]
     assert nacos("GET", CONFIGS, dataId="订单.txt", group=app, accessToken=token).text == form["content"]
     listed = nacos("GET", "/nacos/v2/cs/history/configs", namespaceId="dev", accessToken=token).json()["data"]
-    assert [(each["tenant"], each["group"], each["dataId"]) for each in listed] == [("dev", app, "订单.txt")]
+    assert [(item["tenant"], item["group"], item["dataId"]) for item in listed] == [("dev", app, "订单.txt")]
 
 
 def test_the_tag_of_a_client_is_a_label(admin, command, nacos, app, tmp_path):

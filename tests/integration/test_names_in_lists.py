@@ -10,7 +10,7 @@ def test_mappings_name_only_what_the_caller_reads(node, admin, make_user, app):
         admin.put(f"/v1/mappings/spring-label/label-{application}", {"target": application}, expect=201)
 
     def names(client):
-        return {each["name"] for each in client.get("/v1/mappings", expect=200).json()["items"] if app in each["name"]}
+        return {item["name"] for item in client.get("/v1/mappings", expect=200).json()["items"] if app in item["name"]}
 
     own = {f"id-{app}", f"label-{app}"}
     assert names(Client(node, admin.post("/v1/keys", {"application": app}, expect=201).json()["key"])) == own
@@ -32,8 +32,8 @@ def test_an_administrator_sees_only_the_roles_that_apply_to_its_application(admi
         admin.post(f"{path}/grants", {"role": "viewer", **scope}, expect=200)
 
     granted = local.post(f"{path}/grants", {"role": "developer", "environment": "dev", "application": app}, expect=200)
-    for answer in (granted, local.get(path, expect=200)):
-        assert len(answer.json()["grants"]) == len(seen) + 1 and "foreign" not in answer.text
+    for response in (granted, local.get(path, expect=200)):
+        assert len(response.json()["grants"]) == len(seen) + 1 and "foreign" not in response.text
     assert "foreign" not in local.get("/v1/users", expect=200).text
     for client in (admin, insider):
         assert client.get(path, expect=200).text.count("foreign") == len(hidden)

@@ -5,7 +5,7 @@ import pytest
 from harness.client import log_in
 from harness.command import Command
 from harness.errors import has_reason
-from harness.node import Node, StartFailed, free_port, wait_until
+from harness.node import Node, StartError, free_port, wait_until
 
 SECRET = "the nodes of one group know this, and nobody else"
 NAMES = ("node-a", "node-b", "db3.example.org")
@@ -33,26 +33,26 @@ def nodes(tmp_path):
 def test_cluster_of_named_nodes(nodes, tmp_path):
     admin = log_in(nodes["node-a"])
 
-    def told():
+    def fetch_status():
         return admin.get("/v1/cluster").json()
 
-    wait_until(lambda: told()["leader_id"] in NAMES, "a node leads")
-    assert told()["node_id"] == "node-a"
-    assert {member["node"] for member in told()["members"]} == set(NAMES)
+    wait_until(lambda: fetch_status()["leader_id"] in NAMES, "a node leads")
+    assert fetch_status()["node_id"] == "node-a"
+    assert {member["node"] for member in fetch_status()["members"]} == set(NAMES)
 
     command = Command(tmp_path / "home", nodes["node-a"], CONFIG_CENTER_TOKEN=admin.token)
-    other = next(name for name in NAMES if name != told()["leader_id"])
+    other = next(name for name in NAMES if name != fetch_status()["leader_id"])
     assert other in command("cluster", "transfer", other).stdout
-    assert told()["leader_id"] == other
+    assert fetch_status()["leader_id"] == other
     assert other in command("cluster", "status", "--wait", "1m").stdout
     removed = next(name for name in NAMES if name not in ("node-a", other))
     command("cluster", "remove", removed, "--yes")
-    wait_until(lambda: len(told()["members"]) == 2, "it is gone")
+    wait_until(lambda: len(fetch_status()["members"]) == 2, "it is gone")
 
 
 @pytest.mark.parametrize("name", ["a b", "node@a", "-a", "0", "x" * 64])
 def test_rejects_invalid_names_with_an_explanation(make_node, name):
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(raft_node_id=name)
     reason = "node_id_out_of_range" if name == "0" else "invalid_node_id"
     assert "raft.node_id" in failed.value.output and has_reason(failed.value.output, reason)

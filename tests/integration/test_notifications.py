@@ -10,12 +10,12 @@ import time
 
 import pytest
 
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.change_requests import REQUESTS, open_request, review
-from harness.client import config, log_in
-from harness.errors import has_reason, message_for
+from harness.client import config_path, log_in
+from harness.errors import format_message, has_reason
 from harness.node import wait_until
-from harness.receivers import Hook, MailServer, SecureMailServer
+from harness.receivers import MailServer, SecureMailServer, WebhookReceiver
 from harness.terminal import Terminal
 
 pytestmark = [pytest.mark.long, pytest.mark.ci]
@@ -25,7 +25,7 @@ SUBSCRIPTIONS = "/v1/notifications/subscriptions"
 
 @pytest.fixture
 def hook():
-    with contextlib.closing(Hook()) as hook:
+    with contextlib.closing(WebhookReceiver()) as hook:
         yield hook
 
 
@@ -75,18 +75,18 @@ def test_sends_each_change_once_signed_and_in_order(admin, app, hook):
             f"server: {{port: {number}}}\npassword: p{number}\n",
             comment=f"number {number}",
         )
-    admin.delete(config(f"dev/{app}/default/a.yaml"), expect=200)
-    told = hook.wait_for_count(21)
-    events = [posted.json() for posted in told]
+    admin.delete(config_path(f"dev/{app}/default/a.yaml"), expect=200)
+    deliveries = hook.wait_for_count(21)
+    events = [posted.json() for posted in deliveries]
     assert [event["data"].get("comment") for event in events[:20]] == [f"number {number}" for number in range(20)]
     assert events[-1]["type"] == "config-center.config.delete"
-    assert all(is_signed(posted, secret) for posted in told)
-    assert len({posted.headers["webhook-id"] for posted in told}) == 21
+    assert all(is_signed(posted, secret) for posted in deliveries)
+    assert len({posted.headers["webhook-id"] for posted in deliveries}) == 21
     event = events[1]
     assert (
         event["specversion"] == "1.0"
         and event["subject"] == f"dev/{app}/default/a.yaml"
-        and event["id"] == told[1].headers["webhook-id"]
+        and event["id"] == deliveries[1].headers["webhook-id"]
     )
     assert event["data"]["actor"] == "admin" and event["data"]["version"] == 2
     assert event["data"]["changed_keys"] == [
@@ -94,12 +94,12 @@ def test_sends_each_change_once_signed_and_in_order(admin, app, hook):
         {"key": "server.port", "before": "0", "after": "1"},
     ]
     assert event["data"]["url"] == f"https://config.example.com/console/apps/{app}/dev/default/a.yaml"
-    assert told[1].headers["Content-Type"].startswith("application/cloudevents+json")
+    assert deliveries[1].headers["Content-Type"].startswith("application/cloudevents+json")
 
 
 def test_repeats_rejected_messages_with_the_same_id(admin, app, hook, node):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
-    hook.status, hook.answer = 503, b"not now"
+    hook.status, hook.response_body = 503, b"not now"
     subscribe(admin, app, hook.at("/"), application=app)
     for number in range(3):
         admin.publish(f"dev/{app}/default/a.txt", f"{number}")
@@ -108,27 +108,29 @@ def test_repeats_rejected_messages_with_the_same_id(admin, app, hook, node):
     assert failing["reason"] == "503: not now"
     assert node.metrics()["config_center_notifications_failing_receivers"] == 1
     hook.status = 200
-    told = hook.wait_for_count(3)
-    assert [posted.json()["data"]["version"] for posted in told] == [1, 2, 3]
+    received = hook.wait_for_count(3)
+    assert [posted.json()["data"]["version"] for posted in received] == [1, 2, 3]
     assert len({posted.headers["webhook-id"] for posted in hook.requests}) == 3
     listed = wait_until(lambda: len(found := deliveries(admin, app)) == 3 and found, "they are listed")
-    assert [each["state"] for each in listed] == ["delivered"] * 3
+    assert [item["state"] for item in listed] == ["delivered"] * 3
     assert listed[-1]["attempts"] >= 3 and listed[-1]["status"] == 200
     wait_until(lambda: "failing" not in admin.get(f"{SUBSCRIPTIONS}/{app}", expect=200).json(), "it is well again")
 
 
 def test_hanging_receiver_delays_neither_others_nor_publishes(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
-    with contextlib.closing(Hook()) as dead:
+    with contextlib.closing(WebhookReceiver()) as dead:
         dead.hangs = True
         subscribe(admin, f"{app}-dead", dead.at("/"), application=app)
         subscribe(admin, app, hook.at("/"), application=app)
         admin.publish(f"dev/{app}/default/a.txt", "1")
         wait_until(lambda: dead.requests, "it is asked")
-        asked = time.monotonic()
+        requested = time.monotonic()
         admin.publish(f"dev/{app}/default/a.txt", "2")
         hook.wait_for_count(2)
-        assert time.monotonic() < asked + 8, "it has waited for the other receiver, for which the time limit is 10 s"
+        assert time.monotonic() < requested + 8, (
+            "it has waited for the other receiver, for which the time limit is 10 s"
+        )
         for number in range(3, 11):
             admin.publish(f"dev/{app}/default/a.txt", f"{number}")
         hook.wait_for_count(10)
@@ -169,9 +171,9 @@ def test_killed_node_loses_no_message(make_node, hook):
     node.kill()
     hook.status = 200
     node.start()
-    told = hook.wait_for_count(10)
-    assert [posted.json()["data"]["version"] for posted in told][:10] == list(range(1, 11))
-    assert all(is_signed(posted, secret) for posted in told)
+    deliveries = hook.wait_for_count(10)
+    assert [posted.json()["data"]["version"] for posted in deliveries][:10] == list(range(1, 11))
+    assert all(is_signed(posted, secret) for posted in deliveries)
     wait_until(
         lambda: node.metrics()["config_center_notifications_delivered_total"] == 10, "the node has the last answer"
     )
@@ -219,8 +221,8 @@ def test_lists_and_retries_failed_messages(make_node, hook):
     admin.publish("dev/shop/default/a.txt", "2")
     hook.wait_for_count(1, "later ones are sent")
     admin.post(f"{SUBSCRIPTIONS}/shop/retry", {"deliveries": [failed["id"]]}, expect=200)
-    told = hook.wait_for_count(2)
-    assert [posted.json()["data"]["version"] for posted in told] == [2, 1]
+    received = hook.wait_for_count(2)
+    assert [posted.json()["data"]["version"] for posted in received] == [2, 1]
     wait_until(lambda: not deliveries(admin, "shop", state="failed"), "it is delivered")
     admin.post(f"{SUBSCRIPTIONS}/shop/retry", {"deliveries": [failed["id"] + 1000]}, expect=404)
 
@@ -253,9 +255,9 @@ def test_retry_or_successful_test_ends_the_pause_of_a_failing_message(admin, app
     assert (waiting["target"], waiting["status"]) == (f"dev/{app}/default/a.txt", 429)
     hook.status = 200
     admin.post(f"{SUBSCRIPTIONS}/{app}/{action}", {}, expect=200)
-    told = hook.wait_for_count(1 if action == "retry" else 2)
-    assert told[-1].json()["data"]["target"] == f"dev/{app}/default/a.txt"
-    wait_until(lambda: [each["state"] for each in deliveries(admin, app)] == ["delivered"], "it is recorded")
+    received = hook.wait_for_count(1 if action == "retry" else 2)
+    assert received[-1].json()["data"]["target"] == f"dev/{app}/default/a.txt"
+    wait_until(lambda: [delivery["state"] for delivery in deliveries(admin, app)] == ["delivered"], "it is recorded")
 
 
 def test_weakened_rules_are_asked_about_and_sent_by_default(admin, cli, app, hook):
@@ -263,7 +265,7 @@ def test_weakened_rules_are_asked_about_and_sent_by_default(admin, cli, app, hoo
     subscribe(admin, app, hook.at("/"), environment=app)
     cli("env", "set", app, "--approvals", "2")
     terminal = Terminal(cli, "env", "set", app, "--approvals", "0")
-    terminal.read_until(lambda shown: f"Really weaken the rules of {app} (approvals)?" in shown)
+    terminal.read_until(lambda displayed: f"Really weaken the rules of {app} (approvals)?" in displayed)
     terminal.type("y\n")
     assert terminal.end() == 0
     assert hook.wait_for_count(1)[0].json()["data"]["details"]["weakened"] == ["approvals"]
@@ -276,9 +278,12 @@ def test_reviews_are_sent_only_to_the_applications_of_the_change_request(admin, 
     for application in (f"{app}-other", app):
         request = open_request(admin, f"dev/{application}/default/a.yaml")
         review(admin, request, "comment", text=f"about {application}")
-    told = hook.wait_for_count(2)
-    assert [posted.json()["data"]["action"] for posted in told] == ["change_request.open", "change_request.comment"]
-    assert told[1].json()["data"]["details"]["text"] == f"about {app}"
+    deliveries = hook.wait_for_count(2)
+    assert [posted.json()["data"]["action"] for posted in deliveries] == [
+        "change_request.open",
+        "change_request.comment",
+    ]
+    assert deliveries[1].json()["data"]["details"]["text"] == f"about {app}"
 
 
 def test_a_subscription_gets_only_its_part_of_a_change_request(admin, app, hook):
@@ -290,25 +295,27 @@ def test_a_subscription_gets_only_its_part_of_a_change_request(admin, app, hook)
     request = admin.post(REQUESTS, {"title": "Change both", "configs": configs}, expect=201).json()
     review(admin, request, "comment", text="for the others", address=configs[1]["address"])
     review(admin, request, "comment", text="for all")
-    told = [posted.json()["data"] for posted in hook.wait_for_count(2)]
-    assert [data["action"] for data in told] == ["change_request.open", "change_request.comment"]
-    assert told[0]["details"]["configs"] == [configs[0]["address"]] and told[1]["details"]["text"] == "for all"
-    assert f"{app}-other" not in str(told)
+    reported = [posted.json()["data"] for posted in hook.wait_for_count(2)]
+    assert [data["action"] for data in reported] == ["change_request.open", "change_request.comment"]
+    assert reported[0]["details"]["configs"] == [configs[0]["address"]] and reported[1]["details"]["text"] == "for all"
+    assert f"{app}-other" not in str(reported)
 
 
 def test_never_sends_secrets(admin, app, hook, node):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/token-in-a-path?key=token-in-a-query"), application=app, events=["all"])
-    key = f"dev/{app}/default/passwords.properties"
-    admin.publish(key, "password=correct-horse\n", secret="true")
-    admin.publish(key, "password=battery-staple\n")
-    admin.put(f"/v1/drafts/{key}", "password=next-one\n", expect=200)
-    told = hook.wait_for_count(4)
-    for posted in told:
+    address = f"dev/{app}/default/passwords.properties"
+    admin.publish(address, "password=correct-horse\n", secret="true")
+    admin.publish(address, "password=battery-staple\n")
+    admin.put(f"/v1/drafts/{address}", "password=next-one\n", expect=200)
+    deliveries = hook.wait_for_count(4)
+    for posted in deliveries:
         for secret in (b"correct-horse", b"battery-staple", b"next-one", b"md5", b"sha256"):
             assert secret not in posted.body
-    shown = admin.get(f"{SUBSCRIPTIONS}/{app}", expect=200)
-    assert shown.json()["address"] == hook.at("/…") and "token-" not in shown.text and "whsec" not in shown.text
+    response = admin.get(f"{SUBSCRIPTIONS}/{app}", expect=200)
+    assert (
+        response.json()["address"] == hook.at("/…") and "token-" not in response.text and "whsec" not in response.text
+    )
     records = admin.get("/v1/audit", query={"target": app}, expect=200)
     assert "token-" not in records.text and "token-" not in node.log()
     state = b"".join(file.read_bytes() for file in node.data.rglob("*") if file.is_file())
@@ -322,9 +329,9 @@ def test_shows_only_harmless_values_and_keys(admin, app, hook):
     for port, secret in ((8080, "sesame"), (8090, "swordfish")):
         content = f"port={port}\nkennwort={secret}\ntokens.{secret}=1\n{secret}\n"
         admin.publish(f"dev/{app}/default/a.properties", content)
-    told = hook.wait_for_count(4)
-    assert not any(b"sesame" in posted.body or b"swordfish" in posted.body for posted in told)
-    keys = {posted.path: posted.json()["data"].get("changed_keys") for posted in told}
+    deliveries = hook.wait_for_count(4)
+    assert not any(b"sesame" in posted.body or b"swordfish" in posted.body for posted in deliveries)
+    keys = {posted.path: posted.json()["data"].get("changed_keys") for posted in deliveries}
     assert {"key": "kennwort", "before": "***", "after": "***"} in keys["/"]
     assert {"key": "port", "before": "8080", "after": "8090"} in keys["/"]
     assert {"key": "port", "before": "***", "after": "***"} in keys["/names"]
@@ -358,8 +365,8 @@ def test_last_message_reports_the_deletion_of_the_scope(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/again"), application=app, events=["application"])
     admin.put(f"/v1/applications/{app}", {"description": "another"}, expect=200)
-    told = hook.wait_for_count(2)
-    assert [(posted.path, posted.json()["data"]["action"]) for posted in told] == [
+    deliveries = hook.wait_for_count(2)
+    assert [(posted.path, posted.json()["data"]["action"]) for posted in deliveries] == [
         ("/", "application.delete"),
         ("/again", "application.update"),
     ]
@@ -387,7 +394,7 @@ ACCEPTED = {
 @pytest.mark.parametrize("form", ACCEPTED)
 def test_sends_one_chat_message_per_commit(admin, app, hook, form):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
-    hook.answer = ACCEPTED[form]
+    hook.response_body = ACCEPTED[form]
     secret = {"secret": "SEC123"} if form in ("dingtalk", "feishu") else {}
     subscribe(admin, app, hook.at("/robot/send?access_token=x"), application=app, form=form, language="zh", **secret)
     admin.post(
@@ -396,19 +403,19 @@ def test_sends_one_chat_message_per_commit(admin, app, hook, form):
         expect=(200, 201),
     )
     admin.publish(f"dev/{app}/default/0.txt", "y", comment="二")
-    told = hook.wait_for_count(1)
-    text = json.dumps(told[0].json(), ensure_ascii=False)
+    deliveries = hook.wait_for_count(1)
+    text = json.dumps(deliveries[0].json(), ensure_ascii=False)
     assert "admin 发布了" in text and "30 个配置" in text
     assert form == "teams" or "config-center" in text, "robots can ask for it as a keyword"
     if form != "teams":  # which gets a message every 12 s
         wait_until(lambda: any("二" in posted.body.decode() for posted in hook.received), "the next one is also sent")
     if form == "dingtalk":
-        assert "&timestamp=" in told[0].path and "&sign=" in told[0].path
+        assert "&timestamp=" in deliveries[0].path and "&sign=" in deliveries[0].path
     if form == "feishu":
-        assert told[0].json()["sign"] and told[0].json()["timestamp"]
+        assert deliveries[0].json()["sign"] and deliveries[0].json()["timestamp"]
 
 
-def chat_of(hook, last):
+def chat_messages(hook, last):
     """The text of each commit in the messages to Slack, after one contains `last`."""
 
     def texts():
@@ -424,29 +431,29 @@ def test_a_large_commit_with_several_actions_is_one_chat_message(admin, app, hoo
     configs = [{"address": f"dev/{app}/c{number}/a.txt", "content": "x"} for number in range(600)]
     admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # 1,200 audit records
     admin.publish(f"dev/{app}/c0/last.txt", "x")
-    large, _ = chat_of(hook, "last.txt")
+    large, _ = chat_messages(hook, "last.txt")
     assert f"admin published 600 configs in dev/{app}: c0/a.txt, " in large and "created the cluster" in large
 
 
-def test_a_chat_says_what_is_to_be_reviewed(admin, make_user, app, hook):
+def test_a_chat_reports_what_is_to_be_reviewed(admin, make_user, app, hook):
     admin.put(f"/v1/environments/{app}", {}, expect=201)
-    key, secret = f"{app}/{app}/default/a.yaml", f"{app}/{app}/default/secret.yaml"
-    admin.publish(key, "pool.size: 10\npassword: sesame\n")
+    address, secret = f"{app}/{app}/default/a.yaml", f"{app}/{app}/default/secret.yaml"
+    admin.publish(address, "pool.size: 10\npassword: sesame\n")
     admin.publish(secret, "hidden.size: 1\n", secret="true")
     admin.put(f"/v1/environments/{app}", {"approvals": 2}, expect=200)
     subscribe(admin, app, hook.at("/"), environment=app, form="slack")
     configs = [
-        {"address": key, "content": "pool.size: 3\npassword: swordfish\n"},
+        {"address": address, "content": "pool.size: 3\npassword: swordfish\n"},
         {"address": secret, "content": "hidden.size: 2\n"},
     ]
     request = admin.post(REQUESTS, {"title": "Smaller pool", "description": "Too many", "configs": configs}).json()
-    review(admin, request, "comment", text="why three?", address=key, line=1)
+    review(admin, request, "comment", text="why three?", address=address, line=1)
     review(make_user("admin"), request)
-    opened, commented, approved = chat_of(hook, "approved")
+    opened, commented, approved = chat_messages(hook, "approved")
     for part in ("Smaller pool", "Too many", "pool.size: 10 → 3", "password: ***", f"{secret} (secret)", "/changes/"):
         assert part in opened
     assert not any(word in opened for word in ("sesame", "swordfish", "hidden.size"))
-    assert "why three?" in commented and f"{key}:1" in commented and f"applications: {app}" in commented
+    assert "why three?" in commented and f"{address}:1" in commented and f"applications: {app}" in commented
     assert "approvals: 1 of 2" in approved
 
 
@@ -461,41 +468,43 @@ def test_a_chat_says_what_is_to_be_reviewed(admin, make_user, app, hook):
 def test_a_chat_and_the_change_request_say_why_a_gray_release_stops(
     admin, app, hook, status, on_failure, sentence, detail
 ):
-    key = f"dev/{app}/default/a.yaml"
-    admin.publish(key, "a: 1\n")
+    address = f"dev/{app}/default/a.yaml"
+    admin.publish(address, "a: 1\n")
     subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["gray-release"])
-    path = f"{REQUESTS}/{open_request(admin, key)['number']}"
+    path = f"{REQUESTS}/{open_request(admin, address)['number']}"
     admin.post(f"{path}/publish", {"at": "2099-01-01T00:00:00Z"}, expect=202)
-    with contextlib.closing(Hook()) as guard:
+    with contextlib.closing(WebhookReceiver()) as guard:
         guard.status = status
         steps = {"percents": [100], "every": "1h", "webhook": guard.at("/"), "on_failure": on_failure}
         admin.post(f"{path}/publish", {"gray": {"name": "canary", "percent": 10, "steps": steps}}, expect=202)
-        started, stopped = chat_of(hook, sentence)
+        started, stopped = chat_messages(hook, sentence)
     assert "percent: 10" in started and "canary" in stopped and detail in stopped
     request = admin.get(path, expect=200).json()
-    events = [(each["what"], each.get("text")) for each in request["events"]]
+    events = [(event["what"], event.get("text")) for event in request["events"]]
     assert ((f"gray_{on_failure}", f"canary: {detail}") in events) == (status == 409)
     assert ("publish_at" in request) == (status != 409), "a content that has failed is not published for all"
-    admin.delete(f"/v1/gray/{key}", query={"gray": "canary"}, expect=(200, 404))
+    admin.delete(f"/v1/gray/{address}", query={"gray": "canary"}, expect=(200, 404))
 
 
 def test_each_new_version_is_one_publish_event(admin, app, hook):
-    key, canary = f"dev/{app}/default/a.yaml", {"gray": "canary"}
-    admin.publish(key, "a: 1\n")
+    address, canary = f"dev/{app}/default/a.yaml", {"gray": "canary"}
+    admin.publish(address, "a: 1\n")
     subscribe(admin, app, hook.at("/"), application=app, events=["publish"])
-    admin.put(f"/v1/gray/{key}", {"content": "a: 2\n"}, query=canary, expect=201)
-    admin.post(f"/v1/gray/{key}", query=canary, expect=200)
-    path = f"{REQUESTS}/{open_request(admin, key, 'a: 3')['number']}/publish"
+    admin.put(f"/v1/gray/{address}", {"content": "a: 2\n"}, query=canary, expect=201)
+    admin.post(f"/v1/gray/{address}", query=canary, expect=200)
+    path = f"{REQUESTS}/{open_request(admin, address, 'a: 3')['number']}/publish"
     admin.post(path, {"gray": {"name": "canary", "percent": 10}}, expect=202)
     admin.post(path, {}, expect=200)
-    admin.publish(key, "a: 4\n")
-    told = [posted.json()["data"] for posted in hook.wait_for_count(3)]
-    assert [data["version"] for data in told] == [2, 3, 4]
-    assert told[0]["application"] == app and told[0]["changed_keys"] == [{"key": "a", "before": "1", "after": "2"}]
+    admin.publish(address, "a: 4\n")
+    reported = [posted.json()["data"] for posted in hook.wait_for_count(3)]
+    assert [data["version"] for data in reported] == [2, 3, 4]
+    assert reported[0]["application"] == app and reported[0]["changed_keys"] == [
+        {"key": "a", "before": "1", "after": "2"}
+    ]
 
 
 def test_detects_an_error_of_a_robot_in_a_response_with_status_200(admin, app, hook):
-    hook.answer = b'{"errcode":310000,"errmsg":"sign not match"}'
+    hook.response_body = b'{"errcode":310000,"errmsg":"sign not match"}'
     subscribe(admin, app, hook.at("/"), form="dingtalk")
     tested = admin.post(f"{SUBSCRIPTIONS}/{app}/test", expect=200).json()
     assert not tested["accepted"] and "sign not match" in tested["response"]
@@ -503,7 +512,7 @@ def test_detects_an_error_of_a_robot_in_a_response_with_status_200(admin, app, h
 
 
 def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
-    authority = Authority(tmp_path / "ca")
+    authority = CertificateAuthority(tmp_path / "ca")
     certificate, key = authority.issue("mail")
     with contextlib.closing(SecureMailServer(certificate, key)) as server:
         port = server.address.rsplit(":")[-1]
@@ -525,7 +534,7 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
 
 
 def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_path):
-    with contextlib.closing(SecureMailServer(*Authority(tmp_path / "ca").issue("mail"))) as server:
+    with contextlib.closing(SecureMailServer(*CertificateAuthority(tmp_path / "ca").issue("mail"))) as server:
         admin = log_in(make_node(notifications_mail_server=f"smtp://localhost:{server.address.rsplit(':')[-1]}"))
         subscribe(admin, "ops", "ops@example.com", form="email")
         tested = admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()
@@ -536,7 +545,7 @@ def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_
         )
 
 
-def test_uses_a_mail_server_without_tls_if_allowed_and_names_refused_recipients(make_node):
+def test_uses_a_mail_server_without_tls_if_allowed_and_names_rejected_recipients(make_node):
     with contextlib.closing(MailServer()) as server:
         admin = log_in(
             make_node(notifications_mail_server=f"smtp://{server.address}", notifications_mail_starttls="never")
@@ -559,7 +568,7 @@ def test_uses_a_mail_server_without_tls_if_allowed_and_names_refused_recipients(
 )
 def test_refreshes_spring_applications_after_a_publish(admin, app, hook, form, path):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
-    hook.answer = b'["server.port"]'
+    hook.response_body = b'["server.port"]'
     subscribe(admin, app, f"http://user:password@localhost:{hook.address.rsplit(':')[-1]}", application=app, form=form)
     admin.publish(f"dev/{app}/default/application.yaml", "a: 1")
     [posted, *_] = hook.wait_for_count(1)
@@ -579,42 +588,42 @@ def test_application_administrators_manage_its_subscriptions(admin, make_user, a
     other.get(f"{SUBSCRIPTIONS}/{app}", expect=404)
     other.delete(f"{SUBSCRIPTIONS}/{app}", expect=404)
     other.put(f"{SUBSCRIPTIONS}/{app}", {"address": hook.at("/"), "application": "elsewhere"}, expect=403)
-    assert app in [each["name"] for each in manager.get(SUBSCRIPTIONS, expect=200).json()["items"]]
-    assert app not in [each["name"] for each in other.get(SUBSCRIPTIONS, expect=200).json()["items"]]
+    assert app in [item["name"] for item in manager.get(SUBSCRIPTIONS, expect=200).json()["items"]]
+    assert app not in [item["name"] for item in other.get(SUBSCRIPTIONS, expect=200).json()["items"]]
 
 
 @pytest.mark.parametrize(
-    "body, said",
+    "body, output",
     [
-        ({}, message_for("subscription_address_missing")),
+        ({}, format_message("subscription_address_missing")),
         ({"address": "hooks.example.com"}, "https://HOST/PATH"),
         ({"address": "https://a/", "form": "slak"}, "slack"),
         ({"address": "https://a/", "events": ["publsh"]}, "rollback"),
         (
             {"address": "https://a/", "form": "slack", "secret": "x"},
-            message_for("receiver_takes_no_secret", form="slack"),
+            format_message("receiver_takes_no_secret", form="slack"),
         ),
-        ({"address": "https://a/", "secret": "short"}, message_for("webhook_secret_invalid")),
+        ({"address": "https://a/", "secret": "short"}, format_message("webhook_secret_invalid")),
         ({"address": "ops@example.com", "form": "email"}, "notifications.mail.server"),
     ],
 )
-def test_errors_name_the_problem(admin, body, said):
-    assert said in admin.put(f"{SUBSCRIPTIONS}/wrong", body, expect=400).error[1]
+def test_errors_name_the_problem(admin, body, output):
+    assert output in admin.put(f"{SUBSCRIPTIONS}/wrong", body, expect=400).error[1]
 
 
 def test_subscription_needs_an_event(admin):
-    refused = admin.put(f"{SUBSCRIPTIONS}/wrong", {"address": "https://a/", "events": []}, expect=400)
-    assert has_reason(refused, "subscription_events_missing")
+    rejected = admin.put(f"{SUBSCRIPTIONS}/wrong", {"address": "https://a/", "events": []}, expect=400)
+    assert has_reason(rejected, "subscription_events_missing")
 
 
 def test_repeated_request_creates_one_subscription_with_one_secret(admin, app, hook):
-    made = [
+    created = [
         admin.put(
             f"{SUBSCRIPTIONS}/{app}", {"address": hook.at("/")}, headers={"Idempotency-Key": app}, expect=201
         ).json()
         for _ in range(2)
     ]
-    assert made[0]["secret"] == made[1]["secret"]
+    assert created[0]["secret"] == created[1]["secret"]
     assert "secret" not in admin.put(f"{SUBSCRIPTIONS}/{app}", {"events": ["delete"]}, expect=200).json()
 
 

@@ -9,33 +9,33 @@ import pytest
 
 from harness import ROOT, machine
 from harness.api_operations import (
-    CHANGES_THE_GROUP,
     CONFIG,
+    COOKIE_OPERATIONS,
+    DATABASE_OPERATIONS,
     DOCUMENT,
-    DOES,
-    ENDS_THE_LOGIN,
-    NEED_A_DATABASE,
-    ONLY_A_COOKIE,
-    ONLY_ANSWERS,
+    LOGOUT_OPERATIONS,
+    MEMBERSHIP_OPERATIONS,
     OPERATIONS,
     PROBES,
-    USED,
+    READ_ONLY_PATHS,
+    SAMPLE_REQUESTS,
+    USED_IDEMPOTENCY_KEY,
     fill,
     open_change,
     start_gray_release,
 )
-from harness.client import Answer, Client, contract_of, log_in
+from harness.client import Client, Response, load_contract, log_in
 from harness.contract import METHODS
 from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
-from harness.raw import Raw, request
+from harness.raw import RawConnection, request
 from harness.state_file import edited_state
-from harness.watchers import InBackground
-from harness.zip_files import zipped
+from harness.watchers import BackgroundCall
+from harness.zip_files import make_zip
 
 LOGINS = {("POST", "/v1/login"), ("POST", "/v1/session")}
 
 # No code of an operation chooses these statuses, so each is tested once.
-OF_ALL_OPERATIONS = ("500", "504")
+COMMON_STATUSES = ("500", "504")
 
 MEMBERS, ARCHIVE = "tests/integration/test_members.py", "tests/services/test_archive.py"
 IDENTITY = "src/store/state/apply/apply_identity_test.cc"
@@ -68,11 +68,11 @@ TESTED_ELSEWHERE = {
 }
 
 
-def raw_answer(node, method, path, query, head, token):
+def raw_response(node, method, path, query, head, token):
     """The response to a hand-written request, in the form that the contract checks."""
-    with Raw(node) as raw:
+    with RawConnection(node) as raw:
         raw.send(f"{method} {path}{query} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {token}\r\n{head}\r\n")
-        return Answer.of(*raw.answer(method))
+        return Response.load(*raw.read_response(method))
 
 
 class Sweep:
@@ -82,11 +82,11 @@ class Sweep:
         self.make_node = make_node
         self.count = 0
         self.node = make_node(name="open", server_max_body="1MiB", server_max_content="512KiB")
-        self.contract = contract_of(self.node)
-        self.admin, self.anyone = log_in(self.node), Client(self.node)
+        self.contract = load_contract(self.node)
+        self.admin, self.anonymous_client = log_in(self.node), Client(self.node)
         self.admin.put("/v1/users/stranger", {"password": "password of stranger"}, expect=201)
         self.stranger = log_in(self.node, "stranger", "password of stranger")
-        login = self.anyone.post("/v1/session", {"username": "admin", "password": ADMIN_PASSWORD}, expect=200)
+        login = self.anonymous_client.post("/v1/session", {"username": "admin", "password": ADMIN_PASSWORD}, expect=200)
         self.cookie = login.headers["Set-Cookie"].split(";")[0]
 
     def number(self):
@@ -94,13 +94,13 @@ class Sweep:
         return self.count
 
     def run(self):
-        self.admin.put("/v1/environments/used", {}, headers={"Idempotency-Key": USED}, expect=201)
-        for (method, template), operation in DOES.items():
+        self.admin.put("/v1/environments/used", {}, headers={"Idempotency-Key": USED_IDEMPOTENCY_KEY}, expect=201)
+        for (method, template), operation in SAMPLE_REQUESTS.items():
             responses = self.contract.operations[method, template]["responses"]
             n = self.number()
-            if (method, template) in ENDS_THE_LOGIN:
+            if (method, template) in LOGOUT_OPERATIONS:
                 log_in(self.node).send(method, template, expect=204)
-            elif (method, template) not in CHANGES_THE_GROUP | NEED_A_DATABASE:
+            elif (method, template) not in MEMBERSHIP_OPERATIONS | DATABASE_OPERATIONS:
                 prepared = operation.prepare(self.admin, n)
                 first = self.admin.send(method, **operation.kwargs(n, prepared))
                 assert first.status < 300, (method, template, first)
@@ -118,21 +118,21 @@ class Sweep:
                 query = {**valid["query"], "dry_run": "true"}
                 assert send(self.admin, query=query).status == 204, (method, template)
             if "401" in responses and (method, template) not in LOGINS:
-                assert send(self.anyone).status == 401, (method, template)
+                assert send(self.anonymous_client).status == 401, (method, template)
             if "422" in responses:
-                answer = send(self.admin, headers={"Idempotency-Key": USED})
-                assert answer.status == 422, (method, template, answer)
+                response = send(self.admin, headers={"Idempotency-Key": USED_IDEMPOTENCY_KEY})
+                assert response.status == 422, (method, template, response)
             if "403" in responses:
-                if (method, template) not in ENDS_THE_LOGIN:
+                if (method, template) not in LOGOUT_OPERATIONS:
                     send(self.stranger)  # lists return 200 without items
                 if method not in ("GET", "HEAD"):
-                    answer = send(self.anyone, headers={"Cookie": self.cookie})
-                    assert answer.status == 403, (method, template, answer)
+                    response = send(self.anonymous_client, headers={"Cookie": self.cookie})
+                    assert response.status == 403, (method, template, response)
             send(self.admin, query={"nonsense": "1"})
             if operation.absent:
                 absent = operation.absent if isinstance(operation.absent, dict) else {"path": operation.absent}
-                answer = self.admin.send(method, **{**operation.kwargs(n), **absent})
-                assert answer.status == 404, (method, template, answer)
+                response = self.admin.send(method, **{**operation.kwargs(n), **absent})
+                assert response.status == 404, (method, template, response)
             for length in (20_000, 50_000):
                 self.raw(method, template, operation, "", expect=414, query="?" + "x" * length)
             self.raw(method, template, operation, "X-Large: " + "x" * 40_000 + "\r\n", expect=431)
@@ -143,39 +143,39 @@ class Sweep:
         self.slow_bodies()
         self.without_a_connection()
         self.without_a_cluster()
-        self.over_the_rate_limit()
+        self.rate_limited()
         return self.contract.seen
 
     def raw(self, method, template, operation, head, expect, query="", node=None, token=None):
         path = operation.kwargs(self.number())["path"]
-        answer = raw_answer(node or self.node, method, path, query, head, token or self.admin.token)
-        assert answer.status == expect, (method, template, answer)
-        self.contract.check(method, path, {}, answer)
+        response = raw_response(node or self.node, method, path, query, head, token or self.admin.token)
+        assert response.status == expect, (method, template, response)
+        self.contract.check(method, path, {}, response)
 
     def rolling_out(self):
         """The first change starts a rollout, and the others have the same content."""
-        admin, key = self.admin, "stepped/shop/default/a.yaml"
+        admin, address = self.admin, "stepped/shop/default/a.yaml"
         admin.put("/v1/environments/stepped", {"steps": {"percents": [100], "every": "1h"}}, expect=201)
-        admin.publish(key, b"a: 1\n")
-        admin.get(f"/v1/configs/{key}", headers={"X-Config-Instance": "reader"}, expect=200)
-        admin.publish(key, b"a: 2\n", expect=202)
-        admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 2\n"}]}, expect=202)
-        for place in ("stepped", "stepped/shop"):
-            admin.post(f"/v1/import/{place}", zipped({key.removeprefix(place + "/"): "a: 2\n"}), expect=202)
+        admin.publish(address, b"a: 1\n")
+        admin.get(f"/v1/configs/{address}", headers={"X-Config-Instance": "reader"}, expect=200)
+        admin.publish(address, b"a: 2\n", expect=202)
+        admin.post("/v1/configs", {"configs": [{"address": address, "content": "a: 2\n"}]}, expect=202)
+        for scope in ("stepped", "stepped/shop"):
+            admin.post(f"/v1/import/{scope}", make_zip({address.removeprefix(scope + "/"): "a: 2\n"}), expect=202)
 
     def particular(self):
         """Statuses of single operations."""
         admin = self.admin
-        key = "dev/particular/default/a.yaml"
+        address = "dev/particular/default/a.yaml"
         for kind, put in (("configs", b"a: 1\n"), ("drafts", b"a: 2\n")):
-            path = f"/v1/{kind}/{key}"
+            path = f"/v1/{kind}/{address}"
             admin.put(path, put, expect=(200, 201))
             etag = admin.get(path, expect=200).etag
             for method in ("GET", "HEAD"):
                 admin.send(method, path, headers={"If-None-Match": etag}, expect=304)
                 admin.send(method, f"/v1/{kind}/dev/%01/default/a", expect=400)
             admin.put(path, b"a: 3\n", headers={"If-Match": '"1"'}, expect=412)
-        admin.delete(f"/v1/drafts/{key}", headers={"If-Match": '"1"'}, expect=412)
+        admin.delete(f"/v1/drafts/{address}", headers={"If-Match": '"1"'}, expect=412)
         merged = "/v1/merged/dev/particular/default"
         admin.post(merged, {"after": admin.post(merged, {}, expect=200).json()["cursor"], "wait": "1ms"}, expect=204)
         start_gray_release(admin, "particular")
@@ -195,19 +195,19 @@ class Sweep:
             "/v1/drafts/staging/particular/default/a.yaml", b"a: 9\n", expect=200
         )
         admin.post("/v1/promote", {"from": "dev/particular", "to": "staging"}, expect=412)
-        admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 4\n", "if_match": 1}]}, expect=412)
+        admin.post("/v1/configs", {"configs": [{"address": address, "content": "a: 4\n", "if_match": 1}]}, expect=412)
         admin.post("/v1/configs", {"configs": [{"address": "nowhere/a/b/c.yaml", "content": "a: 4\n"}]}, expect=404)
-        admin.delete(f"/v1/configs/{key}", headers={"If-Match": '"1"'}, expect=412)
-        schema = f"/v1/schemas/{key}"
+        admin.delete(f"/v1/configs/{address}", headers={"If-Match": '"1"'}, expect=412)
+        schema = f"/v1/schemas/{address}"
         admin.put(schema, {"type": "object"}, expect=201)
         admin.get(schema, headers={"If-None-Match": admin.get(schema, expect=200).etag}, expect=304)
         admin.put(schema, {}, headers={"If-Match": '"1"'}, expect=412)
         admin.delete(schema, headers={"If-Match": '"1"'}, expect=412)
-        changed = admin.publish(key, b"a: 4\n")["revision"]
-        exported = {place: admin.get(f"/v1/export/{place}", expect=200).body for place in ("dev", "dev/particular")}
-        admin.publish(key, b"a: 5\n")
-        for place, old in exported.items():
-            admin.post(f"/v1/import/{place}", old, expect=412)
+        changed = admin.publish(address, b"a: 4\n")["revision"]
+        exported = {scope: admin.get(f"/v1/export/{scope}", expect=200).body for scope in ("dev", "dev/particular")}
+        admin.publish(address, b"a: 5\n")
+        for scope, old in exported.items():
+            admin.post(f"/v1/import/{scope}", old, expect=412)
         admin.post("/v1/environments/copy", {"from": "dev", "previewed": changed}, expect=412)
         admin.post("/v1/environments/prod", {"from": "staging"}, expect=409)
         admin.put("/v1/users/admin", {"password_hash": ""}, expect=409)
@@ -218,12 +218,12 @@ class Sweep:
             admin.publish(ambiguous["scope"], text)
         admin.get("/v1/rollback", query=ambiguous, expect=412)
         admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)
-        admin.post(f"/v1/releases/{key}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
-        admin.delete(f"/v1/configs/{key}", expect=200)
-        admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=200)
-        admin.get(f"/v1/releases/{key}", query={"release": 1}, expect=200)
-        admin.get(f"/v1/releases/{key}", query={"diff": "1..published"}, expect=200)
-        admin.get(f"/v1/releases/{key}", query={"diff": "1..published", "output": "json"}, expect=200)
+        admin.post(f"/v1/releases/{address}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
+        admin.delete(f"/v1/configs/{address}", expect=200)
+        admin.post(f"/v1/releases/{address}", query={"rollback": 1}, expect=200)
+        admin.get(f"/v1/releases/{address}", query={"release": 1}, expect=200)
+        admin.get(f"/v1/releases/{address}", query={"diff": "1..published"}, expect=200)
+        admin.get(f"/v1/releases/{address}", query={"diff": "1..published", "output": "json"}, expect=200)
         admin.get("/v1/audit", headers={"Accept": "application/x-ndjson"}, expect=200)
         admin.get("/v1/cluster", query={"checksum": "true"}, expect=200)
         self.stranger.get("/v1/cluster", query={"checksum": "true"}, expect=403)
@@ -237,7 +237,7 @@ class Sweep:
         admin.delete(f"{request}/publish", expect=412)
         admin.post(
             "/v1/change-requests",
-            {"title": "x", "configs": [{"address": key, "content": "a: 9\n", "if_match": 1}]},
+            {"title": "x", "configs": [{"address": address, "content": "a: 9\n", "if_match": 1}]},
             expect=412,
         )
         for path in ("/v1/environments/dev", "/v1/applications/particular", "/v1/clusters/dev/particular/default"):
@@ -263,46 +263,51 @@ class Sweep:
         for path in ("/v1/export/dev", "/v1/export/dev/large"):
             admin.get(path, expect=413)
         for path in ("/v1/login", "/v1/session"):
-            self.anyone.post(path, {"username": "stranger", "password": "wrong password"}, expect=401)
+            self.anonymous_client.post(path, {"username": "stranger", "password": "wrong password"}, expect=401)
         for _ in range(10):
-            answer = self.anyone.post("/v1/login", {"username": "nobody", "password": "wrong password"})
-        assert answer.status == 429
+            response = self.anonymous_client.post("/v1/login", {"username": "nobody", "password": "wrong password"})
+        assert response.status == 429
         wait_until(
-            lambda: self.anyone.post("/v1/session", {"username": "nobody", "password": "wrong password"}).status == 429,
+            lambda: (
+                self.anonymous_client.post("/v1/session", {"username": "nobody", "password": "wrong password"}).status
+                == 429
+            ),
             "the same limit applies",
         )
 
     def slow_bodies(self):
         """408: the body never arrives."""
         node = self.make_node(name="slow")
-        token = log_in(node, checked=False).token
+        token = log_in(node, validate=False).token
         node.restart(
             server_timeout="300ms"
         )  # restarted now, so that this timeout applies only to the following requests
         sent = {}
-        for (method, template), operation in DOES.items():
+        for (method, template), operation in SAMPLE_REQUESTS.items():
             if "408" in self.contract.operations[method, template]["responses"]:
                 path = operation.kwargs(self.number())["path"]
                 sent[method, template] = (
                     path,
-                    InBackground(lambda m=method, p=path: raw_answer(node, m, p, "", "Content-Length: 10\r\n", token)),
+                    BackgroundCall(
+                        lambda m=method, p=path: raw_response(node, m, p, "", "Content-Length: 10\r\n", token)
+                    ),
                 )
         for (method, template), (path, waiting) in sent.items():
-            answer = waiting.result()
-            assert answer.status == 408, (method, template, answer)
-            self.contract.check(method, path, {}, answer)
+            response = waiting.result()
+            assert response.status == 408, (method, template, response)
+            self.contract.check(method, path, {}, response)
 
     def without_a_connection(self):
         """503: all connections are in use. Only health checks are answered."""
         node = self.make_node(name="crowded", server_max_connections=1, server_workers=1)
-        admin = log_in(node, checked=False)
+        admin = log_in(node, validate=False)
         revision = admin.get("/v1/revisions", expect=200).json()["revision"]
         admin.close()
         wait_until(lambda: node.metrics()["config_center_http_connections"] == 0, "the connection is free")
         waits = request("GET", f"/v1/revisions?after={revision}&wait=5m", token=admin.token)
-        with Raw(node).send(waits):
+        with RawConnection(node).send(waits):
             wait_until(lambda: node.metrics()["config_center_watchers"] == 1, "the only connection is busy")
-            for (method, template), operation in DOES.items():
+            for (method, template), operation in SAMPLE_REQUESTS.items():
                 if template not in PROBES:
                     self.raw(method, template, operation, "", 503, node=node)
 
@@ -320,32 +325,32 @@ class Sweep:
         waiting.port = waiting.settings["server_port"]
         wait_until(lambda: waiting.probe("/livez") == 200, "the node listens")
         for template in ("/readyz", "/healthz"):
-            self.raw("GET", template, DOES["GET", template], "", 503, node=waiting)
+            self.raw("GET", template, SAMPLE_REQUESTS["GET", template], "", 503, node=waiting)
         node = self.make_node(name="full-of-requests", server_transfer_memory="1MiB", server_max_body="1MiB")
         header = b"GET /livez HTTP/1.1\r\nHost: a\r\nX-Large: " + b"x" * 30_000
-        clients = {raw.socket: raw for raw in (Raw(node).send(header) for _ in range(100))}
-        refused, _, _ = select.select(list(clients), [], [], 60 * TIMEOUT_FACTOR)
-        self.contract.check("GET", "/livez", {}, Answer.of(*clients[refused[0]].answer()))
+        clients = {raw.socket: raw for raw in (RawConnection(node).send(header) for _ in range(100))}
+        rejected, _, _ = select.select(list(clients), [], [], 60 * TIMEOUT_FACTOR)
+        self.contract.check("GET", "/livez", {}, Response.load(*clients[rejected[0]].read_response()))
         for raw in clients.values():
             raw.close()
 
-    def over_the_rate_limit(self):
+    def rate_limited(self):
         """429. The few requests that the limit admits change nothing, because their token is invalid. Logins have
         their own limit: particular()."""
-        client = Client(self.make_node(name="limited", limits_requests_per_address=1), "no token", checked=False)
-        for (method, template), operation in DOES.items():
+        client = Client(self.make_node(name="limited", limits_requests_per_address=1), "no token", validate=False)
+        for (method, template), operation in SAMPLE_REQUESTS.items():
             if "429" in self.contract.operations[method, template]["responses"] and (method, template) not in LOGINS:
                 kwargs = operation.kwargs(self.number())
-                answer = wait_until(
+                response = wait_until(
                     lambda: (sent := client.send(method, **kwargs)).status == 429 and sent,
                     f"{method} {template}: 429",
                     3,
                 )
-                self.contract.check(method, kwargs["path"], kwargs["query"], answer)
+                self.contract.check(method, kwargs["path"], kwargs["query"], response)
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory):
+def observed_responses(tmp_path_factory):
     from harness.node import Node
 
     nodes = []
@@ -365,8 +370,8 @@ def seen(tmp_path_factory):
 
 
 def test_serves_the_document_of_the_repository(admin):
-    answer = admin.get("/openapi.json", expect=200)
-    assert answer.json() == DOCUMENT
+    response = admin.get("/openapi.json", expect=200)
+    assert response.json() == DOCUMENT
     assert DOCUMENT["openapi"].startswith("3.1.")
     assert DOCUMENT["info"]["title"] and DOCUMENT["info"]["version"]
 
@@ -376,15 +381,15 @@ def test_every_reference_exists_and_every_schema_is_valid():
 
     def walk(node, path):
         if isinstance(node, list):
-            for number, each in enumerate(node):
-                walk(each, [*path, number])
+            for number, child in enumerate(node):
+                walk(child, [*path, number])
         elif isinstance(node, dict):
             if isinstance(node.get("$ref"), str):
                 resolver.resolve(node["$ref"])
-            for name, each in node.items():
+            for name, child in node.items():
                 if name == "schema" or (len(path) >= 2 and path[-1] == "schemas"):
-                    jsonschema.Draft202012Validator.check_schema(each)
-                walk(each, [*path, name])
+                    jsonschema.Draft202012Validator.check_schema(child)
+                walk(child, [*path, name])
 
     walk(DOCUMENT, [])
 
@@ -421,10 +426,10 @@ def test_operation_ids_are_unique():
 
 
 def test_tests_cover_exactly_the_documented_operations():
-    assert set(OPERATIONS) == set(DOES)
+    assert set(OPERATIONS) == set(SAMPLE_REQUESTS)
 
 
-def documented():
+def documented_responses():
     return [
         (method, template, status)
         for method, template in OPERATIONS
@@ -442,22 +447,22 @@ def covered_elsewhere():
 
 @pytest.mark.parametrize(
     "method,template,status",
-    sorted({each for each in documented() if each[2] not in OF_ALL_OPERATIONS} - covered_elsewhere()),
+    sorted({item for item in documented_responses() if item[2] not in COMMON_STATUSES} - covered_elsewhere()),
 )
-def test_server_returns_each_documented_status(seen, method, template, status):
-    assert (method, template, int(status)) in seen
+def test_server_returns_each_documented_status(observed_responses, method, template, status):
+    assert (method, template, int(status)) in observed_responses
 
 
 def test_other_statuses_are_documented_and_their_tests_exist():
-    assert covered_elsewhere() <= set(documented())
+    assert covered_elsewhere() <= set(documented_responses())
     for file, name in TESTED_ELSEWHERE:
         assert re.search(rf"^(def {name}\(|TEST_F\(\w+, {name}\))", (ROOT / file).read_text(), re.M), (file, name)
 
 
-@pytest.mark.parametrize("status", OF_ALL_OPERATIONS)
+@pytest.mark.parametrize("status", COMMON_STATUSES)
 def test_all_operations_share_one_response(status):
     responses = [DOCUMENT["paths"][template][method.lower()]["responses"] for method, template in OPERATIONS]
-    assert len({each[status]["$ref"] for each in responses if status in each}) == 1
+    assert len({response[status]["$ref"] for response in responses if status in response}) == 1
 
 
 def test_returns_500_for_an_internal_error(make_node):
@@ -482,30 +487,30 @@ def test_each_change_returns_503_without_disk_space(make_node, tmp_path):
     """Also changes that would free some."""
     with machine.mounted_disk(tmp_path / "disk", "128m") as disk:
         node = make_node(variables={"DATA_DIR": str(disk / "data")})
-        admin = log_in(node, checked=False)
+        admin = log_in(node, validate=False)
         changes = [
             (method, operation.kwargs(n, operation.prepare(admin, n)))
-            for n, ((method, template), operation) in enumerate(DOES.items())
+            for n, ((method, template), operation) in enumerate(SAMPLE_REQUESTS.items())
             if method not in ("GET", "HEAD")
-            and template not in ONLY_ANSWERS
-            and (method, template) not in CHANGES_THE_GROUP | NEED_A_DATABASE | ONLY_A_COOKIE
+            and template not in READ_ONLY_PATHS
+            and (method, template) not in MEMBERSHIP_OPERATIONS | DATABASE_OPERATIONS | COOKIE_OPERATIONS
         ]
         node.restart(server_min_free_disk="64MiB")
         (disk / "data/reserve-for-deletions").unlink(missing_ok=True)  # as if it had been used already
-        machine.fill(disk, leave=4 << 20)
+        machine.fill_disk(disk, leave=4 << 20)
         client = Client(node, admin.token)
         for method, kwargs in changes:
             client.send(method, **kwargs, expect=503)
         node.close()
 
 
-REPEATABLE = [(method, template) for method, template, status in documented() if status == "422"]
+REPEATABLE = [(method, template) for method, template, status in documented_responses() if status == "422"]
 
 
 @pytest.mark.parametrize("method,template", REPEATABLE)
 def test_repeated_change_returns_its_first_result(admin, app, method, template):
     """Also if the first one has deleted what the request names."""
-    change = DOES[method, template].kwargs(app, DOES[method, template].prepare(admin, app))
+    change = SAMPLE_REQUESTS[method, template].kwargs(app, SAMPLE_REQUESTS[method, template].prepare(admin, app))
     change["headers"]["Idempotency-Key"] = f"repeated-{app}"
     first, again = (admin.send(method, **change) for _ in range(2))
     assert first.status < 300 and "X-Config-Repeated" not in first.headers, first
@@ -514,7 +519,7 @@ def test_repeated_change_returns_its_first_result(admin, app, method, template):
         assert again.json().get("revision") == first.json().get("revision")
 
 
-def targets_that_are_no_text(contract, method, template):
+def binary_targets(contract, method, template):
     """Paths with an invalid byte in each capture, and in each parameter and its name; percent-encoded, and raw."""
     names = re.findall(r"\{(\w+)\}", template)
     plain = re.sub(r"\{(\w+)\}", r"\1", template).encode()
@@ -532,14 +537,14 @@ def test_rejects_invalid_utf8_in_every_path_and_parameter(make_node):
     node = make_node()
     admin = log_in(node)
     for token in (None, "nonsense", admin.token):
-        with Raw(node) as raw:
-            for method, template in DOES:
-                for target in targets_that_are_no_text(admin.contract, method, template):
+        with RawConnection(node) as raw:
+            for method, template in SAMPLE_REQUESTS:
+                for target in binary_targets(admin.contract, method, template):
                     authorization = b"Authorization: Bearer %s\r\n" % token.encode() if token else b""
                     raw.send(b"%s %s HTTP/1.1\r\nHost: x\r\n%s\r\n" % (method.encode(), target, authorization))
-                    answer = Answer.of(*raw.answer(method))
-                    assert answer.status == 400, (method, target, token, answer)
-                    admin.contract.check(method, target.decode("latin-1").split("?")[0], {}, answer)
+                    response = Response.load(*raw.read_response(method))
+                    assert response.status == 400, (method, target, token, response)
+                    admin.contract.check(method, target.decode("latin-1").split("?")[0], {}, response)
     admin.publish("dev/text/default/a", b"before")
     Client(node, "nonsense").get("/v1/users/%1B%5B31m%E4%B8%AD", expect=401)
     wait_until(lambda: admin.items("/v1/audit", action="authenticate"), "the attempt is recorded")
@@ -549,13 +554,13 @@ def test_rejects_invalid_utf8_in_every_path_and_parameter(make_node):
     again.publish("dev/text/default/a", b"after")
 
 
-@pytest.mark.parametrize("method,template", [at for at in OPERATIONS if at not in NEED_A_DATABASE])
+@pytest.mark.parametrize("method,template", [route for route in OPERATIONS if route not in DATABASE_OPERATIONS])
 def test_rejects_repeated_query_parameters(node, admin, method, template):
     """A proxy may evaluate another of the two headers than the node does."""
     path = re.sub(r"\{(\w+)\}", r"\1", template)
     for name in (p["name"] for p in admin.contract.parameters[method, template] if p["in"] == "query"):
-        answer = raw_answer(node, method, path, f"?{name}=1&{name}=1", "", admin.token)
-        assert answer.status == 400, (name, answer)
+        response = raw_response(node, method, path, f"?{name}=1&{name}=1", "", admin.token)
+        assert response.status == 400, (name, response)
 
 
 @pytest.mark.parametrize("template", DOCUMENT["paths"])
@@ -564,6 +569,6 @@ def test_undocumented_methods_return_405(admin, template):
     path = re.sub(r"\{\w+\}", "x", template)
     for method in ("GET", "PUT", "POST", "DELETE", "PATCH"):
         if method not in documented_methods:
-            answer = admin.send(method, path, expect=405)
-            allowed = set(answer.headers["Allow"].replace(" ", "").split(","))
+            response = admin.send(method, path, expect=405)
+            allowed = set(response.headers["Allow"].replace(" ", "").split(","))
             assert allowed - {"OPTIONS", "HEAD"} == documented_methods - {"HEAD"}

@@ -22,15 +22,15 @@ def test_input_is_unchanged():
     assert sum(b"\n---" in content for content in FILES.values()) > 0, "some hold several documents"
 
 
-@pytest.mark.parametrize("how", ["one by one", "imported"])
-def test_petclinic(make_node, tmp_path, how):
+@pytest.mark.parametrize("mode", ["one by one", "imported"])
+def test_petclinic(make_node, tmp_path, mode):
     node = make_node()
     cli = Command(tmp_path / "home", node)
     cli("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     cli("app", "add", "petclinic")
     where = "dev/petclinic/default"
 
-    if how == "imported":
+    if mode == "imported":
         cli("apply", SOURCE, "--to", where, "--include", "*.yml", "--dry-run")
         assert cli.json("list", where) == []
         outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "as it stands upstream")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.client import config
+from harness.client import config_path
 from harness.command import Command
 from harness.errors import has_reason
 
@@ -10,51 +10,53 @@ from harness.errors import has_reason
 @pytest.fixture
 def pipeline(node, cli, tmp_path):
     """The command line of a pipeline: an access key for one environment, and no user."""
-    made = cli.json("key", "create", "--environment", "dev", "--role", "publisher")
-    assert (made["role"], made["applications"], made["environment"]) == ("publisher", [], "dev")
-    return Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=made["key"])
+    created = cli.json("key", "create", "--environment", "dev", "--role", "publisher")
+    assert (created["role"], created["applications"], created["environment"]) == ("publisher", [], "dev")
+    return Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=created["key"])
 
 
-def test_apply_makes_an_application_match_a_folder(pipeline, admin, app, tmp_path):
-    folder = tmp_path / "shop"
-    (folder / "default").mkdir(parents=True)
-    (folder / "default" / "a.yaml").write_text("a: 1\n")
+def test_apply_makes_an_application_match_a_directory(pipeline, admin, app, tmp_path):
+    directory = tmp_path / "shop"
+    (directory / "default").mkdir(parents=True)
+    (directory / "default" / "a.yaml").write_text("a: 1\n")
     old = f"dev/{app}/default/old.yaml"
     admin.publish(old, b"x: 1\n")
-    planned = pipeline("apply", folder, "--to", f"dev/{app}", "--prune", "--dry-run").stdout
+    planned = pipeline("apply", directory, "--to", f"dev/{app}", "--prune", "--dry-run").stdout
     assert "+a: 1" in planned and "deleted" in planned and "nothing was changed" in planned
-    admin.get(config(old), expect=200)
+    admin.get(config_path(old), expect=200)
 
-    pipeline("apply", folder, "--to", f"dev/{app}", "--prune", "--yes", "-m", "commit 17")
+    pipeline("apply", directory, "--to", f"dev/{app}", "--prune", "--yes", "-m", "commit 17")
     assert admin.read(f"dev/{app}/default/a.yaml").body == b"a: 1\n"
-    admin.get(config(old), expect=404)
+    admin.get(config_path(old), expect=404)
     [release] = admin.items(f"/v1/releases/dev/{app}/default/a.yaml")
     assert release["author"].startswith("key:ck_") and release["comment"] == "commit 17"
 
 
-def test_target_comes_from_the_export_or_the_folder_name(cli, admin, app, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    folder = tmp_path / "somewhere"
-    cli("export", f"dev/{app}", folder)
-    (folder / "default" / "application.yaml").write_text("a: 2\n")
-    cli("apply", folder)
-    assert admin.read(key).body == b"a: 2\n"
+def test_target_comes_from_the_export_or_the_directory_name(cli, admin, app, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    directory = tmp_path / "somewhere"
+    cli("export", f"dev/{app}", directory)
+    (directory / "default" / "application.yaml").write_text("a: 2\n")
+    cli("apply", directory)
+    assert admin.read(address).body == b"a: 2\n"
 
-    folder = tmp_path / "dev"
-    (folder / app / "default").mkdir(parents=True)
-    (folder / app / "default" / "application.yaml").write_text("a: 3\n")
-    cli("apply", folder)
-    assert admin.read(key).body == b"a: 3\n"
+    directory = tmp_path / "dev"
+    (directory / app / "default").mkdir(parents=True)
+    (directory / app / "default" / "application.yaml").write_text("a: 3\n")
+    cli("apply", directory)
+    assert admin.read(address).body == b"a: 3\n"
 
 
-def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, app, key):
-    admin.publish(key, b"a: 1\n")
+def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, app, address):
+    admin.publish(address, b"a: 1\n")
     assert has_reason(
         pipeline("publish", f"prod/{app}/default/application.yaml", "--file", "-", input="a: 1\n", expect=1).stderr,
         "access_key_lacks_permission",
     )
-    admin.put(config(key), b"password: x\n", query={"secret": "true"}, expect=200)
-    assert "reveal permission" in pipeline("get", key, expect=1).stderr, "a pipeline publishes, and is no application"
+    admin.put(config_path(address), b"password: x\n", query={"secret": "true"}, expect=200)
+    assert "reveal permission" in pipeline("get", address, expect=1).stderr, (
+        "a pipeline publishes, and is no application"
+    )
     assert has_reason(pipeline("user", "list", expect=1).stderr, "access_key_lacks_permission")
 
     publisher = make_user("publisher")
@@ -64,32 +66,32 @@ def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, a
     assert admin.post("/v1/keys", {"role": "publisher"}, expect=400), "a key needs a scope"
 
 
-def test_access_key_with_a_role_only_reads_the_shared_application(node, cli, admin, app, key, tmp_path):
+def test_access_key_with_a_role_only_reads_the_shared_application(node, cli, admin, app, address, tmp_path):
     shared = "dev/application/default/common.yaml"
     admin.publish(shared, b"a: 1\n")
-    made = cli.json("key", "create", app, "--environment", "dev", "--role", "publisher")
-    pipeline = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=made["key"])
-    pipeline("publish", key, "--file", "-", input="a: 1\n")
+    created = cli.json("key", "create", app, "--environment", "dev", "--role", "publisher")
+    pipeline = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=created["key"])
+    pipeline("publish", address, "--file", "-", input="a: 1\n")
     assert pipeline("get", shared).stdout == "a: 1\n"
     assert has_reason(
         pipeline("publish", shared, "--file", "-", input="a: 2\n", expect=1).stderr, "access_key_lacks_permission"
     )
 
 
-def test_stored_output_contains_no_secrets(pipeline, cli, admin, app, key, tmp_path):
-    admin.put(config(key), b"pin: 0420\n", query={"secret": "true"}, expect=201)
+def test_stored_output_contains_no_secrets(pipeline, cli, admin, app, address, tmp_path):
+    admin.put(config_path(address), b"pin: 0420\n", query={"secret": "true"}, expect=201)
     for command in (cli, pipeline):
-        planned = command("publish", key, "--file", "-", "--dry-run", input="pin: 0777\n")
+        planned = command("publish", address, "--file", "-", "--dry-run", input="pin: 0777\n")
         assert "0420" not in planned.stdout + planned.stderr and "0777" not in planned.stdout + planned.stderr
         assert "yaml-leading-zero" in planned.stderr and "secret" in planned.stdout
-    folder = tmp_path / "shop"
-    (folder / "default").mkdir(parents=True)
-    (folder / "default" / "application.yaml").write_text("pin: 0777\n")
-    (folder / "default" / "other.yaml").write_text("a: 1\n")
-    assert "0777" not in pipeline("apply", folder, "--to", f"dev/{app}", "--dry-run").stdout
+    directory = tmp_path / "shop"
+    (directory / "default").mkdir(parents=True)
+    (directory / "default" / "application.yaml").write_text("pin: 0777\n")
+    (directory / "default" / "other.yaml").write_text("a: 1\n")
+    assert "0777" not in pipeline("apply", directory, "--to", f"dev/{app}", "--dry-run").stdout
     for _ in range(2):
-        pipeline("apply", folder, "--to", f"dev/{app}", "--yes")
-    assert admin.read(f"dev/{app}/default/other.yaml").version == 1, "what is no secret is not published again"
+        pipeline("apply", directory, "--to", f"dev/{app}", "--yes")
+    assert admin.read(f"dev/{app}/default/other.yaml").release_number == 1, "what is no secret is not published again"
 
 
 # --- change requests ---
@@ -106,15 +108,15 @@ def change_requests(admin, app):
     }
 
 
-def test_folders_with_the_same_title_share_a_change_request(pipeline, admin, app, tmp_path):
+def test_directories_with_the_same_title_share_a_change_request(pipeline, admin, app, tmp_path):
     def apply(cluster, content):
         (tmp_path / cluster).mkdir(exist_ok=True)
         (tmp_path / cluster / "a.yaml").write_text(content)
         return pipeline("apply", tmp_path / cluster, "--to", f"dev/{app}/{cluster}", "--change-request", "Release 2.1")
 
     keys = [f"dev/{app}/{cluster}/a.yaml" for cluster in ("beijing", "default")]
-    for key in keys:
-        admin.publish(key, b"a: 1\n")
+    for address in keys:
+        admin.publish(address, b"a: 1\n")
     apply("beijing", "a: 2\n")
     apply("default", "a: 3\n")
     assert change_requests(admin, app) == {"Release 2.1": dict(zip(keys, ["a: 2\n", "a: 3\n"]))}
@@ -125,36 +127,38 @@ def test_folders_with_the_same_title_share_a_change_request(pipeline, admin, app
     assert change_requests(admin, app) == {}
 
 
-def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, app, key, tmp_path):
-    admin.publish(key, b"a: 1\n")
-    folder = tmp_path / "shop"
-    folder.mkdir()
-    (folder / "application.yaml").write_text("a: 2\n")
-    for more in (["--dry-run"], []):
-        refused = pipeline(
-            "apply", folder, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *more, expect=1
+def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, app, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    directory = tmp_path / "shop"
+    directory.mkdir()
+    (directory / "application.yaml").write_text("a: 2\n")
+    for extra in (["--dry-run"], []):
+        rejected = pipeline(
+            "apply", directory, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *extra, expect=1
         )
-        assert has_reason(refused.stderr, "change_request_title_too_long", size=300)
+        assert has_reason(rejected.stderr, "change_request_title_too_long", size=300)
     assert change_requests(admin, app) == {}
 
 
-@pytest.mark.parametrize("way", ["change request", "drafts"])
-def test_published_changes_of_an_exported_folder_are_no_conflict(cli, admin, make_user, app, key, tmp_path, way):
-    where, folder, other = f"dev/{app}", tmp_path / "out", make_user("publisher")
-    file = folder / "default/application.yaml"
-    admin.publish(key, b"a: 1\n")
-    cli("export", where, folder)
+@pytest.mark.parametrize("method", ["change request", "drafts"])
+def test_published_changes_of_an_exported_directory_are_no_conflict(
+    cli, admin, make_user, app, address, tmp_path, method
+):
+    where, directory, other = f"dev/{app}", tmp_path / "out", make_user("publisher")
+    file = directory / "default/application.yaml"
+    admin.publish(address, b"a: 1\n")
+    cli("export", where, directory)
 
     def propose(content):
         file.write_text(content)
-        if way == "drafts":
-            cli("apply", folder, "--to", where, "--draft")
+        if method == "drafts":
+            cli("apply", directory, "--to", where, "--draft")
         else:
-            cli("apply", folder, "--change-request", content.strip())
+            cli("apply", directory, "--change-request", content.strip())
 
     def publish():
-        if way == "drafts":
-            other.put(config(key), query={"from": "draft"}, expect=200)
+        if method == "drafts":
+            other.put(config_path(address), query={"from": "draft"}, expect=200)
         else:
             [request] = admin.items("/v1/change-requests", application=app)
             other.post(f"/v1/change-requests/{request['number']}/publish", {}, expect=200)
@@ -162,21 +166,21 @@ def test_published_changes_of_an_exported_folder_are_no_conflict(cli, admin, mak
     for content in ("a: 2\n", "a: 3\n"):
         propose(content)
         publish()
-        assert admin.read(key).text == content
-    other.put(config(key), b"a: 4\n", expect=200)
+        assert admin.read(address).text == content
+    other.put(config_path(address), b"a: 4\n", expect=200)
     file.write_text("a: 5\n")
-    assert other.name in cli("apply", folder, expect=1).stderr, "this is a change of another user"
+    assert other.name in cli("apply", directory, expect=1).stderr, "this is a change of another user"
     file.write_text("a: 3\n")
-    cli("export", where, folder)
+    cli("export", where, directory)
     assert file.read_text() == "a: 4\n", "a file that was published is not an edited one"
 
 
 def test_apply_includes_hidden_files_and_leaves_excluded_ones_alone(command, admin, app, tmp_path):
     command.variables["CONFIG_CENTER_TOKEN"] = admin.token
-    folder = tmp_path / "git"
-    (folder / "default").mkdir(parents=True)
-    (folder / "default/.env").write_text("A=1\n")
-    (folder / "README.md").write_text("not in a cluster\n")
+    directory = tmp_path / "git"
+    (directory / "default").mkdir(parents=True)
+    (directory / "default/.env").write_text("A=1\n")
+    (directory / "README.md").write_text("not in a cluster\n")
     admin.publish(f"dev/{app}/default/notes.md", b"made here")
-    command("apply", folder, "--to", f"dev/{app}", "--hidden", "--exclude", "*.md", "--prune", "--yes")
-    assert [each["address"].rpartition("/")[2] for each in command.json("list", f"dev/{app}")] == [".env", "notes.md"]
+    command("apply", directory, "--to", f"dev/{app}", "--hidden", "--exclude", "*.md", "--prune", "--yes")
+    assert [item["address"].rpartition("/")[2] for item in command.json("list", f"dev/{app}")] == [".env", "notes.md"]

@@ -10,15 +10,15 @@ import pytest
 from harness.client import log_in
 from harness.command import Command
 from harness.node import Node, free_port
-from harness.old_apollo import OldApollo, OldPortal
-from harness.old_nacos import OldNacos
-from harness.old_server import OldServer
-from harness.zip_files import packed
+from harness.old_apollo import FakeApollo, FakePortal
+from harness.old_nacos import FakeNacos
+from harness.old_server import FakeServer
+from harness.zip_files import make_uncompressed_zip
 
 pytestmark = pytest.mark.ci
 
 
-class Proxy(OldServer):
+class Proxy(FakeServer):
     """Before a node. `target` changes the target of a request, and `body` that of a response. `headers` replaces
     headers of both; None removes one."""
 
@@ -32,7 +32,7 @@ class Proxy(OldServer):
         changed = {name: replaced.get(name.lower(), value) for name, value in headers.items()}
         return {name: value for name, value in changed.items() if value is not None}
 
-    def answer(self, request):
+    def handle(self, request):
         connection = http.client.HTTPConnection(self.node.host, self.node.port)
         connection.request(request.method, self.target(request.target), request.body, self.passed_on(request.headers))
         response = connection.getresponse()
@@ -41,12 +41,12 @@ class Proxy(OldServer):
         return response.status, self.body(body), self.passed_on(response.headers)
 
 
-class Move:
-    def __init__(self, node, folder):
+class Migration:
+    def __init__(self, node, directory):
         self.node, self.admin = node, log_in(node)
-        self.cli = Command(folder, node, CONFIG_CENTER_TOKEN=self.admin.token)
+        self.cli = Command(directory, node, CONFIG_CENTER_TOKEN=self.admin.token)
 
-    def carry_out(self, url, product, user=None, password=""):
+    def execute(self, url, product, user=None, password=""):
         """It ends with the verification, which must pass."""
         (self.cli.home / "password").write_text(password)
         self.login = ("--user", user, "--password-file", "password") if user else ()
@@ -62,20 +62,20 @@ class Move:
     def causes(self, *options, **fault):
         """{cause: its requests} of a verification that fails."""
         result, found = self.verify(*options, expect=1, **fault), {}
-        for each in result["differences"] + result["unchecked"]:
-            found.setdefault(each["cause"], set()).add(each["request"])
+        for difference in result["differences"] + result["unchecked"]:
+            found.setdefault(difference["cause"], set()).add(difference["request"])
         return found
 
 
 @pytest.fixture
-def move(tmp_path):
+def migration(tmp_path):
     node = Node(tmp_path / "node", protocols_nacos="true", protocols_nacos_grpc_port=free_port()).start()
-    yield Move(node, tmp_path / "home")
+    yield Migration(node, tmp_path / "home")
     node.stop()
     node.check_log()
 
 
-def replacing(pattern, replacement):
+def make_replacer(pattern, replacement):
     return lambda text: re.sub(pattern, replacement, text)
 
 
@@ -85,7 +85,7 @@ RULES = {"/login": "anon", "/admin/**": "roles[admin]", "/**": "authc"}
 
 
 @pytest.fixture
-def apollo(move):
+def apollo(migration):
     released = {
         "base/default/redis": {"host": "r1", "port": "6379"},
         "shop/default/redis": {"host": "own"},
@@ -98,102 +98,111 @@ def apollo(move):
         "mail/default/application": None,
         "pay/default/application": {"merchant": "4711"},
     }
-    with OldApollo(released, {"redis": "base"}, {"pay": "0123456789abcdef"}) as old, OldPortal({"DEV": old}) as portal:
+    with (
+        FakeApollo(released, {"redis": "base"}, {"pay": "0123456789abcdef"}) as old,
+        FakePortal({"DEV": old}) as portal,
+    ):
         old.add_access_key("pay", "a-disabled-secret", enabled=False)
         old.start_gray_release("shop/default/rules", {"/**": "anon"}, ["10.0.0.7"], ["blue"])
         old.namespace("shop/SHAJQ/application").instances.add(("Shop", "blue", "ShaJQ", "10.0.0.1"))
         old.namespace("base/default/redis").instances.add(("mail", "default", "", "10.0.0.2"))
-        move.carry_out(portal.url, "apollo", "apollo", "admin")
+        migration.execute(portal.url, "apollo", "apollo", "admin")
         yield old
 
 
-def test_apollo_is_asked_as_its_instances_ask_and_gets_no_new_ones(move, apollo):
+def test_apollo_is_asked_as_its_instances_ask_and_gets_no_new_ones(migration, apollo):
     def addresses():
         return sorted(
-            each[3] for own in apollo.namespaces.values() for space in own.values() for each in space.instances
+            instance[3] for own in apollo.namespaces.values() for space in own.values() for instance in space.instances
         )
 
-    before = move.verify(expect=0)
-    assert "/configs/Shop/blue/application?dataCenter=ShaJQ&ip=10.0.0.1" in {each.target for each in apollo.asked}
+    before = migration.verify(expect=0)
+    assert "/configs/Shop/blue/application?dataCenter=ShaJQ&ip=10.0.0.1" in {
+        request.target for request in apollo.requests
+    }
     assert addresses() == ["10.0.0.1", "10.0.0.2"]
-    assert "apollo_from_releases" in {each["limit"] for each in before["limits"]}
+    assert "apollo_from_releases" in {limit["limit"] for limit in before["limits"]}
 
-    all_read = move.verify("--source-read-all", expect=0)
+    all_read = migration.verify("--source-read-all", expect=0)
     assert all_read["requests"] == before["requests"] and "0.0.0.0" in addresses()
-    assert "apollo_from_releases" not in {each["limit"] for each in all_read["limits"]}
+    assert "apollo_from_releases" not in {limit["limit"] for limit in all_read["limits"]}
 
 
-def test_apollo_client_gets_another_cluster(move, apollo):
-    without_data_center = replacing(r"(/shop/default/application)\?dataCenter=SHAJQ", r"\1")
-    assert move.causes(target=without_data_center) == {"data_center": {"shop+default+application?dataCenter=SHAJQ"}}
-    assert move.causes(target=replacing("shajq", "unknown")).keys() == {"capitals"}
-    as_a_client_spells_it = move.causes(target=replacing("ShaJQ", "unknown"))
+def test_apollo_client_gets_another_cluster(migration, apollo):
+    without_data_center = make_replacer(r"(/shop/default/application)\?dataCenter=SHAJQ", r"\1")
+    assert migration.causes(target=without_data_center) == {
+        "data_center": {"shop+default+application?dataCenter=SHAJQ"}
+    }
+    assert migration.causes(target=make_replacer("shajq", "unknown")).keys() == {"capitals"}
+    as_a_client_spells_it = migration.causes(target=make_replacer("ShaJQ", "unknown"))
     assert "Shop+blue+application?dataCenter=ShaJQ" in as_a_client_spells_it["capitals"]
 
 
-def test_apollo_application_loses_its_lock(move, apollo):
-    move.cli("app", "set", "pay", "--anonymous-read", "dev")
-    assert move.causes() == {"open": {"pay+default+application", "pay+default+redis"}}
+def test_apollo_application_loses_its_lock(migration, apollo):
+    migration.cli("app", "set", "pay", "--anonymous-read", "dev")
+    assert migration.causes() == {"open": {"pay+default+application", "pay+default+redis"}}
 
 
-def test_apollo_clients_without_a_secret_are_refused(move, apollo):
-    move.cli("app", "set", "mail", "--no-anonymous-read", "dev")
-    assert move.causes().keys() == {"anonymous_refused"}
+def test_apollo_clients_without_a_secret_are_rejected(migration, apollo):
+    migration.cli("app", "set", "mail", "--no-anonymous-read", "dev")
+    assert migration.causes().keys() == {"anonymous_refused"}
 
 
-def test_apollo_secret_stays_behind_and_a_disabled_one_still_works(move, apollo):
+def test_apollo_secret_stays_behind_and_a_disabled_one_still_works(migration, apollo):
     apollo.add_access_key("pay", "the-second-secret")
-    assert move.causes().keys() == {"credential_refused"}
+    assert migration.causes().keys() == {"credential_refused"}
     apollo.access_keys["pay"][0]["enabled"] = False
-    assert move.causes().keys() == {"credential_refused", "open"}
+    assert migration.causes().keys() == {"credential_refused", "open"}
 
 
-def test_apollo_yaml_answers_for_the_namespace_application(move, apollo):
-    hidden = move.causes(target=replacing("/configs/shop/north/application$", r"\g<0>.yml"))
+def test_apollo_yaml_answers_for_the_namespace_application(migration, apollo):
+    hidden = migration.causes(target=make_replacer("/configs/shop/north/application$", r"\g<0>.yml"))
     assert hidden["missing"] == {"shop+north+application"}
-    never_released = move.causes(target=replacing("/boot/default/application$", r"\g<0>.yml"))
+    never_released = migration.causes(target=make_replacer("/boot/default/application$", r"\g<0>.yml"))
     assert never_released == {"extra": {"boot+default+application"}}
 
 
-def test_apollo_keys_change_their_order(move, apollo):
-    move.admin.publish(
+def test_apollo_keys_change_their_order(migration, apollo):
+    migration.admin.publish(
         "dev/shop/default/rules.properties", "".join(f"{key}={RULES[key]}\n" for key in sorted(RULES)).encode()
     )
-    assert move.causes().keys() == {"order"}
+    assert migration.causes().keys() == {"order"}
 
 
-def test_apollo_public_namespace_is_left_out_with_another_application(move, apollo):
-    source = apollo.export(move.cli.home / "export.zip"), "--to", "dev", "--from", "apollo", "--exclude", "shop+*"
-    move.cli("apply", *source, "--source-server", apollo.url, "--verify-only")
-    move.cli("delete", "dev/application/default/redis.properties", "--yes")
-    result = move.cli.json("apply", *source, "--source-server", apollo.url, "--verify-only", expect=1)
-    assert ("mail+default+redis", "missing") in {(each["request"], each["cause"]) for each in result["differences"]}
+def test_apollo_public_namespace_is_omitted_with_another_application(migration, apollo):
+    source = apollo.export(migration.cli.home / "export.zip"), "--to", "dev", "--from", "apollo", "--exclude", "shop+*"
+    migration.cli("apply", *source, "--source-server", apollo.url, "--verify-only")
+    migration.cli("delete", "dev/application/default/redis.properties", "--yes")
+    result = migration.cli.json("apply", *source, "--source-server", apollo.url, "--verify-only", expect=1)
+    assert ("mail+default+redis", "missing") in {
+        (difference["request"], difference["cause"]) for difference in result["differences"]
+    }
 
 
-def test_apollo_raw_file_has_only_the_overrides(move, apollo):
-    move.admin.publish("staging/shop/default/redis.properties", b"host=own\n")
-    move.cli("app", "set", "shop", "--anonymous-read", "staging")
-    only_overrides = replacing("/dev(/configfiles/raw/shop/default/redis)", r"/staging\1")
-    assert move.causes(target=only_overrides) == {"file": {"shop+default+redis (configfiles/raw)"}}
+def test_apollo_raw_file_has_only_the_overrides(migration, apollo):
+    migration.admin.publish("staging/shop/default/redis.properties", b"host=own\n")
+    migration.cli("app", "set", "shop", "--anonymous-read", "staging")
+    only_overrides = make_replacer("/dev(/configfiles/raw/shop/default/redis)", r"/staging\1")
+    assert migration.causes(target=only_overrides) == {"file": {"shop+default+redis (configfiles/raw)"}}
 
 
-def test_apollo_gray_release_is_only_on_one_server(move, apollo):
-    assert move.causes(target=replacing("label=blue", "")) == {"gray": {"shop+default+rules?label=blue"}}
+def test_apollo_gray_release_is_only_on_one_server(migration, apollo):
+    assert migration.causes(target=make_replacer("label=blue", "")) == {"gray": {"shop+default+rules?label=blue"}}
     apollo.end_gray_release("shop/default/rules")
-    assert move.causes() == {"gray": {"shop+default+rules?label=blue", "shop+default+rules?ip=10.0.0.7"}}
+    assert migration.causes() == {"gray": {"shop+default+rules?label=blue", "shop+default+rules?ip=10.0.0.7"}}
 
 
-def test_apollo_application_was_deleted(move, apollo):
+def test_apollo_application_was_deleted(migration, apollo):
     del apollo.applications["boot"], apollo.namespaces["boot"]
-    assert move.causes() == {"extra": {"boot+default+application.yml", "boot+default+odd"}}
+    assert migration.causes() == {"extra": {"boot+default+application.yml", "boot+default+odd"}}
 
 
 # --- Nacos ---
 
 
 @pytest.fixture(params=[2, 3])
-def nacos(move, request):
-    with OldNacos({"7f": "prod"}, version=request.param, needs_login=True) as old:
+def nacos(migration, request):
+    with FakeNacos({"7f": "prod"}, version=request.param, needs_login=True) as old:
         old.publish("/DEFAULT_GROUP/order.yml", "db: of-public", type="yaml")
         old.publish("7f/DEFAULT_GROUP/order.yml", "db: 1\ndb: 2\n", type="yaml", beta=("10.0.0.7", "db: 3"))
         old.publish("7f/DEFAULT_GROUP/pay.yml", "provider: old", type="text")
@@ -207,75 +216,77 @@ def nacos(move, request):
             {"Vipserver-Tag": "blue"},
             ["7f/DEFAULT_GROUP/order.yml", "7f/DEFAULT_GROUP/order-eu.yml"],
         )
-        move.carry_out(old.url, "nacos", "nacos", "nacos")
+        migration.execute(old.url, "nacos", "nacos", "nacos")
         yield old
 
 
-def test_nacos_secret_arrives_without_its_key(move, nacos):
-    move.verify(expect=0)
-    assert move.causes(headers={"Encrypted-Data-Key": None}) == {
+def test_nacos_secret_arrives_without_its_key(migration, nacos):
+    migration.verify(expect=0)
+    assert migration.causes(headers={"Encrypted-Data-Key": None}) == {
         "data_key": {"DEFAULT_GROUP/cipher-kms-pay.properties"}
     }
 
 
-def test_nacos_namespace_overwrites_another(move, nacos):
-    assert move.causes(body=replacing("^db: 1\ndb: 2\n", "db: of-public")) == {"text": {"DEFAULT_GROUP/order.yml"}}
-    move.cli("app", "mapping", "set", "nacos-namespace", "public", "prod")
-    assert move.causes()["shared_environment"] == {"public"}
+def test_nacos_namespace_overwrites_another(migration, nacos):
+    assert migration.causes(body=make_replacer("^db: 1\ndb: 2\n", "db: of-public")) == {
+        "text": {"DEFAULT_GROUP/order.yml"}
+    }
+    migration.cli("app", "mapping", "set", "nacos-namespace", "public", "prod")
+    assert migration.causes()["shared_environment"] == {"public"}
 
 
-def test_nacos_namespace_that_was_never_created_is_not_in_the_plan(move, nacos):
+def test_nacos_namespace_that_was_never_created_is_not_in_the_plan(migration, nacos):
     nacos.publish("unlisted/DEFAULT_GROUP/order.yml", "db: 4")
-    assert move.causes() == {"namespace_not_moved": {"unlisted"}}
+    assert migration.causes() == {"namespace_not_moved": {"unlisted"}}
 
 
-def test_nacos_group_was_emptied(move, nacos):
+def test_nacos_group_was_emptied(migration, nacos):
     nacos.delete("7f/SENTINEL_GROUP/flow-rules")
-    [(cause, [key])] = move.causes().items()
+    [(cause, [key])] = migration.causes().items()
     assert cause == "extra" and key.endswith("/flow-rules")
 
 
-def test_nacos_clients_without_a_login_are_refused(move):
-    with OldNacos({"7f": "prod"}) as nacos:
+def test_nacos_clients_without_a_login_are_rejected(migration):
+    with FakeNacos({"7f": "prod"}) as nacos:
         nacos.publish("7f/shop/shop.yml", "a: 1")
-        move.carry_out(nacos.url, "nacos")
-        move.cli("app", "set", "shop", "--no-anonymous-read", "prod")
-        assert move.causes() == {"anonymous_refused": {"shop/shop.yml"}}
+        migration.execute(nacos.url, "nacos")
+        migration.cli("app", "set", "shop", "--no-anonymous-read", "prod")
+        assert migration.causes() == {"anonymous_refused": {"shop/shop.yml"}}
 
 
-def test_nacos_user_reads_more_or_less_than_before(move, nacos):
-    (move.cli.home / "users").write_text("order=order123\n")
-    move.verify("--source-secrets-file", "users", expect=0)
+def test_nacos_user_reads_more_or_less_than_before(migration, nacos):
+    (migration.cli.home / "users").write_text("order=order123\n")
+    migration.verify("--source-secrets-file", "users", expect=0)
     nacos.permissions[0]["resource"] = "7f:DEFAULT_GROUP:config/pay*"
-    assert move.causes("--source-secrets-file", "users") == {
+    assert migration.causes("--source-secrets-file", "users") == {
         "open": {"DEFAULT_GROUP/order.yml"},
         "credential_refused": {"DEFAULT_GROUP/pay.yml"},
     }
 
 
-def test_nacos_type_changes(move, nacos):
-    assert "DEFAULT_GROUP/order.yml" in move.causes(headers={"Config-Type": "text"})["type"]
-    assert "DEFAULT_GROUP/pay.yml" in move.causes(headers={"Config-Type": "yaml"})["type"]
+def test_nacos_type_changes(migration, nacos):
+    assert "DEFAULT_GROUP/order.yml" in migration.causes(headers={"Config-Type": "text"})["type"]
+    assert "DEFAULT_GROUP/pay.yml" in migration.causes(headers={"Config-Type": "yaml"})["type"]
 
 
-def test_nacos_gray_releases_that_no_list_shows(move, nacos):
+def test_nacos_gray_releases_that_no_list_shows(migration, nacos):
     nacos.publish_for_tag("7f/SENTINEL_GROUP/flow-rules", "green", "[1]")
-    assert move.causes() == {"gray": {"SENTINEL_GROUP/flow-rules?tag=green"}}
+    assert migration.causes() == {"gray": {"SENTINEL_GROUP/flow-rules?tag=green"}}
 
     nacos.config("7f/DEFAULT_GROUP/order.yml").tags["blue"] = "older than the history"
-    assert "DEFAULT_GROUP/order.yml?tag=blue" in move.causes()["gray"]
+    assert "DEFAULT_GROUP/order.yml?tag=blue" in migration.causes()["gray"]
 
     nacos.only_beta["7f", "DEFAULT_GROUP", "order-eu.yml"] = "10.0.0.1", "never published for all"
-    assert "DEFAULT_GROUP/order-eu.yml?ip=10.0.0.1" in move.causes()["gray"]
+    assert "DEFAULT_GROUP/order-eu.yml?ip=10.0.0.1" in migration.causes()["gray"]
 
 
-def test_nacos_export_loses_a_data_id_that_begins_with_a_dot(move):
+def test_nacos_export_loses_a_data_id_that_begins_with_a_dot(migration):
     listed = [{"dataId": name, "group": "shop", "type": "text"} for name in (".env", "a")]
     files = {".metadata.yml": json.dumps({"metadata": listed}), "shop/a": "1"}
-    (move.cli.home / "all.zip").write_bytes(packed(files | {"shop/.env": "SIZE=5"}))
-    (move.cli.home / "lost.zip").write_bytes(packed(files))
-    move.cli("apply", "all.zip", "--to", "dev", "--from", "nacos", "--verify")
-    result = move.cli.json("apply", "lost.zip", "--to", "staging", "--from", "nacos", "--verify", expect=1)
-    assert [(each["request"], each["cause"]) for each in result["verification"]["differences"]] == [
+    (migration.cli.home / "all.zip").write_bytes(make_uncompressed_zip(files | {"shop/.env": "SIZE=5"}))
+    (migration.cli.home / "lost.zip").write_bytes(make_uncompressed_zip(files))
+    migration.cli("apply", "all.zip", "--to", "dev", "--from", "nacos", "--verify")
+    result = migration.cli.json("apply", "lost.zip", "--to", "staging", "--from", "nacos", "--verify", expect=1)
+    assert [(difference["request"], difference["cause"]) for difference in result["verification"]["differences"]] == [
         ("shop/.env", "missing")
     ]

@@ -4,7 +4,7 @@ import pytest
 
 from harness.client import log_in
 from harness.command import Command
-from harness.errors import has_reason, message_for
+from harness.errors import format_message, has_reason
 
 SECRET = "signs the probes and the tokens of these tests"
 
@@ -42,10 +42,10 @@ def test_works_whatever_users_have_done_and_leaves_nothing(make_node, probe):
 def test_needs_the_secret_of_the_nodes(make_node, probe):
     node = make_node(security_jwt_secret=SECRET)
     assert has_reason(probe(node, secret="another " + SECRET, expect=1)["message"], "probe_not_signed")
-    log_in(node, checked=False).put("/probes/x", expect=401)
+    log_in(node, validate=False).put("/probes/x", expect=401)
 
 
 def test_fails_if_a_server_does_not_get_the_change(make_node, probe):
     one, other = (make_node(name=name, security_jwt_secret=SECRET) for name in ("one", "other"))
     message = probe(one, other, expect=1)["message"]
-    assert message == message_for("probe_not_found_elsewhere", writer=one.url, reader=other.url)
+    assert message == format_message("probe_not_found_elsewhere", writer=one.url, reader=other.url)

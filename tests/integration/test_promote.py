@@ -4,8 +4,8 @@ import shlex
 
 import pytest
 
-from harness.client import config, draft
-from harness.errors import has_reason, message_for
+from harness.client import config_path, draft_path
+from harness.errors import format_message, has_reason
 from harness.terminal import Terminal
 
 SOURCE = b"""# of staging
@@ -42,16 +42,16 @@ def promote(client, app, expect=200, source="staging", to="prod", **body):
 
 
 def by_name(promotion):
-    return {one["address"].split("/", 3)[3]: one for one in promotion["configs"]}
+    return {config["address"].split("/", 3)[3]: config for config in promotion["configs"]}
 
 
 def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli, app, keys):
-    for name, places in {"same.txt": ("staging", "prod"), "new.yaml": ("staging",), "there.txt": ("prod",)}.items():
-        for place in places:
-            admin.publish(f"{place}/{app}/default/{name}", b"a: 1\n")
+    for name, scopes in {"same.txt": ("staging", "prod"), "new.yaml": ("staging",), "there.txt": ("prod",)}.items():
+        for scope in scopes:
+            admin.publish(f"{scope}/{app}/default/{name}", b"a: 1\n")
     planned = promote(admin, app, dry_run=True)
     assert planned["saved"] is False and planned["missing"] == []
-    assert {name: one["result"] for name, one in by_name(planned).items()} == {
+    assert {name: value["result"] for name, value in by_name(planned).items()} == {
         "application.yaml": "keys",
         "new.yaml": "new",
         "same.txt": "unchanged",
@@ -67,53 +67,57 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     assert (changed["from_release"], changed["release"]) == (1, 1)
     assert admin.items("/v1/drafts", application=app) == []
 
-    shown = cli("promote", f"staging/{app}", "prod", "--dry-run", "--diff").stdout
+    output = cli("promote", f"staging/{app}", "prod", "--dry-run", "--diff").stdout
     assert (
-        "server.port" in shown
-        and "-  port: 8080" in shown
-        and "2 configs would change, 1 unchanged; nothing was saved" in shown
+        "server.port" in output
+        and "-  port: 8080" in output
+        and "2 configs would change, 1 unchanged; nothing was saved" in output
     )
-    assert "unchanged in prod: default/application.yaml: spring.datasource.url" in shown
-    shown = cli("promote", f"staging/{app}", "prod").stdout
-    assert "saved as drafts in prod" in shown and f"config-center draft publish 'prod/{app}/*/*'" in shown
+    assert "unchanged in prod: default/application.yaml: spring.datasource.url" in output
+    output = cli("promote", f"staging/{app}", "prod").stdout
+    assert "saved as drafts in prod" in output and f"config-center draft publish 'prod/{app}/*/*'" in output
     drafts = admin.items("/v1/drafts", application=app)
-    assert [one["address"] for one in drafts] == [f"prod/{app}/default/{name}" for name in ("application.yaml", "new.yaml")]
-    assert len({one["revision"] for one in drafts}) == 1, "all in one commit"
-    assert admin.get(draft(keys[1]), expect=200).body == PROMOTED
+    assert [draft["address"] for draft in drafts] == [
+        f"prod/{app}/default/{name}" for name in ("application.yaml", "new.yaml")
+    ]
+    assert len({draft["revision"] for draft in drafts}) == 1, "all in one commit"
+    assert admin.get(draft_path(keys[1]), expect=200).body == PROMOTED
     assert admin.read(keys[1]).body == TARGET, "nothing is published"
 
     cli("draft", "publish", f"prod/{app}/*/*", "--yes")
     again = promote(admin, app)
-    assert not again["saved"] and {one["result"] for one in again["configs"]} == {"unchanged", "target_only"}
+    assert not again["saved"] and {config["result"] for config in again["configs"]} == {"unchanged", "target_only"}
     [left] = [
-        one
-        for one in admin.get("/v1/compare", query={"left": f"staging/{app}", "right": f"prod/{app}"}).json()["configs"]
-        if one["difference"] == "keys"
+        config
+        for config in admin.get("/v1/compare", query={"left": f"staging/{app}", "right": f"prod/{app}"}).json()[
+            "configs"
+        ]
+        if config["difference"] == "keys"
     ]
-    assert {each["key"] for each in left["keys"]} == {"spring.datasource.url", "spring.datasource.password"}
+    assert {key["key"] for key in left["keys"]} == {"spring.datasource.url", "spring.datasource.password"}
 
 
 def test_selected_keys_are_copied_into_the_text_of_the_target(admin, cli, app, keys):
     cli("promote", f"staging/{app}", "prod", "--config", "application.yaml", "--key", "server.port", "cache")
-    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
+    assert admin.get(draft_path(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
         b"old: 1", b"cache: on-disk\nold: 1"
     )
     # Further keys are added to the same draft.
     promote(admin, app, keys=["old"])
-    assert admin.get(draft(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
+    assert admin.get(draft_path(keys[1]), expect=200).body == TARGET.replace(b"8080", b"8090").replace(
         b"old: 1", b"cache: on-disk"
     )
     assert "'server.*'" in cli("promote", f"staging/{app}", "prod", "--key", "server", expect=1).stderr.replace(
         '"', "'"
     )
     assert cli("promote", f"staging/{app}", "prod", "--key", "none.*", expect=1).stderr.endswith(
-        message_for("promotion_key_not_found", key="none.*") + "\n"
+        format_message("promotion_key_not_found", key="none.*") + "\n"
     )
     cli("promote", f"staging/{app}", "prod", "--config", "none.yaml", expect=1)
 
 
 def test_whole_config_replaces_an_outdated_draft(admin, cli, app, keys):
-    admin.put(draft(keys[1]), b"mine: 1\n", expect=200)
+    admin.put(draft_path(keys[1]), b"mine: 1\n", expect=200)
     admin.publish(keys[1], TARGET.replace(b"old", b"new"))
     cli("promote", f"staging/{app}", "prod")
     cli("draft", "publish", keys[1])
@@ -121,8 +125,8 @@ def test_whole_config_replaces_an_outdated_draft(admin, cli, app, keys):
 
 
 def test_promotion_can_open_a_change_request(admin, cli, app, keys):
-    only_there = f"prod/{app}/default/old.yaml"
-    admin.publish(only_there, b"a: 1\n")
+    target_only = f"prod/{app}/default/old.yaml"
+    admin.publish(target_only, b"a: 1\n")
     admin.put("/v1/environments/prod", {"approvals": 1}, expect=200)
     try:
         assert f"config-center change open 'prod/{app}/*/*'" in cli("promote", f"staging/{app}", "prod").stdout
@@ -132,7 +136,7 @@ def test_promotion_can_open_a_change_request(admin, cli, app, keys):
         request = cli.json("promote", f"staging/{app}", "prod", "--prune", *title)
         assert {config["address"]: config.get("delete", False) for config in request["configs"]} == {
             keys[1]: False,
-            only_there: True,
+            target_only: True,
         }
         [request] = admin.items("/v1/change-requests", application=app)
         assert request["title"] == f"Release of {app}", "it was updated, not opened again"
@@ -141,12 +145,12 @@ def test_promotion_can_open_a_change_request(admin, cli, app, keys):
         admin.put("/v1/environments/prod", {"approvals": 0}, expect=200)
 
 
-def test_change_request_of_a_promotion_is_complete_or_refused(admin, cli, app, keys):
+def test_change_request_of_a_promotion_is_complete_or_rejected(admin, cli, app, keys):
     """If it is refused, no drafts are left."""
     admin.put(f"/v1/schemas/{keys[1]}", {"properties": {"cache": {"const": "in-memory"}}}, expect=201)
     command = ("promote", f"staging/{app}", "prod", "--change-request", f"Release of {app}")
-    for more in (["--dry-run"], []):
-        assert has_reason(cli(*command, *more, expect=1).stderr, "violation_wrong_value", subject="cache")
+    for extra in (["--dry-run"], []):
+        assert has_reason(cli(*command, *extra, expect=1).stderr, "violation_wrong_value", subject="cache")
     assert admin.items("/v1/drafts", application=app) == admin.items("/v1/change-requests", application=app) == []
 
 
@@ -155,9 +159,9 @@ def test_change_request_is_withdrawn_when_the_source_is_reverted(admin, cli, app
     number = cli.json(*command)["number"]
     admin.publish(keys[0], TARGET)
     assert "would be withdrawn" in cli(*command, "--dry-run").stderr
-    done = cli(*command)
-    assert f"withdrew change request {number}" in done.stdout
-    assert f"older draft of {keys[1]}" in done.stderr, "drafts stay when a change request is withdrawn"
+    result = cli(*command)
+    assert f"withdrew change request {number}" in result.stdout
+    assert f"older draft of {keys[1]}" in result.stderr, "drafts stay when a change request is withdrawn"
     assert "no change request" in cli(*command).stdout
 
 
@@ -171,39 +175,39 @@ def test_next_step_publishes_only_what_was_promoted(admin, cli, app):
     cli("promote", f"dev/{app}", "staging")
     admin.publish(f"dev/{first}", b"x: 1\n")
     admin.publish(f"dev/{second}", b"x: 9\n")
-    done = cli("promote", f"dev/{app}", "staging")
-    assert f"config-center draft publish staging/{second}\n" in done.stdout
-    assert f"older draft of staging/{first}" in done.stderr
+    result = cli("promote", f"dev/{app}", "staging")
+    assert f"config-center draft publish staging/{second}\n" in result.stdout
+    assert f"older draft of staging/{first}" in result.stderr
 
 
 def test_asks_for_missing_environment_specific_keys(admin, cli, app):
     admin.publish(f"staging/{app}/default/application.yaml", SOURCE)
-    key = f"prod/{app}/default/application.yaml"
+    address = f"prod/{app}/default/application.yaml"
     missing = [
-        {"config": key, "key": f"spring.datasource.{name}", "in_source": value}
+        {"config": address, "key": f"spring.datasource.{name}", "in_source": value}
         for name, value in (("url", "jdbc:staging"), ("password", "***"))
     ]
     assert promote(admin, app, dry_run=True)["missing"] == missing
-    refused = promote(admin, app, expect=400)["error"]
-    assert refused["details"]["missing"] == missing and has_reason(
-        refused, "promotion_values_missing", count=2, environment="prod"
+    rejected = promote(admin, app, expect=400)["error"]
+    assert rejected["details"]["missing"] == missing and has_reason(
+        rejected, "promotion_values_missing", count=2, environment="prod"
     )
-    admin.get(draft(key), expect=404)
-    for more in ([], ["--dry-run"]):
-        assert "--set" in cli("promote", f"staging/{app}", "prod", *more, expect=1).stderr
+    admin.get(draft_path(address), expect=404)
+    for extra in ([], ["--dry-run"]):
+        assert "--set" in cli("promote", f"staging/{app}", "prod", *extra, expect=1).stderr
 
     terminal = Terminal(cli, "promote", f"staging/{app}", "prod", "--set", "spring.datasource.url=jdbc:prod")
-    terminal.read_until(lambda shown: "spring.datasource.password of" in shown)
+    terminal.read_until(lambda displayed: "spring.datasource.password of" in displayed)
     assert not terminal.echoes()
     terminal.type("typed\n")
     assert terminal.end() == 0
-    text = admin.get(draft(key), expect=200).text
+    text = admin.get(draft_path(address), expect=200).text
     assert "url: jdbc:prod" in text and "password: typed" in text and "staging" not in text.replace("# of staging", "")
 
     cli(
         "promote", f"staging/{app}", "prod", "--set", "spring.datasource.url=x", "--unset", "spring.datasource.password"
     )
-    assert "password" not in admin.get(draft(key), expect=200).text
+    assert "password" not in admin.get(draft_path(address), expect=200).text
     assert has_reason(
         cli("promote", f"staging/{app}", "prod", "--set", "nonsense=1", expect=1).stderr, "promotion_value_unused"
     )
@@ -220,7 +224,7 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
     try:
         admin.put("/v1/environment-keys", {"patterns": ["!*"]}, expect=200)
         [changed] = promote(admin, app, dry_run=True)["configs"]
-        assert changed["kept"] == [] and "spring.datasource.url" in {each["key"] for each in changed["keys"]}
+        assert changed["kept"] == [] and "spring.datasource.url" in {key["key"] for key in changed["keys"]}
     finally:
         cli("env", "keys", "reset")
     assert admin.get("/v1/environment-keys", expect=200).json()["default"] is True
@@ -233,7 +237,7 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
 
 def test_keeps_drafts_of_other_users(admin, cli, make_user, app, keys):
     other = make_user("developer", application=app)
-    other.put(draft(keys[1]), b"mine: 1\n", expect=200)
+    other.put(draft_path(keys[1]), b"mine: 1\n", expect=200)
     assert by_name(promote(admin, app, dry_run=True))["application.yaml"]["draft"]["author"] == other.name
     planned = cli("promote", f"staging/{app}", "prod", "--dry-run", expect=1)
     assert "1 config would change" in planned.stdout and has_reason(
@@ -241,11 +245,11 @@ def test_keeps_drafts_of_other_users(admin, cli, make_user, app, keys):
     )
     assert promote(admin, app, dry_run=True)["refused"]["details"]["author"] == other.name
     cli("promote", f"staging/{app}", "prod", "--dry-run", "--force")
-    refused = promote(admin, app, expect=412)["error"]
-    assert other.name in refused["message"] and refused["details"]["author"] == other.name
-    assert admin.get(draft(keys[1]), expect=200).body == b"mine: 1\n"
+    rejected = promote(admin, app, expect=412)["error"]
+    assert other.name in rejected["message"] and rejected["details"]["author"] == other.name
+    assert admin.get(draft_path(keys[1]), expect=200).body == b"mine: 1\n"
     cli("promote", f"staging/{app}", "prod", "--force")
-    assert admin.get(draft(keys[1]), expect=200).body == PROMOTED
+    assert admin.get(draft_path(keys[1]), expect=200).body == PROMOTED
 
 
 def test_needs_read_access_to_the_source_and_draft_access_to_the_target(admin, make_user, app, keys):
@@ -277,13 +281,13 @@ def test_repeated_request_returns_the_first_result(admin, app, keys):
 
 def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, app):
     name = "passwords.properties"
-    admin.put(config(f"staging/{app}/default/{name}"), b"pin=staging-pin\n", query={"secret": "true"}, expect=201)
+    admin.put(config_path(f"staging/{app}/default/{name}"), b"pin=staging-pin\n", query={"secret": "true"}, expect=201)
     developer = make_user("developer", application=app)
     assert by_name(promote(developer, app))[name]["result"] == "hidden"
     guess = {"from": f"staging/{app}", "to": "prod", "dry_run": True, "configs": [name]}
     for pattern in ("*", "no-such-key*"):
         developer.post("/v1/promote", {**guess, "keys": [pattern]}, expect=404)
-    admin.get(draft(f"prod/{app}/default/{name}"), expect=404)
+    admin.get(draft_path(f"prod/{app}/default/{name}"), expect=404)
 
     planned = by_name(promote(admin, app, dry_run=True, diff=True))[name]
     assert planned["secret"] and "diff" not in planned and "staging-pin" not in str(planned)
@@ -291,52 +295,54 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
     promote(admin, app, take=["pin"])
     [seen] = admin.items("/v1/drafts", application=app)
     assert seen["secret"] is True
-    assert developer.get(draft(seen["address"]), expect=200).body == b"***"
+    assert developer.get(draft_path(seen["address"]), expect=200).body == b"***"
     # Nor by way of a change request.
-    wanted = {"address": seen["address"], "draft_revision": seen["revision"]}
-    developer.post("/v1/change-requests", {"title": "pins", "configs": [{**wanted, "secret": False}]}, expect=403)
-    request = developer.post("/v1/change-requests", {"title": "pins", "configs": [wanted]}, expect=201).json()["number"]
+    desired = {"address": seen["address"], "draft_revision": seen["revision"]}
+    developer.post("/v1/change-requests", {"title": "pins", "configs": [{**desired, "secret": False}]}, expect=403)
+    request = developer.post("/v1/change-requests", {"title": "pins", "configs": [desired]}, expect=201).json()[
+        "number"
+    ]
     assert "staging-pin" not in developer.get(f"/v1/change-requests/{request}", expect=200).text
     publisher = make_user("publisher", application=app)
-    publisher.put(config(seen["address"]), query={"from": "draft", "secret": "false"}, expect=403)
-    publisher.put(config(seen["address"]), query={"from": "draft"}, expect=201)
-    assert developer.get(config(seen["address"]), expect=200).body == b"***"
-    assert admin.get(config(seen["address"]), expect=200).body == b"pin=staging-pin\n"
+    publisher.put(config_path(seen["address"]), query={"from": "draft", "secret": "false"}, expect=403)
+    publisher.put(config_path(seen["address"]), query={"from": "draft"}, expect=201)
+    assert developer.get(config_path(seen["address"]), expect=200).body == b"***"
+    assert admin.get(config_path(seen["address"]), expect=200).body == b"pin=staging-pin\n"
 
 
 def test_single_encrypted_values_are_encrypted_for_the_target(admin, cli, make_user, app):
     source, target = (f"{environment}/{app}/default/application.yaml" for environment in ("staging", "prod"))
-    sealed = cli("secret", "encrypt", f"staging/{app}", input="correct-horse\n").stdout.strip()
-    admin.publish(source, f"pin: {sealed}\npool: 1\n".encode())
+    encrypted = cli("secret", "encrypt", f"staging/{app}", input="correct-horse\n").stdout.strip()
+    admin.publish(source, f"pin: {encrypted}\npool: 1\n".encode())
     developer = make_user("developer", application=app)
     assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin", "in_source": "***"}], (
         "it may not be seen, so not be taken"
     )
     promote(developer, app, take=["pin"], expect=400)
     promote(admin, app, take=["pin"])
-    assert admin.get(draft(target), expect=200).text.startswith("pin: SEALED(")
-    admin.put(config(target), query={"from": "draft"}, expect=201)
-    assert admin.get(config(target), expect=200).text == 'pin: "correct-horse"\npool: 1\n'
+    assert admin.get(draft_path(target), expect=200).text.startswith("pin: SEALED(")
+    admin.put(config_path(target), query={"from": "draft"}, expect=201)
+    assert admin.get(config_path(target), expect=200).text == 'pin: "correct-horse"\npool: 1\n'
     assert not promote(admin, app, take=["pin"])["saved"], "the same value is no change"
 
-    admin.publish(source, f"pin: {sealed}\npool: 2\n".encode())
+    admin.publish(source, f"pin: {encrypted}\npool: 2\n".encode())
     promote(developer, app)
-    assert developer.get(draft(target), expect=200).text.endswith("pool: 2\n")
+    assert developer.get(draft_path(target), expect=200).text.endswith("pool: 2\n")
     promote(admin, app, values={"pin": "another"}, force=True)
-    text = developer.get(draft(target), expect=200).text
+    text = developer.get(draft_path(target), expect=200).text
     assert text.startswith("pin: SEALED(") and "another" not in text
-    admin.put(config(target), query={"from": "draft"}, expect=200)
-    assert "another" in admin.get(config(target), expect=200).text
+    admin.put(config_path(target), query={"from": "draft"}, expect=200)
+    assert "another" in admin.get(config_path(target), expect=200).text
 
 
 def test_promotion_does_not_confirm_a_guess_of_a_value_in_the_target(admin, make_user, app):
     """The user may see secrets in the source, where a guess can be published, but not in the target."""
     source, target = (f"{environment}/{app}/default/application.yaml" for environment in ("staging", "prod"))
 
-    def publish(client, key, value):
-        place = "/".join(key.split("/")[:2])
-        sealed = client.post(f"/v1/encrypt/{place}", value.encode(), expect=200).json()["encrypted"]
-        client.publish(key, f"pin: {sealed}\n".encode(), force="true")
+    def publish(client, address, value):
+        scope = "/".join(address.split("/")[:2])
+        encrypted = client.post(f"/v1/encrypt/{scope}", value.encode(), expect=200).json()["encrypted"]
+        client.publish(address, f"pin: {encrypted}\n".encode(), force="true")
 
     publish(admin, target, "4711")
     user = make_user("admin", environment="staging")
@@ -345,20 +351,25 @@ def test_promotion_does_not_confirm_a_guess_of_a_value_in_the_target(admin, make
     for guess in ("4710", "4711"):
         publish(user, source, guess)
         promotion = promote(user, app, dry_run=True, take=["pin"])
-        results.append([(one["result"], one["keys"], one["kept"], one["kept_values"]) for one in promotion["configs"]])
+        results.append(
+            [
+                (config["result"], config["keys"], config["kept"], config["kept_values"])
+                for config in promotion["configs"]
+            ]
+        )
     assert results[0] == results[1]
 
 
 def test_secrets_of_the_target_are_kept_unless_they_are_taken(admin, cli, app):
-    for place in ("staging", "prod"):
-        sealed = cli("secret", "encrypt", f"{place}/{app}", input=f"{place}\n").stdout.strip()
-        admin.publish(f"{place}/{app}/default/a.yaml", f"greeting: {sealed}\n".encode())
-        admin.publish(f"{place}/{app}/default/b.yaml", f"word: {place}\n".encode(), secret="true")
-        admin.publish(f"{place}/{app}/default/c.txt", f"{place}\n".encode(), secret="true")
-        admin.publish(f"{place}/{app}/default/tls.key", f"{place}\n".encode())
+    for scope in ("staging", "prod"):
+        encrypted = cli("secret", "encrypt", f"{scope}/{app}", input=f"{scope}\n").stdout.strip()
+        admin.publish(f"{scope}/{app}/default/a.yaml", f"greeting: {encrypted}\n".encode())
+        admin.publish(f"{scope}/{app}/default/b.yaml", f"word: {scope}\n".encode(), secret="true")
+        admin.publish(f"{scope}/{app}/default/c.txt", f"{scope}\n".encode(), secret="true")
+        admin.publish(f"{scope}/{app}/default/tls.key", f"{scope}\n".encode())
     planned = promote(admin, app, dry_run=True)["configs"]
-    assert {one["result"] for one in planned} == {"unchanged"}
-    assert [[(each["key"], each["after"]) for each in one["kept_values"]] for one in planned] == [
+    assert {item["result"] for item in planned} == {"unchanged"}
+    assert [[(value["key"], value["after"]) for value in item["kept_values"]] for item in planned] == [
         [(key, "***")] for key in ("greeting", "word", "c.txt", "tls.key")
     ]
     cli("promote", f"staging/{app}", "prod", "--take", "*")
@@ -385,7 +396,7 @@ TEXTS = {
 def publish_both(admin, app, name, source, target):
     admin.publish(f"staging/{app}/default/{name}", source.encode())
     admin.publish(f"prod/{app}/default/{name}", target.encode())
-    return draft(f"prod/{app}/default/{name}")
+    return draft_path(f"prod/{app}/default/{name}")
 
 
 def test_addresses_and_credentials_are_kept_in_all_formats(admin, app):
@@ -401,8 +412,8 @@ def test_addresses_and_credentials_are_kept_in_all_formats(admin, app):
 def test_new_config_gets_no_value_of_the_source_without_a_decision(admin, app, name):
     admin.publish(f"staging/{app}/default/{name}", TEXTS[name].format("staging", 9).encode())
     missing = promote(admin, app, expect=400)["error"]["details"]["missing"]
-    promote(admin, app, values={f"{name}:{one['key']}": "given" for one in missing})
-    text = admin.get(draft(f"prod/{app}/default/{name}"), expect=200).text
+    promote(admin, app, values={f"{name}:{item['key']}": "given" for item in missing})
+    text = admin.get(draft_path(f"prod/{app}/default/{name}"), expect=200).text
     assert "staging" not in text and text.count("given") == TEXTS[name].count("{0}")
 
 
@@ -450,7 +461,7 @@ def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin,
     promote(admin, app)
     assert admin.get(path, expect=200).text == source.replace("host: s", "host: p")
     [planned] = promote(admin, app, dry_run=True, keep=["routes"])["configs"]
-    assert [one["key"] for one in planned["kept_values"]] == ["routes[0]", "routes[1].host", "routes[1].n"]
+    assert [value["key"] for value in planned["kept_values"]] == ["routes[0]", "routes[1].host", "routes[1].n"]
 
 
 def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
@@ -464,7 +475,7 @@ def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
     planned = by_name(promote(admin, app, dry_run=True))
 
     def rows(name, which):
-        return [(one["key"], one.get("before"), one.get("after")) for one in planned[name][which]]
+        return [(item["key"], item.get("before"), item.get("after")) for item in planned[name][which]]
 
     assert rows("a.yaml", "keys") == [("e", "prod > 1", "prod > 2")]
     assert rows("a.yaml", "kept_values") == [
@@ -495,7 +506,7 @@ def test_rows_show_no_password(admin, app):
         publish_both(admin, app, name, common + added + end, common + end)
     for choice in ({"take": ["*"]}, {"keep": ["*"]}, {}):
         planned = promote(admin, app, dry_run=True, **choice)
-        assert all(one["keys"] or one["kept_values"] for one in planned["configs"])
+        assert all(config["keys"] or config["kept_values"] for config in planned["configs"])
         assert "hunter2" not in str(planned)
 
 
@@ -515,18 +526,18 @@ def test_choices_can_name_a_document(admin, app):
 
 def test_hints_can_be_copied_into_a_shell(admin, cli, app):
     path = publish_both(admin, app, "a.yaml", "a: 1\n---\nkind: B\nit's.host: s\n", "a: 1\n")
-    shown = cli("promote", f"staging/{app}", "prod", "--dry-run", expect=1).stdout
-    [hint] = [line[line.index("--take") : -1] for line in shown.splitlines() if line.startswith("missing value")]
+    output = cli("promote", f"staging/{app}", "prod", "--dry-run", expect=1).stdout
+    [hint] = [line[line.index("--take") : -1] for line in output.splitlines() if line.startswith("missing value")]
     cli("promote", f"staging/{app}", "prod", *shlex.split(hint))
     assert "host: s" in admin.get(path, expect=200).text
 
 
 @pytest.mark.parametrize("changed", [0, 1], ids=["source", "target"])
-def test_outdated_preview_is_refused(admin, app, keys, changed):
+def test_outdated_preview_is_rejected(admin, app, keys, changed):
     fingerprint = promote(admin, app, dry_run=True)["fingerprint"]
     admin.publish(keys[changed], (SOURCE, TARGET)[changed] + b"unseen: 1\n")
     assert has_reason(promote(admin, app, expect=412, fingerprint=fingerprint), "promotion_preview_outdated")
-    admin.get(draft(keys[1]), expect=404)
+    admin.get(draft_path(keys[1]), expect=404)
     assert promote(admin, app, fingerprint=promote(admin, app, dry_run=True)["fingerprint"])["saved"]
 
 
@@ -535,7 +546,7 @@ def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli,
     admin.publish(f"prod/{app}/default/a.yaml", b"pool: 50\nttl: 50\n")
     admin.publish(f"staging/{app}/default/a.yaml", b"pool: 1\nttl: 2\n")
     [changed] = promote(admin, app, dry_run=True)["configs"]
-    assert {one["key"]: one.get("changed_in_target", {}).get("release") for one in changed["keys"]} == {
+    assert {key["key"]: key.get("changed_in_target", {}).get("release") for key in changed["keys"]} == {
         "pool": 2,
         "ttl": None,
     }
@@ -545,9 +556,9 @@ def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli,
 def test_comparison_leaves_out_what_a_promotion_keeps(admin, cli, app):
     for name, text in TEXTS.items():
         publish_both(admin, app, name, text.format("staging", 5), text.format("prod", 5))
-    places = (f"staging/{app}", f"prod/{app}")
-    assert f"no other differences; {len(TEXTS)} equal" in cli("diff", *places, "--exit-code").stdout
-    assert len(cli.json("diff", *places, "--all")["configs"]) == len(TEXTS)
+    scopes = (f"staging/{app}", f"prod/{app}")
+    assert f"no other differences; {len(TEXTS)} equal" in cli("diff", *scopes, "--exit-code").stdout
+    assert len(cli.json("diff", *scopes, "--all")["configs"]) == len(TEXTS)
     publish_both(admin, app, "b.yaml", "host: s\npool: 2\nmail.host: s\n", "host: p\npool: 1\n")
-    [different] = cli.json("diff", *places)["configs"]
-    assert [one["key"] for one in different["keys"]] == ["mail.host", "pool"], "a missing address is a difference"
+    [different] = cli.json("diff", *scopes)["configs"]
+    assert [key["key"] for key in different["keys"]] == ["mail.host", "pool"], "a missing address is a difference"

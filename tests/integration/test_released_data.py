@@ -9,45 +9,45 @@ import threading
 
 import pytest
 
-from harness.client import Client, config, log_in, releases
+from harness.client import Client, config_path, log_in, releases_path
 from harness.command import Command
-from harness.node import StartFailed
+from harness.node import StartError
 from harness.released_data import (
     APPLICATION,
     BACKUP,
+    ENCRYPTED,
     GRAY,
     MESSAGES,
+    NO_EXPIRY_SETTINGS,
     RELEASE,
     REVIEWED,
-    SEALED,
     SECRET,
-    TIMELESS,
-    answer_of,
     approve_and_publish,
+    fetch_body,
     load_recorded,
     messages,
 )
 
 
-def part_like(now, then):
+def project_onto(now, earlier):
     """Without the members that later versions have added."""
-    if isinstance(now, dict) and isinstance(then, dict):
-        return {name: part_like(value, then[name]) for name, value in now.items() if name in then}
-    if isinstance(now, list) and isinstance(then, list) and len(now) == len(then):
-        return list(map(part_like, now, then))
+    if isinstance(now, dict) and isinstance(earlier, dict):
+        return {name: project_onto(value, earlier[name]) for name, value in now.items() if name in earlier}
+    if isinstance(now, list) and isinstance(earlier, list) and len(now) == len(earlier):
+        return list(map(project_onto, now, earlier))
     return now
 
 
 @pytest.fixture
 def node(make_node):
-    return make_node(start=False, admin_password=None, **TIMELESS)
+    return make_node(start=False, admin_password=None, **NO_EXPIRY_SETTINGS)
 
 
 def unpack_data_directory(node):
-    subprocess.run(["tar", "--no-same-owner", "-xzf", RELEASE / "data.tar.gz", "-C", node.folder], check=True)
+    subprocess.run(["tar", "--no-same-owner", "-xzf", RELEASE / "data.tar.gz", "-C", node.directory], check=True)
 
 
-def snapshot_of(directory):
+def snapshot_directory(directory):
     """The times also show a file that was created and deleted again."""
     return {
         path: (path.stat().st_mode, path.stat().st_mtime_ns, path.is_file() and path.read_bytes())
@@ -55,55 +55,55 @@ def snapshot_of(directory):
     }
 
 
-def restore_with_the_key(node, recorded):
+def restore_with_key(node, recorded):
     node.settings["security_encryption_key"] = recorded["encryption_key"]
-    command = Command(node.folder, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
+    command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
     command("backup", "verify", BACKUP)
     command("backup", "restore", BACKUP, "--data-dir", node.data, "--nothing-newer", "--yes")
 
 
-def follow_the_refusal(node, _):
+def follow_error_advice(node, _):
     """Runs the commands in the message. The recorded backup is the result of the first, which needs 1.1.0."""
     unpack_data_directory(node)
-    command = Command(node.folder)
-    refusal = command("backup", "list", "--data-dir", f"{node.data}/", expect=1).stderr
-    create, *steps = re.findall(r"^  [^:]+: +(.+)", refusal, re.M)
+    command = Command(node.directory)
+    rejection = command("backup", "list", "--data-dir", f"{node.data}/", expect=1).stderr
+    create, *steps = re.findall(r"^  [^:]+: +(.+)", rejection, re.M)
     script = [f'config-center() {{ "{command.program}" "$@"; }}', f'cp "{BACKUP}" {create.split()[3]}', *steps]
-    subprocess.run(["bash", "-ec", "\n".join(script)], cwd=node.folder, env=command.environment(), check=True)
+    subprocess.run(["bash", "-ec", "\n".join(script)], cwd=node.directory, env=command.environment(), check=True)
 
 
-def check_answers(admin, recorded):
-    for path, then in recorded["answers"].items():
-        assert part_like(answer_of(admin, path), then) == then, path
+def check_responses(admin, recorded):
+    for path, earlier in recorded["answers"].items():
+        assert project_onto(fetch_body(admin, path), earlier) == earlier, path
     oldest = admin.items("/v1/audit")[-len(recorded["audit"]) :]
-    assert part_like(oldest, recorded["audit"]) == recorded["audit"]
+    assert project_onto(oldest, recorded["audit"]) == recorded["audit"]
 
 
 def check_access(node, recorded):
     application = Client(node, recorded["keys"]["valid"])
     assert application.read(SECRET).text == "password=second\n"
-    assert "token of the bank" in application.read(SEALED).text
-    application.get(config(MESSAGES), expect=403)
-    Client(node, recorded["keys"]["revoked"]).get(config(APPLICATION), expect=401)
+    assert "token of the bank" in application.read(ENCRYPTED).text
+    application.get(config_path(MESSAGES), expect=403)
+    Client(node, recorded["keys"]["revoked"]).get(config_path(APPLICATION), expect=401)
     Client(node).post("/v1/login", {"username": "left", "password": recorded["passwords"]["left"]}, expect=401)
 
 
-def check_that_work_continues(author, reviewer):
+def check_writes(author, reviewer):
     assert author.publish(MESSAGES, messages(4))["release"] == 4
     assert author.read(MESSAGES, release=2).text == messages(2)
-    author.post(releases(MESSAGES), query={"rollback": 1}, expect=(200, 201))
+    author.post(releases_path(MESSAGES), query={"rollback": 1}, expect=(200, 201))
     assert author.read(MESSAGES).text == messages(1)
     author.post(f"/v1/gray/{GRAY}", query={"gray": "beta"}, expect=200)
     assert author.read(GRAY).json() == {"checkout": "new"}
 
-    assert "approval" in author.put(config(APPLICATION), "pool: 11\n", expect=403).text
+    assert "approval" in author.put(config_path(APPLICATION), "pool: 11\n", expect=403).text
     invalid = {"title": "Not a number", "configs": [{"address": APPLICATION, "content": "pool: many\n"}]}
     assert "must be an integer" in author.post("/v1/change-requests", invalid, expect=400).text
     approve_and_publish(2, author, reviewer)
     assert author.read(REVIEWED).text == "orders: 3\n"
 
 
-@pytest.mark.parametrize("restore", [restore_with_the_key, follow_the_refusal])
+@pytest.mark.parametrize("restore", [restore_with_key, follow_error_advice])
 def test_backup_restores_with_nothing_lost(node, restore):
     recorded = load_recorded()
     restore(node, recorded)
@@ -112,13 +112,13 @@ def test_backup_restores_with_nothing_lost(node, restore):
     def user(name):
         return log_in(node, name, recorded["passwords"][name])
 
-    check_answers(user("admin"), recorded)
+    check_responses(user("admin"), recorded)
     check_access(node, recorded)
-    check_that_work_continues(user("zhang"), user("maria"))
+    check_writes(user("zhang"), user("maria"))
 
 
 def test_agents_and_pipelines_of_1_x_can_publish_watch_and_report(make_node):
-    client = log_in(make_node(), checked=False)
+    client = log_in(make_node(), validate=False)
     client.post("/v1/configs", {"configs": [{"key": MESSAGES, "content": "a=1"}]}, expect=200)
     [change] = client.post("/v1/watch", {"items": [{"key": MESSAGES}]}, expect=200).json()["changes"]
     assert (change["key"], change["version"]) == (MESSAGES, 1)
@@ -126,15 +126,15 @@ def test_agents_and_pipelines_of_1_x_can_publish_watch_and_report(make_node):
 
 
 @pytest.mark.parametrize("log", ["raft", "restoring/raft"])
-def test_serve_refuses_the_data_directory_untouched(node, log):
+def test_serve_rejects_the_data_directory_untouched(node, log):
     unpack_data_directory(node)
     (node.data / log).parent.mkdir(exist_ok=True)
     (node.data / "raft").rename(node.data / log)
-    before = snapshot_of(node.data)
+    before = snapshot_directory(node.data)
     node.settings["backup_restore_from"] = BACKUP
-    with pytest.raises(StartFailed, match="config-center backup restore"):
+    with pytest.raises(StartError, match="config-center backup restore"):
         node.start()
-    assert snapshot_of(node.data) == before
+    assert snapshot_directory(node.data) == before
 
 
 @pytest.mark.parametrize(
@@ -154,17 +154,17 @@ def test_serve_refuses_the_data_directory_untouched(node, log):
         "user reset-password admin",
     ],
 )
-def test_offline_command_refuses_the_data_directory_untouched(node, words):
+def test_offline_command_rejects_the_data_directory_untouched(node, words):
     unpack_data_directory(node)
-    before = snapshot_of(node.data)
+    before = snapshot_directory(node.data)
     arguments = [BACKUP if word == "BACKUP" else word for word in words.split()]
-    refused = Command(node.folder)(*arguments, "--data-dir", node.data, expect=1)
-    assert "compatibility.md" in refused.stderr
-    assert snapshot_of(node.data) == before
+    rejected = Command(node.directory)(*arguments, "--data-dir", node.data, expect=1)
+    assert "compatibility.md" in rejected.stderr
+    assert snapshot_directory(node.data) == before
 
 
 @pytest.mark.parametrize("words", ["status", "set-members --prepare --voters 2@127.0.0.1:1 --yes"])
-def test_jobs_before_a_helm_upgrade_refuse_the_cluster(tmp_path, words):
+def test_jobs_before_a_helm_upgrade_reject_the_cluster(tmp_path, words):
     status = json.dumps(load_recorded()["cluster"]).encode()
 
     class OldNode(http.server.BaseHTTPRequestHandler):
@@ -177,5 +177,5 @@ def test_jobs_before_a_helm_upgrade_refuse_the_cluster(tmp_path, words):
     with http.server.HTTPServer(("127.0.0.1", 0), OldNode) as server:
         threading.Thread(target=server.handle_request, daemon=True).start()
         command = Command(tmp_path, CONFIG_CENTER_SERVER=f"127.0.0.1:{server.server_port}", CONFIG_CENTER_TOKEN="any")
-        refused = command("cluster", *words.split(), expect=1)
-    assert "1.1.0" in refused.stderr and "compatibility.md" in refused.stderr
+        rejected = command("cluster", *words.split(), expect=1)
+    assert "1.1.0" in rejected.stderr and "compatibility.md" in rejected.stderr

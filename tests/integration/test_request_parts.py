@@ -3,7 +3,7 @@
 import pytest
 
 from harness.change_requests import REQUESTS, clock, node, open_request, publish, read, review
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.command import Command
 from harness.errors import has_reason
 
@@ -45,12 +45,12 @@ def require(admin, app, keys):
 def both(admin, app, keys):
     """An open request with both configs, each of which needs an approval."""
     admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
-    configs = [{"address": key, "content": "a: 2\n"} for key in keys.values()]
+    configs = [{"address": address, "content": "a: 2\n"} for address in keys.values()]
     return admin.post(REQUESTS, {"title": "Git main", "configs": configs}, expect=201).json()
 
 
-def waiting_for(user, app):
-    return [each["number"] for each in user.items(REQUESTS, environment=app, waiting="true")]
+def pending_requests(user, app):
+    return [item["number"] for item in user.items(REQUESTS, environment=app, waiting="true")]
 
 
 def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, both):
@@ -59,10 +59,12 @@ def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, 
     assert read(li, both)["possible_approvers"] == [li.name]
     assert read(wang, both)["possible_approvers"] == [wang.name]
     admin.put(f"{REQUESTS}/{both['number']}", {"reviewers": [li.name]}, expect=200)
-    assert waiting_for(li, app) == waiting_for(wang, app) == [both["number"]], "a reviewer stands for one part only"
+    assert pending_requests(li, app) == pending_requests(wang, app) == [both["number"]], (
+        "a reviewer stands for one part only"
+    )
 
     assert review(li, both).json()["approvals_missing"] == 1
-    assert waiting_for(li, app) == []
+    assert pending_requests(li, app) == []
     admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
     assert has_reason(publish(admin, both, expect=403), "approvals_missing", approvals=0, needed=1), (
         "li has not seen that part"
@@ -76,7 +78,7 @@ def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, 
 
 def test_a_role_that_is_granted_during_the_review_approves_nothing_unseen(admin, make_user, shop, travel, keys, both):
     li = make_user("publisher", application=shop)
-    seen = [each["address"] for each in read(li, both)["configs"]]
+    seen = [config["address"] for config in read(li, both)["configs"]]
     admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
     review(li, both, configs=[keys[shop] + ".other"], expect=403)
     assert review(li, both, configs=seen).json()["approvals_missing"] == 1
@@ -89,12 +91,12 @@ def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop
     review(admin, both, "comment", text="for all")
     review(admin, both, "comment", text="for the others", address=keys[travel], line=1)
     seen = read(li, both)
-    assert ([each["address"] for each in seen["configs"]], seen["other_configs"]) == ([keys[shop]], 1)
-    assert [each["text"] for each in seen["events"] if each["what"] == "comment"] == ["for all"]
+    assert ([config["address"] for config in seen["configs"]], seen["other_configs"]) == ([keys[shop]], 1)
+    assert [event["text"] for event in seen["events"] if event["what"] == "comment"] == ["for all"]
     assert li.items(REQUESTS, environment=app, application=shop)
 
     audit = li.get("/v1/audit", query={"target": f"{app}/{shop}"}, expect=200)
-    actions = [each["action"] for each in audit.json()["items"]]
+    actions = [item["action"] for item in audit.json()["items"]]
     assert actions[:2] == ["change_request.comment", "change_request.open"]
     for response in (
         audit,
@@ -118,41 +120,41 @@ def test_each_team_can_stop_a_gray_release_of_both_but_not_widen_it(
     review(make_user("publisher", application=travel), both)
     cli("change", "publish", both["number"], "--gray", "two", "--steps", "10%,100%", "--every", "1h")
     named = (keys[shop], "two")
-    for done in (
+    for result in (
         command("gray", "list", keys[shop], "-o", "json"),
         command("gray", "change", *named, "--percent", "90", expect=1),
         command("gray", "change", *named, "--hold"),
         command("gray", "change", *named, "--resume", expect=1),
         command("gray", "abandon", *named),
     ):
-        assert travel not in done.stdout + done.stderr
+        assert travel not in result.stdout + result.stderr
     assert cli.json("gray", "list", keys[travel]) == []
 
 
 def test_a_team_reads_its_own_records_and_not_those_of_a_namesake(make_user, shop, travel, require):
     require(shop, approvals=1)
     auditor = make_user("auditor", team=shop)
-    assert [each["action"] for each in auditor.items("/v1/audit", target=shop)] == ["team.rules", "team.create"]
+    assert [record["action"] for record in auditor.items("/v1/audit", target=shop)] == ["team.rules", "team.create"]
     auditor.get("/v1/audit", query={"target": travel}, expect=403)
 
 
-def test_a_request_that_too_few_users_can_approve_says_so(cli, make_user, shop, keys, require):
+def test_a_request_that_too_few_users_can_approve_reports_so(cli, make_user, shop, keys, require):
     require(shop, approvals=10)
     make_user("publisher", application=shop)
     assert "too few users can approve" in cli("set", keys[shop], "a=2", "--change-request", "More").stderr
 
 
 def test_the_rules_of_a_team_apply_to_its_applications_in_all_protocols(admin, app, shop, travel, keys, require):
-    consul = Client(admin.node, admin.token, checked=False)
+    consul = Client(admin.node, admin.token, validate=False)
     require(shop, approvals=2)
-    assert f"team {shop}" in admin.put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
+    assert f"team {shop}" in admin.put(config_path(keys[shop]), b"a: 2\n", expect=403).error[1]
     assert consul.put(f"/v1/kv/{keys[shop]}", b"a: 2\n").status == 403
     assert open_request(admin, keys[shop])["approvals_needed"] == 2
-    [listed] = [each for each in admin.items("/v1/environments") if each["name"] == app]
+    [listed] = [environment for environment in admin.items("/v1/environments") if environment["name"] == app]
     assert listed["teams"] == [{"team": shop, "applications": [shop], "approvals": 2}]
 
     require(shop, approvals=0, freezes=[FREEZE])
-    assert "sale" in admin.put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
+    assert "sale" in admin.put(config_path(keys[shop]), b"a: 2\n", expect=403).error[1]
     admin.publish(keys[travel], "a: 2\n")
 
 
@@ -166,10 +168,12 @@ def test_notices_and_hints_know_the_rules_of_a_team(cli, admin, app, shop, trave
 
 def test_the_steps_of_a_team_make_a_rollout(node, admin, app, shop, travel, keys, require):
     require(shop, steps={"percents": [50, 100], "every": "1h"})
-    for name, key in keys.items():
+    for name, address in keys.items():
         access_key = admin.post("/v1/keys", {"application": name, "environment": app}, expect=201).json()["key"]
-        Client(node, access_key, checked=False).get(config(key), headers={"X-Config-Instance": name}, expect=200)
-    assert Client(node, admin.token, checked=False).put(f"/v1/kv/{keys[shop]}", b"a: 3\n").status >= 400
+        Client(node, access_key, validate=False).get(
+            config_path(address), headers={"X-Config-Instance": name}, expect=200
+        )
+    assert Client(node, admin.token, validate=False).put(f"/v1/kv/{keys[shop]}", b"a: 3\n").status >= 400
     assert "rollout" in admin.publish(keys[shop], "a: 2\n", expect=202)
     admin.publish(keys[travel], "a: 2\n", expect=200)
 
@@ -177,19 +181,24 @@ def test_the_steps_of_a_team_make_a_rollout(node, admin, app, shop, travel, keys
 def test_an_application_does_not_leave_the_rules_of_its_team_unnoticed(admin, make_user, shop, keys, require):
     require(shop, approvals=1)
     make_user("admin", application=shop).put(f"/v1/applications/{shop}", {"team": ""}, expect=403)
-    admin.put(config(keys[shop]), b"a: 2\n", expect=403)
+    admin.put(config_path(keys[shop]), b"a: 2\n", expect=403)
     admin.put(f"/v1/applications/{shop}", {"team": ""}, expect=200)
     assert admin.items("/v1/audit", target=shop, action="application.update")[0]["after"]["weakened"] == ["approvals"]
     admin.publish(keys[shop], "a: 2\n")
 
 
-def test_a_refusal_names_the_way_that_is_open(node, admin, make_user, shop, keys, tmp_path):
+def test_a_rejection_names_the_way_that_is_open(node, admin, make_user, shop, keys, tmp_path):
     lead, developer = make_user(), make_user("developer", application=shop)
     admin.post(f"/v1/teams/{shop}/members", {"user": lead.name, "admin": True}, expect=200)
     command = Command(tmp_path / "developer", node, CONFIG_CENTER_TOKEN=developer.token)
     assert "--change-request" in command("set", keys[shop], "a=2", expect=1).stderr
-    assert lead.name in make_user("viewer", application=shop).put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
-    assert lead.name not in make_user("viewer", application="other").put(config(keys[shop]), b"a", expect=403).error[1]
+    assert (
+        lead.name in make_user("viewer", application=shop).put(config_path(keys[shop]), b"a: 2\n", expect=403).error[1]
+    )
+    assert (
+        lead.name
+        not in make_user("viewer", application="other").put(config_path(keys[shop]), b"a", expect=403).error[1]
+    )
 
 
 def test_the_table_of_the_audit_log_shows_roles_and_reasons(cli, make_user, shop, keys):

@@ -5,20 +5,20 @@ import json
 from harness.change_requests import (
     ENVIRONMENT,
     REQUESTS,
+    address,
     clock,
-    guarded,
-    key,
     node,
     open_request,
+    protected_config,
     publish,
     read,
     review,
 )
-from harness.client import config, draft, log_in
+from harness.client import config_path, draft_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
 
-__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
+__all__ = ["clock", "protected_config", "address", "node"]  # fixtures: pytest finds them by their names
 
 EMERGENCY = {"X-Config-Emergency": "a%20test"}
 
@@ -35,52 +35,52 @@ def comments(client, request):
     return [event for event in read(client, request)["events"] if event["what"] == "comment"]
 
 
-def waited_for(app, *users):
+def pending_reviewers(app, *users):
     return [user for user in users if user.items(REQUESTS, application=app, waiting="true")]
 
 
 def test_a_request_waits_for_its_reviewers_then_for_all_and_after_a_send_back_for_its_author(
-    admin, make_user, guarded, app
+    admin, make_user, protected_config, app
 ):
     li, zhang, wang = (make_user("publisher", application=app) for _ in range(3))
     developer, stranger = make_user("developer"), make_user("publisher", application="another")
     users = li, zhang, wang, developer
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 2}, expect=200)
-    request = open_request(li, guarded)
+    request = open_request(li, protected_config)
     assert read(li, request)["possible_approvers"] == sorted(["admin", zhang.name, wang.name])
-    assert waited_for(app, *users) == [zhang, wang]
+    assert pending_reviewers(app, *users) == [zhang, wang]
     assert stranger.items(REQUESTS, waiting="true") == []
 
     for name in (li.name, developer.name, stranger.name, "no-such-user"):
         assert update(li, request, expect=400, reviewers=[name])["error"]["reason"] == "reviewer_cannot_approve"
     assert update(li, request, reviewers=[zhang.name, zhang.name])["reviewers"] == [zhang.name]
-    assert waited_for(app, *users) == [zhang]
+    assert pending_reviewers(app, *users) == [zhang]
     review(zhang, request)
-    assert waited_for(app, *users) == [wang], "one approval is still missing"
+    assert pending_reviewers(app, *users) == [wang], "one approval is still missing"
     review(wang, request, "send_back", text="too much")
-    assert waited_for(app, *users) == [li]
+    assert pending_reviewers(app, *users) == [li]
     update(li, request)
-    assert waited_for(app, *users) == [zhang]
+    assert pending_reviewers(app, *users) == [zhang]
     admin.put(f"/v1/users/{zhang.name}", {"disabled": True}, expect=200)
-    assert waited_for(app, wang) == [wang], "the reviewer cannot approve any more"
+    assert pending_reviewers(app, wang) == [wang], "the reviewer cannot approve any more"
     events = [event["what"] for event in read(li, request)["events"]]
     assert events == ["open", "reviewers", "approve", "send_back", "update"]
 
 
-def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, make_user, guarded, app):
+def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, make_user, protected_config, app):
     keys = [f"{ENVIRONMENT}/{app}/default/{number}.yaml" for number in range(4)]
-    for each in keys:
-        secret = {"secret": "true"} if each == keys[-1] else {}
-        admin.put(config(each), b"redis:\n  timeout: 200\n", query=secret, headers=EMERGENCY, expect=201)
-    configs = [{"address": each, "content": "redis:\n  timeout: 500\n"} for each in keys] + [
-        {"address": guarded, "delete": True}
+    for key in keys:
+        secret = {"secret": "true"} if key == keys[-1] else {}
+        admin.put(config_path(key), b"redis:\n  timeout: 200\n", query=secret, headers=EMERGENCY, expect=201)
+    configs = [{"address": item, "content": "redis:\n  timeout: 500\n"} for item in keys] + [
+        {"address": protected_config, "delete": True}
     ]
     li, zhang = make_user("publisher"), make_user("publisher")
     request = li.post(REQUESTS, {"title": "Wait longer", "configs": configs}, expect=201).json()
     summary = {
         "keys": [
             {"key": "redis.timeout", "before": "200", "after": "500", "configs": 3},
-            {"key": "a", "before": "1", "configs": 1, "config": guarded},
+            {"key": "a", "before": "1", "configs": 1, "config": protected_config},
         ],
         "more_keys": 0,
         "other_configs": 1,
@@ -97,64 +97,72 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
     assert "+  timeout: 500" in read(admin, request)["configs"][3]["diff"]
 
 
-def test_a_request_keeps_its_difference_and_its_comments_after_its_gray_release(admin, cli, make_user, guarded):
-    request = open_request(make_user("developer"), guarded)
-    review(admin, request, "comment", text="why?", address=guarded, line=1)
+def test_a_request_keeps_its_difference_and_its_comments_after_its_gray_release(
+    admin, cli, make_user, protected_config
+):
+    request = open_request(make_user("developer"), protected_config)
+    review(admin, request, "comment", text="why?", address=protected_config, line=1)
     review(admin, request)
     cli("change", "publish", request["number"], "--gray", "canary", "--percent", "20")
-    cli("gray", "promote", guarded, "canary")
-    assert read(admin, request)["published_revision"] == admin.read(guarded).revision
+    cli("gray", "promote", protected_config, "canary")
+    assert read(admin, request)["published_revision"] == admin.read(protected_config).revision
     assert comments(admin, request)[0]["current_line"] == 1
     assert "-a: 1\n+a: 2\n" in cli("change", "show", request["number"]).stdout
 
 
-def test_comments_move_with_their_lines_or_become_outdated(make_user, guarded):
+def test_comments_move_with_their_lines_or_become_outdated(make_user, protected_config):
     li, zhang = make_user("developer"), make_user("publisher")
-    request = open_request(li, guarded, "a: 2\nb: 2\n")
+    request = open_request(li, protected_config, "a: 2\nb: 2\n")
     for line in (1, 2):
-        review(zhang, request, "comment", text="why?", address=guarded, line=line)
+        review(zhang, request, "comment", text="why?", address=protected_config, line=line)
 
-    def places():
-        return [(each["quote"], each.get("current_line"), "outdated" in each) for each in comments(li, request)]
+    def locations():
+        return [
+            (comment["quote"], comment.get("current_line"), "outdated" in comment) for comment in comments(li, request)
+        ]
 
     correct(li, request, "# new\na: 2\nb: 3\n")
-    assert places() == [("a: 2", 2, False), ("b: 2", None, True)]
+    assert locations() == [("a: 2", 2, False), ("b: 2", None, True)]
     correct(li, request, "a: 2\nb: 2\n")
-    assert places() == [("a: 2", 1, False), ("b: 2", None, True)]
-    review(zhang, request, "comment", text="on the text that I saw", address=guarded, line=2)
+    assert locations() == [("a: 2", 1, False), ("b: 2", None, True)]
+    review(zhang, request, "comment", text="on the text that I saw", address=protected_config, line=2)
     assert comments(li, request)[-1]["outdated"]
 
 
-def test_threads_by_command_line(node, cli, make_user, guarded, tmp_path):
+def test_threads_by_command_line(node, cli, make_user, protected_config, tmp_path):
     li = make_user("developer")
     author = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)
-    request = author.json("change", "open", guarded, "-f", "-", "-t", "Raise a", "--reviewer", "admin", input="a: 2\n")
+    request = author.json(
+        "change", "open", protected_config, "-f", "-", "-t", "Raise a", "--reviewer", "admin", input="a: 2\n"
+    )
     number = request["number"]
-    assert number in [each["number"] for each in cli.json("change", "list", "--waiting")]
-    cli("change", "comment", number, "why 2?", "--on", f"{guarded}:1")
+    assert number in [item["number"] for item in cli.json("change", "list", "--waiting")]
+    cli("change", "comment", number, "why 2?", "--on", f"{protected_config}:1")
     first = comments(li, request)[0]["id"]
     author("change", "comment", number, "It is slow.", "--reply-to", first)
     cli("change", "comment", number, "I see.", "--reply-to", first + 1)
-    assert [each.get("thread") for each in comments(li, request)] == [None, first, first]
+    assert [comment.get("thread") for comment in comments(li, request)] == [None, first, first]
     assert has_reason(cli("change", "resolve", number, 1, expect=1).stderr, "comment_not_found", id=1)
     author("change", "resolve", number, first)
-    shown = cli("change", "show", number).stdout
-    assert "reviewers: admin\n" in shown and "\na 1 → 2\n" in shown
-    assert f"#{first} {guarded}:1 (resolved by {li.name})\n  > a: 2\n" in shown
-    assert shown.index("why 2?") < shown.index("It is slow.") < shown.index("I see.")
+    output = cli("change", "show", number).stdout
+    assert "reviewers: admin\n" in output and "\na 1 → 2\n" in output
+    assert f"#{first} {protected_config}:1 (resolved by {li.name})\n  > a: 2\n" in output
+    assert output.index("why 2?") < output.index("It is slow.") < output.index("I see.")
     cli("change", "resolve", number, first, "--undo")
     assert "resolved_by" not in comments(li, request)[0]
     assert "reviewers" not in author.json("change", "update", number, "--without-reviewer", "admin")
 
 
-def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_user, guarded):
+def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_user, protected_config):
     li, zhang = make_user("developer"), make_user("publisher")
-    admin.put(config(guarded), b"password: old\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
-    request = open_request(li, guarded, "password: correct-horse\n")
-    review(admin, request, "comment", text="correct-horse is weak", address=guarded, line=1)
+    admin.put(
+        config_path(protected_config), b"password: old\n", query={"secret": "true"}, headers=EMERGENCY, expect=200
+    )
+    request = open_request(li, protected_config, "password: correct-horse\n")
+    review(admin, request, "comment", text="correct-horse is weak", address=protected_config, line=1)
     review(li, request, "comment", text="correct-horse is long", thread=comments(li, request)[0]["id"])
-    assert [each["text"] for each in comments(li, request)] == ["correct-horse is weak", "correct-horse is long"]
-    assert [each["text"] for each in comments(zhang, request)] == ["***", "***"]
+    assert [comment["text"] for comment in comments(li, request)] == ["correct-horse is weak", "correct-horse is long"]
+    assert [comment["text"] for comment in comments(zhang, request)] == ["***", "***"]
 
     # Who replaces the content is its author, and may guess.
     correct(zhang, request, "password: correct-horse\n")
@@ -172,10 +180,12 @@ def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_use
         assert not file.is_file() or b"correct-horse" not in file.read_bytes(), file
 
 
-def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_become_secret(admin, make_user, guarded):
+def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_become_secret(
+    admin, make_user, protected_config
+):
     li, zhang = make_user("developer"), make_user("publisher")
-    request = open_request(li, guarded, "a: 2\n")
-    admin.put(config(guarded), b"a: 1\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
+    request = open_request(li, protected_config, "a: 2\n")
+    admin.put(config_path(protected_config), b"a: 1\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
     review(zhang, request)
     publish(admin, request, expect=412)
 
@@ -183,42 +193,42 @@ def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_becom
     assert request["approvals"] == []
     assert zhang.name not in read(li, request)["possible_approvers"]
     review(zhang, request, expect=403)
-    assert admin.read(guarded).body == b"a: 1\n"
+    assert admin.read(protected_config).body == b"a: 1\n"
 
 
-def open_from_draft(client, key):
-    client.put(draft(key), b"a: 50\n", expect=200)
-    configs = [{"address": key, "draft_revision": client.get(draft(key)).revision}]
+def open_from_draft(client, config_address):
+    client.put(draft_path(config_address), b"a: 50\n", expect=200)
+    configs = [{"address": config_address, "draft_revision": client.get(draft_path(config_address)).revision}]
     return client.post(REQUESTS, {"title": "Raise a", "configs": configs}, expect=201).json()
 
 
-def test_a_draft_follows_the_corrections_of_its_request(admin, make_user, guarded):
+def test_a_draft_follows_the_corrections_of_its_request(admin, make_user, protected_config):
     li = make_user("publisher")
-    request = open_from_draft(li, guarded)
+    request = open_from_draft(li, protected_config)
     for content in ("a: 20\n", "a: 10\n"):
         request = correct(li, request, content)
-        now = li.get(draft(guarded), expect=200)
+        now = li.get(draft_path(protected_config), expect=200)
         assert (now.text, now.revision) == (content, request["configs"][0]["draft_revision"])
     review(admin, request)
     publish(li, request)
-    li.get(draft(guarded), expect=404)
+    li.get(draft_path(protected_config), expect=404)
 
 
-def test_a_draft_that_was_saved_again_is_kept(admin, make_user, guarded):
+def test_a_draft_that_was_saved_again_is_kept(admin, make_user, protected_config):
     li = make_user("publisher")
-    request = open_from_draft(li, guarded)
-    li.put(draft(guarded), b"a: 99\n", expect=200)
+    request = open_from_draft(li, protected_config)
+    li.put(draft_path(protected_config), b"a: 99\n", expect=200)
     review(admin, correct(li, request, "a: 10\n"))
     publish(li, request)
-    assert li.get(draft(guarded), expect=200).text == "a: 99\n"
+    assert li.get(draft_path(protected_config), expect=200).text == "a: 99\n"
 
 
-def test_new_contents_cancel_the_schedule_and_say_so(admin, cli, make_user, guarded):
-    request = open_request(make_user("developer"), guarded)
+def test_new_contents_cancel_the_schedule_and_say_so(admin, cli, make_user, protected_config):
+    request = open_request(make_user("developer"), protected_config)
     review(admin, request)
     cli("change", "publish", request["number"], "--at", "2096-01-01T00:00")
     assert "scheduled" not in cli("change", "update", request["number"], "--title", "Better").stdout
-    told = cli("change", "update", request["number"], guarded, "--file", "-", input="a: 3\n").stdout
-    assert "canceled the publish that was scheduled" in told
+    output = cli("change", "update", request["number"], protected_config, "--file", "-", input="a: 3\n").stdout
+    assert "canceled the publish that was scheduled" in output
     last = read(admin, request)["events"][-1]
     assert (last["what"], last["text"]) == ("unschedule", "the contents have changed")

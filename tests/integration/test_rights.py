@@ -4,7 +4,7 @@ import itertools
 
 import pytest
 
-from harness.api_operations import DOES, ENDS_THE_LOGIN, OPERATIONS, SUBSCRIPTION
+from harness.api_operations import LOGOUT_OPERATIONS, OPERATIONS, SAMPLE_REQUESTS, SUBSCRIPTION
 from harness.client import Client, log_in
 
 # `key` belongs to the requested application, `elsewhere` to another one; users without `elsewhere` have their role
@@ -36,7 +36,7 @@ OPERATORS = {"operator", "admin"}
 ADMINS = {"admin"}
 ADMINS_SOMEWHERE = {"admin", "admin elsewhere"}
 
-MAY = {
+PERMISSIONS = {
     ("GET", "/v1/configs"): READERS_SOMEWHERE,
     ("POST", "/v1/configs"): PUBLISHERS,
     ("GET", "/v1/configs/{env}/{app}/{cluster}/{name}"): READERS,
@@ -183,10 +183,10 @@ for path in (
     "/v1/change-requests/{number}",
     "/v1/audit",
 ):
-    MAY["GET", path] = MAY["GET", path] | {"auditor"}
+    PERMISSIONS["GET", path] = PERMISSIONS["GET", path] | {"auditor"}
 
 # With the permission only for another application, the object seems not to exist.
-HIDE_THE_OBJECT = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", "/v1/rollouts/", SUBSCRIPTION)
+HIDING_OPERATIONS = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", "/v1/rollouts/", SUBSCRIPTION)
 
 _numbers = itertools.count(50_000)
 
@@ -224,25 +224,25 @@ def callers(log_in_as):
 
 
 def test_each_operation_has_a_row():
-    assert set(OPERATIONS) == set(MAY), "say in MAY who may do it"
+    assert set(OPERATIONS) == set(PERMISSIONS), "say in MAY who may do it"
 
 
 @pytest.mark.parametrize("operation", OPERATIONS, ids=" ".join)
 def test_allows_exactly_the_documented_callers(operation, node, admin, log_in_as, callers):
     """Each caller uses new objects. An administrator would succeed, or fail only because there is no second node."""
-    may = set()
-    refusals = (401, 403, 404) if operation[1].startswith(HIDE_THE_OBJECT) else (401, 403)
+    allowed = set()
+    rejections = (401, 403, 404) if operation[1].startswith(HIDING_OPERATIONS) else (401, 403)
     for kind in KINDS:
         n = next(_numbers)
-        request = DOES[operation].kwargs(n, DOES[operation].prepare(admin, n))
+        request = SAMPLE_REQUESTS[operation].kwargs(n, SAMPLE_REQUESTS[operation].prepare(admin, n))
         if kind == "key":
             admin.put(f"/v1/applications/app{n}", {}, expect=(200, 201))
             caller = Client(node, admin.post("/v1/keys", {"application": f"app{n}"}, expect=201).json()["key"])
         else:
-            caller = log_in_as[kind]() if operation in ENDS_THE_LOGIN else callers[kind]
-        if caller.send(operation[0], request.pop("path"), request.pop("body"), **request).status not in refusals:
-            may.add(kind)
-    assert may == MAY[operation]
+            caller = log_in_as[kind]() if operation in LOGOUT_OPERATIONS else callers[kind]
+        if caller.send(operation[0], request.pop("path"), request.pop("body"), **request).status not in rejections:
+            allowed.add(kind)
+    assert allowed == PERMISSIONS[operation]
 
 
 @pytest.mark.parametrize(
@@ -256,4 +256,4 @@ def test_allows_exactly_the_documented_callers(operation, node, admin, log_in_as
 )
 def test_callers_without_permission_cannot_hold_a_connection_by_waiting(path, node):
     # A wait would be longer than the client's own limit.
-    assert Client(node, checked=False, timeout=20).get(path).status in (200, 401, 403, 404)
+    assert Client(node, validate=False, timeout=20).get(path).status in (200, 401, 403, 404)

@@ -10,7 +10,7 @@ import zipfile
 
 import pytest
 
-from harness.client import Client, config, draft, log_in, releases
+from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
 from harness.node import BINARY, Node, wait_until
@@ -20,10 +20,10 @@ MASK = b"***"
 
 
 @pytest.fixture
-def secret(admin, key):
+def secret(admin, address):
     """The key of a secret config."""
-    admin.publish(key, SECRET.encode(), secret="true")
-    return key
+    admin.publish(address, SECRET.encode(), secret="true")
+    return address
 
 
 @pytest.fixture
@@ -45,22 +45,22 @@ def reveals(admin, key):
     }
 
 
-def assert_tells_nothing(answer):
-    assert "correct-horse" not in answer.text
-    return answer
+def assert_no_leak(response):
+    assert "correct-horse" not in response.text
+    return response
 
 
 def test_only_users_with_the_permission_reveal_see_the_content(admin, viewer, application, secret):
-    seen = viewer.get(config(secret), expect=200)
+    seen = viewer.get(config_path(secret), expect=200)
     assert seen.body == MASK and seen.headers["X-Config-Masked"] == "true" and "X-Config-Md5" not in seen.headers
-    assert application.get(config(secret), expect=200).body == SECRET.encode()
-    assert admin.get(config(secret), expect=200).body == SECRET.encode()
+    assert application.get(config_path(secret), expect=200).body == SECRET.encode()
+    assert admin.get(config_path(secret), expect=200).body == SECRET.encode()
 
 
 def test_audit_log_contains_each_reveal_to_a_user(admin, viewer, application, secret):
-    viewer.get(config(secret), expect=200)
-    application.get(config(secret), expect=200)
-    admin.get(config(secret), expect=200)
+    viewer.get(config_path(secret), expect=200)
+    application.get(config_path(secret), expect=200)
+    admin.get(config_path(secret), expect=200)
     wait_until(lambda: reveals(admin, secret), "the reveal is recorded")
     assert reveals(admin, secret) == {"admin"}
 
@@ -68,17 +68,17 @@ def test_audit_log_contains_each_reveal_to_a_user(admin, viewer, application, se
 def test_lists_and_overviews_record_no_reveal(admin, make_user, app, secret):
     admin.publish(secret.replace("dev/", "staging/"), b"password: other\n", secret="true")
     user = make_user("admin", application=app)
-    for path in ("/v1/configs", "/v1/changes", releases(secret)):
+    for path in ("/v1/configs", "/v1/changes", releases_path(secret)):
         user.get(path, expect=200)
-    places = {"left": f"dev/{app}", "right": f"staging/{app}", "skip_secrets": "true"}
-    assert user.get("/v1/compare", query=places, expect=200).json()["configs"][0]["difference"] == "hidden"
-    admin.get(config(secret), expect=200)
+    scopes = {"left": f"dev/{app}", "right": f"staging/{app}", "skip_secrets": "true"}
+    assert user.get("/v1/compare", query=scopes, expect=200).json()["configs"][0]["difference"] == "hidden"
+    admin.get(config_path(secret), expect=200)
     assert wait_until(lambda: reveals(admin, secret), "the later reveal is recorded") == {"admin"}
 
 
 def test_applications_get_secrets_that_no_cache_may_keep(node, application, app, secret):
-    application = Client(node, application.token, checked=False)
-    for path in (config(secret), "/v1/kv/" + secret, f"/v1/merged/dev/{app}/default"):
+    application = Client(node, application.token, validate=False)
+    for path in (config_path(secret), "/v1/kv/" + secret, f"/v1/merged/dev/{app}/default"):
         assert "no-store" in application.get(path, expect=200).headers["Cache-Control"], path
 
 
@@ -86,39 +86,42 @@ def test_lists_history_and_differences_reveal_nothing_to_others(admin, viewer, a
     admin.publish(secret, b"password: second\n")
     for path, query in [
         ("/v1/configs", {"application": app}),
-        (releases(secret), {}),
+        (releases_path(secret), {}),
         ("/v1/configs", {"q": "horse", "in": "all", "application": app}),
     ]:
-        for item in assert_tells_nothing(viewer.get(path, query=query, expect=200)).json()["items"]:
+        for item in assert_no_leak(viewer.get(path, query=query, expect=200)).json()["items"]:
             assert (item["size"], item["md5"], item["sha256"]) == (0, "", "")
     assert viewer.items("/v1/configs", q="password", **{"in": "content"}, application=app) == []
     assert len(admin.items("/v1/configs", q="password", **{"in": "content"}, application=app)) == 1
-    assert_tells_nothing(viewer.get(releases(secret), query={"release": "1"}, expect=200))
-    difference = assert_tells_nothing(viewer.get(releases(secret), query={"diff": "1..published"}, expect=200)).text
+    assert_no_leak(viewer.get(releases_path(secret), query={"release": "1"}, expect=200))
+    difference = assert_no_leak(viewer.get(releases_path(secret), query={"diff": "1..published"}, expect=200)).text
     assert "-***\n" in difference and "second" not in difference
-    assert "correct-horse" in admin.get(releases(secret), query={"diff": "1..published"}, expect=200).text
+    assert "correct-horse" in admin.get(releases_path(secret), query={"diff": "1..published"}, expect=200).text
 
 
 def test_responses_do_not_confirm_a_guess(admin, make_user, app, secret):
     """Users who may edit drafts or import could otherwise test guesses."""
     editor = make_user("publisher", application=app)
-    editor.put(draft(secret), SECRET.encode(), expect=200)
-    right = editor.get(releases(secret), query={"diff": "draft..published", "output": "json"}, expect=200).json()
+    editor.put(draft_path(secret), SECRET.encode(), expect=200)
+    right = editor.get(releases_path(secret), query={"diff": "draft..published", "output": "json"}, expect=200).json()
     assert not right["equal"]
     imported = editor.post(
         f"/v1/import/dev/{app}",
-        zip_of({"default/application.yaml": SECRET.encode()}),
+        build_zip({"default/application.yaml": SECRET.encode()}),
         query={"dry_run": "true"},
         expect=200,
     )
-    assert [one["unchanged"] for one in imported.json()["published"]] == [False]
+    assert [release["unchanged"] for release in imported.json()["published"]] == [False]
 
 
 def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
     """A developer proposes the administrator's draft, and replaces it with guesses and back."""
     developer = make_user("developer", application=app)
-    admin.put(draft(secret), b"password: new\n", expect=200)
-    hidden = {"address": secret, "draft_revision": int(admin.get(draft(secret), expect=200).headers["X-Config-Revision"])}
+    admin.put(draft_path(secret), b"password: new\n", expect=200)
+    hidden = {
+        "address": secret,
+        "draft_revision": int(admin.get(draft_path(secret), expect=200).headers["X-Config-Revision"]),
+    }
     request = developer.post("/v1/change-requests", {"title": "x", "configs": [hidden]}, expect=201).json()
     for guess in ("password: old\n", "password: new\n"):
         for proposed in ({"address": secret, "content": guess, "secret": True}, hidden):
@@ -140,11 +143,11 @@ def test_comparison_with_a_proposed_secret_is_a_reveal(admin, make_user, app, se
 
 def test_own_secret_draft_is_listed_without_caching(make_user, app, secret):
     developer = make_user("developer", application=app)
-    developer.put(draft(secret), b"password: new\n", expect=200)
+    developer.put(draft_path(secret), b"password: new\n", expect=200)
     assert "no-store" in developer.get("/v1/drafts", expect=200).headers.get("Cache-Control", "")
 
 
-def zip_of(files):
+def build_zip(files):
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:
         for name, content in files.items():
@@ -152,7 +155,7 @@ def zip_of(files):
     return out.getvalue()
 
 
-def files_of(archive):
+def read_files(archive):
     with zipfile.ZipFile(io.BytesIO(archive)) as opened:
         return {name: opened.read(name) for name in opened.namelist() if not name.startswith(".config-center")}
 
@@ -160,9 +163,9 @@ def files_of(archive):
 def test_rejects_the_mask_as_content(admin, make_user, app, secret):
     publisher = make_user("publisher", application=app)
     for content in (b"***", b"***\nmore: 1\n"):
-        refused = publisher.put(config(secret), content, expect=400)
-        assert has_reason(refused, "secret_content_is_masked")
-        publisher.put(draft(secret), content, expect=400)
+        rejected = publisher.put(config_path(secret), content, expect=400)
+        assert has_reason(rejected, "secret_content_is_masked")
+        publisher.put(draft_path(secret), content, expect=400)
     assert admin.read(secret).body == SECRET.encode()
 
 
@@ -170,22 +173,24 @@ def test_imported_mask_changes_nothing(admin, make_user, app, secret):
     publisher = make_user("publisher", application=app)
     admin.publish(f"dev/{app}/default/plain.yaml", b"a: 1\n")
     exported = publisher.get(f"/v1/export/dev/{app}", expect=200).body
-    assert files_of(exported) == {"default/application.yaml": MASK, "default/plain.yaml": b"a: 1\n"}
+    assert read_files(exported) == {"default/application.yaml": MASK, "default/plain.yaml": b"a: 1\n"}
     imported = publisher.post(f"/v1/import/dev/{app}", exported, expect=200).json()
-    assert all(one["unchanged"] for one in imported["published"]) and len(imported["published"]) == 2
-    assert files_of(admin.get(f"/v1/export/dev/{app}", expect=200).body)["default/application.yaml"] == SECRET.encode()
-    refused = make_user("publisher").post(f"/v1/import/staging/{app}", exported, expect=400)
-    assert has_reason(refused, "secret_content_is_masked")
+    assert all(release["unchanged"] for release in imported["published"]) and len(imported["published"]) == 2
+    assert (
+        read_files(admin.get(f"/v1/export/dev/{app}", expect=200).body)["default/application.yaml"] == SECRET.encode()
+    )
+    rejected = make_user("publisher").post(f"/v1/import/staging/{app}", exported, expect=400)
+    assert has_reason(rejected, "secret_content_is_masked")
 
 
 def test_authors_see_their_drafts(admin, make_user, app, secret):
     one, other = make_user("developer", application=app), make_user("developer", application=app)
-    one.put(draft(secret), b"password: of the draft\n", expect=200)
-    assert one.get(draft(secret), expect=200).body == b"password: of the draft\n"
-    hidden = other.get(draft(secret), expect=200)
+    one.put(draft_path(secret), b"password: of the draft\n", expect=200)
+    assert one.get(draft_path(secret), expect=200).body == b"password: of the draft\n"
+    hidden = other.get(draft_path(secret), expect=200)
     assert hidden.body == MASK and hidden.headers["X-Config-Masked"] == "true"
     assert [(item["size"], item["md5"]) for item in other.items("/v1/drafts", application=app)] == [(0, "")]
-    assert admin.get(draft(secret), expect=200).body == b"password: of the draft\n"
+    assert admin.get(draft_path(secret), expect=200).body == b"password: of the draft\n"
 
 
 def test_only_applications_get_checksums_when_they_watch(admin, viewer, application, app, secret):
@@ -195,13 +200,13 @@ def test_only_applications_get_checksums_when_they_watch(admin, viewer, applicat
         assert (change["secret"], change["size"], change["md5"], change["sha256"]) == (True, 0, "", "")
     (change,) = application.post("/v1/watch", items, expect=200).json()["changes"]
     assert change["size"] == len(SECRET) and change["md5"]
-    assert viewer.get(config(secret), query={"after": "0", "wait": "1s"}, expect=200).body == MASK
+    assert viewer.get(config_path(secret), query={"after": "0", "wait": "1s"}, expect=200).body == MASK
 
 
 def test_audit_records_do_not_help_to_guess_secrets(admin, app, secret):
-    admin.put(draft(secret), b"password: x\n", expect=200)
+    admin.put(draft_path(secret), b"password: x\n", expect=200)
     admin.publish(secret, b"password: y\n")
-    admin.delete(draft(secret), expect=200)
+    admin.delete(draft_path(secret), expect=200)
     records = admin.items("/v1/audit", target=secret)
     assert {"config.publish", "draft.save", "draft.discard"} <= {record["action"] for record in records}
     for record in records:
@@ -211,7 +216,7 @@ def test_audit_records_do_not_help_to_guess_secrets(admin, app, secret):
 
 def test_clients_of_other_protocols_see_only_permitted_content(node, admin, viewer, application, app, secret):
     token, access_key = viewer.token, application.token
-    plain = Client(node, checked=False)
+    plain = Client(node, validate=False)
 
     def consul(token, path):
         return plain.get("/v1/kv/" + path, headers={"X-Consul-Token": token})
@@ -228,10 +233,10 @@ def test_clients_of_other_protocols_see_only_permitted_content(node, admin, view
         f"/spring/dev/{app}/default/default/application.yaml",
         f"/apollo/dev/configs/{app}/default/application.yaml",
     ):
-        refused = plain.get(path, headers={"Authorization": f"Bearer {token}"})
-        assert refused.status == 403, path
-        shown = plain.get(path, headers={"Authorization": f"Bearer {access_key}"}, expect=200)
-        assert "correct-horse" in shown.text, path
+        rejected = plain.get(path, headers={"Authorization": f"Bearer {token}"})
+        assert rejected.status == 403, path
+        response = plain.get(path, headers={"Authorization": f"Bearer {access_key}"}, expect=200)
+        assert "correct-horse" in response.text, path
     viewer.get(f"/v1/merged/dev/{app}/default", expect=403)
     assert admin.get(f"/v1/merged/dev/{app}/default", expect=200).json()["secret"]
 
@@ -252,38 +257,40 @@ def test_files_with_secrets_are_readable_only_by_their_owner(cli, tmp_path, app,
 def test_anonymous_callers_see_no_secret(tmp_path):
     with_anonymous = Node(tmp_path / "open", security_anonymous_read="true").start()
     try:
-        admin, anyone = log_in(with_anonymous), Client(with_anonymous, checked=False)
+        admin, anonymous_client = log_in(with_anonymous), Client(with_anonymous, validate=False)
         admin.publish("dev/shop/default/application.yaml", SECRET.encode(), secret="true")
         admin.publish("dev/shop/default/plain.yaml", b"a: 1\n")
-        key = "dev/shop/default/application.yaml"
+        address = "dev/shop/default/application.yaml"
         for path in (
-            config(key),
-            config(key) + "?after=0&wait=0s",
-            config(key) + "?release=1",
-            releases(key) + "?release=1",
-            releases(key) + "?diff=1..published",
-            releases(key),
+            config_path(address),
+            config_path(address) + "?after=0&wait=0s",
+            config_path(address) + "?release=1",
+            releases_path(address) + "?release=1",
+            releases_path(address) + "?diff=1..published",
+            releases_path(address),
             "/v1/configs",
             "/v1/configs?in=all&q=horse",
             "/v1/revisions/1",
             "/v1/revisions/2",
             "/v1/export/dev",
             "/v1/merged/dev/shop/default",
-            "/v1/kv/" + key,
+            "/v1/kv/" + address,
             "/v1/kv/dev/?recurse",
             "/v1/kv/dev/?keys",
             "/spring/dev/shop/default",
             "/apollo/dev/configs/shop/default/application.yaml",
             "/apollo/dev/configfiles/raw/shop/default/application.yaml",
         ):
-            answer = anyone.get(path)
-            assert b"correct-horse" not in answer.body and b"Y29ycmVjdC1ob3JzZ" not in answer.body, path
-            assert answer.status in (200, 304, 401, 403, 404), (path, answer)
-        assert anyone.get(config("dev/shop/default/plain.yaml"), expect=200).body == b"a: 1\n"
-        assert anyone.get(config(key)).status == 401
-        listed = anyone.get("/v1/configs", expect=200).json()["items"]
+            response = anonymous_client.get(path)
+            assert b"correct-horse" not in response.body and b"Y29ycmVjdC1ob3JzZ" not in response.body, path
+            assert response.status in (200, 304, 401, 403, 404), (path, response)
+        assert anonymous_client.get(config_path("dev/shop/default/plain.yaml"), expect=200).body == b"a: 1\n"
+        assert anonymous_client.get(config_path(address)).status == 401
+        listed = anonymous_client.get("/v1/configs", expect=200).json()["items"]
         assert [item["name"] for item in listed] == ["plain.yaml"]
-        changes = anyone.post("/v1/watch", {"items": [{"prefix": "dev/", "revision": 0}]}, expect=200).json()["changes"]
+        changes = anonymous_client.post("/v1/watch", {"items": [{"prefix": "dev/", "revision": 0}]}, expect=200).json()[
+            "changes"
+        ]
         assert [change["address"] for change in changes] == ["dev/shop/default/plain.yaml"]
     finally:
         with_anonymous.close()
@@ -294,34 +301,34 @@ def test_anonymous_callers_see_no_secret(tmp_path):
 WORDS = [f"correct-horse-{number}" for number in range(1, 6)]
 
 
-def files_with(folder, words):
-    """The files below a folder that contain one of the words, or a checksum of one."""
+def files_with(directory, words):
+    """The files below a directory that contain one of the words, or a checksum of one."""
     while True:
         found = set()
         try:
-            for path in sorted(folder.rglob("*")):
+            for path in sorted(directory.rglob("*")):
                 if not path.is_symlink() and stat.S_ISREG(path.stat().st_mode):
                     content = path.read_bytes()
-                    found |= {(str(path.relative_to(folder)), word) for word in words if word.encode() in content}
+                    found |= {(str(path.relative_to(directory)), word) for word in words if word.encode() in content}
             return found
         except FileNotFoundError:
             pass  # a running node renames and deletes files of its log: all are listed again
 
 
-def sums_of(content):
+def checksums(content):
     return [hashlib.new(kind, content).hexdigest() for kind in ("md5", "sha256")]
 
 
 def test_files_of_a_node_contain_no_secret(make_node, tmp_path):
     node = make_node(raft_snapshot_entries="20")
     admin = log_in(node)
-    key, other = "dev/shop/default/password.txt", "dev/shop/default/new.txt"
-    admin.put(draft(other), b"correct-horse-1", expect=200)
-    admin.put(config(other), query={"from": "draft", "secret": "true"}, expect=201)
+    address, other = "dev/shop/default/password.txt", "dev/shop/default/new.txt"
+    admin.put(draft_path(other), b"correct-horse-1", expect=200)
+    admin.put(config_path(other), query={"from": "draft", "secret": "true"}, expect=201)
     for content in (b"correct-horse-2", b"correct-horse-3"):
-        admin.publish(key, content, secret="true")
-    admin.post(releases(key), query={"rollback": "1"}, expect=200)
-    admin.put(draft(key), b"correct-horse-4", expect=200)
+        admin.publish(address, content, secret="true")
+    admin.post(releases_path(address), query={"rollback": "1"}, expect=200)
+    admin.put(draft_path(address), b"correct-horse-4", expect=200)
     admin.publish("dev/shop/default/was-open.txt", b"open")
     for number in range(60):
         admin.publish("dev/shop/default/plain.txt", f"{number}".encode())
@@ -329,24 +336,24 @@ def test_files_of_a_node_contain_no_secret(make_node, tmp_path):
     backup = Command(tmp_path / "home", node)
     backup("backup", "create", tmp_path / "backup.tar.zst", "--unencrypted", "--data-dir", node.data)
     subprocess.run(["zstd", "-q", "-d", tmp_path / "backup.tar.zst", "-o", tmp_path / "backup.tar"], check=True)
-    secrets = WORDS + sums_of(b"correct-horse-2") + sums_of(b"correct-horse-4")
+    secrets = WORDS + checksums(b"correct-horse-2") + checksums(b"correct-horse-4")
     assert files_with(tmp_path, secrets) == set()
     node.kill()
     node.start()
-    assert admin.get(config(key), expect=200).body == b"correct-horse-2"
-    assert admin.get(draft(key), expect=200).body == b"correct-horse-4"
-    assert admin.get(config(key), query={"release": "2"}, expect=200).body == b"correct-horse-3"
+    assert admin.get(config_path(address), expect=200).body == b"correct-horse-2"
+    assert admin.get(draft_path(address), expect=200).body == b"correct-horse-4"
+    assert admin.get(config_path(address), query={"release": "2"}, expect=200).body == b"correct-horse-3"
     assert files_with(tmp_path, secrets) == set()
 
 
-def test_config_that_becomes_secret_is_encrypted_also_after_a_rollback(admin, node, key):
-    admin.publish(key, b"a: first\n")
-    admin.publish(key, b"a: second\n", secret="true")
-    admin.post(releases(key), query={"rollback": "1"}, expect=200)
-    back = admin.get(config(key), expect=200)
+def test_config_that_becomes_secret_is_encrypted_also_after_a_rollback(admin, node, address):
+    admin.publish(address, b"a: first\n")
+    admin.publish(address, b"a: second\n", secret="true")
+    admin.post(releases_path(address), query={"rollback": "1"}, expect=200)
+    back = admin.get(config_path(address), expect=200)
     assert back.body == b"a: first\n" and back.headers["X-Config-Secret"] == "true"
-    admin.publish(key, b"a: first\n", secret="false")
-    assert admin.get(config(key), expect=200).body == b"a: first\n"
+    admin.publish(address, b"a: first\n", secret="false")
+    assert admin.get(config_path(address), expect=200).body == b"a: first\n"
 
 
 def test_unchanged_content_creates_no_release(admin, secret):
@@ -360,13 +367,13 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     old, new = "the first encryption key, long enough for it", "the second encryption key, which is as long"
     node = make_node(security_encryption_key=old)
     admin = log_in(node)
-    key = "dev/shop/default/password.txt"
-    admin.publish(key, b"correct-horse-1", secret="true")
+    address = "dev/shop/default/password.txt"
+    admin.publish(address, b"correct-horse-1", secret="true")
     assert admin.get("/v1/encryption", expect=200).json()["current"]
     node.stop()
     node.settings["security_encryption_key"] = new
-    refused = node.start(wait=False)
-    assert refused.wait_end() != 0 and "security.previous_encryption_key" in node.log()
+    rejected = node.start(wait=False)
+    assert rejected.wait_for_exit() != 0 and "security.previous_encryption_key" in node.log()
     node.settings["security_previous_encryption_key"] = old
     node.start()
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
@@ -374,18 +381,18 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     assert (
         "security.previous_encryption_key can be removed" in command("cluster", "encryption", "rotate", "--yes").stdout
     )
-    assert admin.publish(key, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
-    assert admin.publish(key, b"correct-horse-1", force="true")["release"] == 2
-    admin.post(releases(key), query={"rollback": "2"}, expect=200)
-    admin.publish(key, b"correct-horse-2")
+    assert admin.publish(address, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
+    assert admin.publish(address, b"correct-horse-1", force="true")["release"] == 2
+    admin.post(releases_path(address), query={"rollback": "2"}, expect=200)
+    admin.publish(address, b"correct-horse-2")
     same = {"Idempotency-Key": "one-key"}
     access_key = admin.post("/v1/keys", {"application": "shop"}, headers=same, expect=201).json()["key"]
     del node.settings["security_previous_encryption_key"]
     node.stop()
     node.start()
     assert admin.post("/v1/keys", {"application": "shop"}, headers=same, expect=201).json()["key"] == access_key
-    assert admin.get(config(key), expect=200).body == b"correct-horse-2"
-    assert admin.get(config(key), query={"release": "1"}, expect=200).body == b"correct-horse-1"
+    assert admin.get(config_path(address), expect=200).body == b"correct-horse-2"
+    assert admin.get(config_path(address), query={"release": "1"}, expect=200).body == b"correct-horse-1"
 
 
 # --- single values ---
@@ -394,51 +401,51 @@ PASSWORD = 'correct-horse: "battery" # staple'
 
 
 @pytest.fixture
-def with_value(admin, cli, app, key):
+def config_with_secret(admin, cli, app, address):
     """The key of a readable config with one secret value."""
-    sealed = cli("secret", "encrypt", f"dev/{app}", input=PASSWORD + "\n").stdout.strip()
-    admin.publish(key, f"pool: 20\npassword: {sealed}\n".encode())
-    return key
+    encrypted = cli("secret", "encrypt", f"dev/{app}", input=PASSWORD + "\n").stdout.strip()
+    admin.publish(address, f"pool: 20\npassword: {encrypted}\n".encode())
+    return address
 
 
-def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, with_value):
-    key, sealed = with_value, cli("get", with_value, "--encrypted").stdout
-    admin.publish(key, b"token: correct-horse\n", secret="true")
-    admin.publish(key, b"pool: 30\n", secret="false")
-    assert "secret, content not shown" in cli("rollback", key, 2, "--dry-run").stdout
-    admin.put(f"/v1/gray/{key}", {"content": sealed, "percent": 1}, query={"gray": "canary"}, expect=201)
-    for words in (("rollback", key, 1), ("gray", "promote", key, "canary")):
-        assert "".join(f"+{line}\n" for line in sealed.splitlines()) in cli(*words, "--dry-run").stdout
+def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, config_with_secret):
+    address, encrypted = config_with_secret, cli("get", config_with_secret, "--encrypted").stdout
+    admin.publish(address, b"token: correct-horse\n", secret="true")
+    admin.publish(address, b"pool: 30\n", secret="false")
+    assert "secret, content not shown" in cli("rollback", address, 2, "--dry-run").stdout
+    admin.put(f"/v1/gray/{address}", {"content": encrypted, "percent": 1}, query={"gray": "canary"}, expect=201)
+    for words in (("rollback", address, 1), ("gray", "promote", address, "canary")):
+        assert "".join(f"+{line}\n" for line in encrypted.splitlines()) in cli(*words, "--dry-run").stdout
 
 
-def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_value, tmp_path):
-    key, file = with_value, tmp_path / "configs/application.yaml"
+def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, config_with_secret, tmp_path):
+    address, file = config_with_secret, tmp_path / "configs/application.yaml"
     file.parent.mkdir()
 
     def assert_hidden(*commands):
         for words in commands:
             assert "secret, content not shown" in cli(*words, "--dry-run").stdout, words
 
-    from_file = ("publish", key, "--file", file), ("apply", file.parent, "--to", f"dev/{app}/default")
-    file.write_text(cli("get", key).stdout.replace("pool: 20", "pool: 30"))
+    from_file = ("publish", address, "--file", file), ("apply", file.parent, "--to", f"dev/{app}/default")
+    file.write_text(cli("get", address).stdout.replace("pool: 20", "pool: 30"))
     assert_hidden(*from_file)
     file.write_text(f"{file.read_text()}token: {cli('secret', 'encrypt', f'dev/{app}', input='another').stdout}")
     assert_hidden(*from_file)
 
-    admin.publish(key, b"token: old\n", secret="true")
-    cli("promote", key, "prod", "--take", "token")
-    promoted = key.replace("dev/", "prod/")
-    assert admin.get(draft(promoted), expect=200).headers["X-Config-Secret"] == "true"
+    admin.publish(address, b"token: old\n", secret="true")
+    cli("promote", address, "prod", "--take", "token")
+    promoted = address.replace("dev/", "prod/")
+    assert admin.get(draft_path(promoted), expect=200).headers["X-Config-Secret"] == "true"
     assert_hidden(("draft", "publish", promoted), ("publish", promoted, "--from-draft"))
 
-    cli("delete", key, "--yes")
-    assert admin.get(config(key), expect=404).headers["X-Config-Secret"] == "true"
+    cli("delete", address, "--yes")
+    assert admin.get(config_path(address), expect=404).headers["X-Config-Secret"] == "true"
     assert_hidden(*from_file)
 
 
 def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
     content, with_pin = "pin: 01234567\n", f"dev/{app}/default/pin.yaml"
-    admin.put(draft(secret), content.encode(), expect=200)
+    admin.put(draft_path(secret), content.encode(), expect=200)
     admin.publish(with_pin, f"pin: {cli('secret', 'encrypt', f'dev/{app}', input='01234567').stdout}".encode())
     for words in (
         ("publish", secret, "--from-draft"),
@@ -453,29 +460,29 @@ def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
 
 def test_a_dry_run_checks_the_format_that_would_be_published(admin, cli, secret):
     no_yaml = "a: [\n"
-    admin.put(draft(secret), no_yaml.encode(), query={"format": "text"}, expect=200)
+    admin.put(draft_path(secret), no_yaml.encode(), query={"format": "text"}, expect=200)
     assert "(text, " in cli("publish", secret, "--from-draft", "--dry-run").stdout
     start = "gray", "start", secret, "--name", "canary", "--percent", 1, "--file", "-", "--dry-run"
     cli(*start, "--format", "text", input=no_yaml)
 
 
-def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli, with_value):
-    key, sealed = with_value, cli("get", with_value, "--encrypted").stdout
-    admin.publish(key, b"pool: 10\n")
-    admin.put(f"/v1/gray/{key}", {"content": sealed, "percent": 1}, query={"gray": "canary"}, expect=201)
+def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli, config_with_secret):
+    address, encrypted = config_with_secret, cli("get", config_with_secret, "--encrypted").stdout
+    admin.publish(address, b"pool: 10\n")
+    admin.put(f"/v1/gray/{address}", {"content": encrypted, "percent": 1}, query={"gray": "canary"}, expect=201)
 
     def plan(content):
-        return cli("gray", "change", key, "canary", "--file", "-", "--dry-run", input=content).stdout
+        return cli("gray", "change", address, "canary", "--file", "-", "--dry-run", input=content).stdout
 
-    diff = plan(sealed.replace("pool: 20", "pool: 30"))
-    assert f"--- {key} (gray release canary)\n" in diff and "-pool: 20\n+pool: 30\n" in diff
-    assert "secret, content not shown" in plan(cli("get", key, "--gray", "canary").stdout)
+    diff = plan(encrypted.replace("pool: 20", "pool: 30"))
+    assert f"--- {address} (gray release canary)\n" in diff and "-pool: 20\n+pool: 30\n" in diff
+    assert "secret, content not shown" in plan(cli("get", address, "--gray", "canary").stdout)
 
 
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
     cli("export", f"dev/{app}", tmp_path / "out")
-    refusal = cli("apply", tmp_path / "out", "--to", f"prod/{app}", "--draft", "--yes", expect=1)
-    assert "its draft would not be" in refusal.stderr
+    rejection = cli("apply", tmp_path / "out", "--to", f"prod/{app}", "--draft", "--yes", expect=1)
+    assert "its draft would not be" in rejection.stderr
     assert admin.items("/v1/drafts", application=app) == []
 
 
@@ -485,14 +492,14 @@ def publisher(node, make_user, tmp_path):
     return Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token, EDITOR="true")
 
 
-def assert_requires_reveal(command, *words):
-    refused = command(*words, expect=1)
-    assert "reading its content requires the reveal permission" in refused.stderr and refused.stdout == "", words
+def assert_requires_reveal(command, *args):
+    rejected = command(*args, expect=1)
+    assert "reading its content requires the reveal permission" in rejected.stderr and rejected.stdout == "", args
 
 
 def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret, tmp_path):
     admin.publish(secret, b"password: second\n")
-    admin.put(draft(secret), SECRET.encode(), expect=200)
+    admin.put(draft_path(secret), SECRET.encode(), expect=200)
     assert publisher.json("get", secret)["masked"] and publisher.json("draft", "show", secret)["masked"]
     admin.put(f"/v1/gray/{secret}", {"content": SECRET, "percent": 1}, query={"gray": "canary"}, expect=201)
     promote = "gray", "promote", secret, "canary"
@@ -543,9 +550,9 @@ def test_diff_does_not_take_the_mask_for_the_base_of_a_draft(admin, publisher, s
     assert_requires_reveal(publisher, "diff", secret)
 
 
-def test_a_proposal_of_the_mask_is_refused_and_not_called_unchanged(publisher, secret):
-    refused = publisher("publish", secret, "--file", "-", "--change-request", "Mask", input=MASK.decode(), expect=1)
-    assert has_reason(refused.stderr, "secret_content_is_masked")
+def test_a_proposal_of_the_mask_is_rejected_and_not_called_unchanged(publisher, secret):
+    rejected = publisher("publish", secret, "--file", "-", "--change-request", "Mask", input=MASK.decode(), expect=1)
+    assert has_reason(rejected.stderr, "secret_content_is_masked")
 
 
 def test_authors_edit_their_own_proposal_for_a_secret_that_they_may_not_see(admin, publisher, secret):
@@ -559,28 +566,28 @@ def test_authors_edit_their_own_proposal_for_a_secret_that_they_may_not_see(admi
     assert proposed["content"] == "password: third\n"
 
 
-def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, application, node, app, with_value):
-    shown = f"pool: 20\npassword: {json.dumps(PASSWORD)}\n".encode()
-    assert admin.get(config(with_value), expect=200).body == shown
-    assert application.get(config(with_value), expect=200).body == shown
-    seen = viewer.get(config(with_value), expect=200)
+def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, application, node, app, config_with_secret):
+    displayed = f"pool: 20\npassword: {json.dumps(PASSWORD)}\n".encode()
+    assert admin.get(config_path(config_with_secret), expect=200).body == displayed
+    assert application.get(config_path(config_with_secret), expect=200).body == displayed
+    seen = viewer.get(config_path(config_with_secret), expect=200)
     assert seen.body.startswith(b"pool: 20\npassword: SEALED(") and "X-Config-Masked" not in seen.headers
-    wait_until(lambda: reveals(admin, with_value) == {"admin"}, "the reveal is recorded")
-    plain = Client(node, checked=False)
+    wait_until(lambda: reveals(admin, config_with_secret) == {"admin"}, "the reveal is recorded")
+    plain = Client(node, validate=False)
     for path in (
         f"/spring/dev/{app}/default",
         f"/apollo/dev/configs/{app}/default/application.yaml",
         f"/apollo/dev/configs/{app}/default/application",
     ):
         for client, sees in ((application, True), (viewer, False), (application, True), (viewer, False)):
-            answer = plain.get(path, headers={"Authorization": f"Bearer {client.token}"}, expect=200)
-            assert ("correct-horse" in answer.text) == sees, (path, answer)
+            response = plain.get(path, headers={"Authorization": f"Bearer {client.token}"}, expect=200)
+            assert ("correct-horse" in response.text) == sees, (path, response)
     for client, sees in ((application, True), (viewer, False)):
-        (pair,) = plain.get("/v1/kv/" + with_value, headers={"X-Consul-Token": client.token}, expect=200).json()
+        (pair,) = plain.get("/v1/kv/" + config_with_secret, headers={"X-Consul-Token": client.token}, expect=200).json()
         assert (b"correct-horse" in base64.b64decode(pair["Value"])) == sees
         got = plain.put(
             "/v1/txn",
-            json.dumps([{"KV": {"Verb": "get", "Key": with_value}}]).encode(),
+            json.dumps([{"KV": {"Verb": "get", "Key": config_with_secret}}]).encode(),
             headers={"X-Consul-Token": client.token},
             expect=200,
         )
@@ -588,74 +595,91 @@ def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, applicat
 
 
 def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
-    key = "dev/shop/default/application.yaml"
-    admin.publish(key, b"db:\n  password: changeit  # of the database\n")
+    address = "dev/shop/default/application.yaml"
+    admin.publish(address, b"db:\n  password: changeit  # of the database\n")
     command = tmp_path / "config-center"
     command.symlink_to(BINARY)
     subprocess.run(
-        ["bash", "-euc", f'config-center set {key} "db.password=$(config-center secret encrypt dev/shop)"'],
+        ["bash", "-euc", f'config-center set {address} "db.password=$(config-center secret encrypt dev/shop)"'],
         input=PASSWORD,
         text=True,
         check=True,
         env={**cli.environment(), "PATH": f"{tmp_path}:/usr/bin:/bin"},
     )
-    assert admin.get(config(key), expect=200).text == f"db:\n  password: {json.dumps(PASSWORD)}  # of the database\n"
-    assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "encrypted"}, expect=200).text
-    assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "sealed"}, expect=200).text, "as in 1.x"
+    assert (
+        admin.get(config_path(address), expect=200).text
+        == f"db:\n  password: {json.dumps(PASSWORD)}  # of the database\n"
+    )
+    assert "SEALED(" in admin.get(config_path(address), headers={"X-Config-Values": "encrypted"}, expect=200).text
+    assert "SEALED(" in admin.get(config_path(address), headers={"X-Config-Values": "sealed"}, expect=200).text, (
+        "as in 1.x"
+    )
 
 
-def test_programs_can_read_single_values_as_published(admin, viewer, with_value):
-    published = viewer.get(config(with_value), expect=200).body
+def test_programs_can_read_single_values_as_published(admin, viewer, config_with_secret):
+    published = viewer.get(config_path(config_with_secret), expect=200).body
     for query in ({}, {"consistency": "strong"}, {"after": "0"}, {"after": "0", "wait": "1s"}):
         assert (
-            admin.get(config(with_value), query=query, headers={"X-Config-Values": "encrypted"}, expect=200).body
+            admin.get(
+                config_path(config_with_secret), query=query, headers={"X-Config-Values": "encrypted"}, expect=200
+            ).body
             == published
         ), query
 
 
-def test_value_that_is_read_and_published_again_stays_encrypted(admin, viewer, cli, tmp_path, with_value):
-    before = viewer.get(config(with_value), expect=200).text
-    cli("get", with_value, "--output-file", tmp_path / "application.yaml")
+def test_value_that_is_read_and_published_again_stays_encrypted(admin, viewer, cli, tmp_path, config_with_secret):
+    before = viewer.get(config_path(config_with_secret), expect=200).text
+    cli("get", config_with_secret, "--output-file", tmp_path / "application.yaml")
     text = (tmp_path / "application.yaml").read_text()
     assert "correct-horse" in text
     (tmp_path / "application.yaml").write_text(text.replace("pool: 20", "pool: 30"))
-    cli("publish", with_value, "--file", tmp_path / "application.yaml")
-    assert viewer.get(config(with_value), expect=200).text == before.replace("pool: 20", "pool: 30")
-    cli("set", with_value, "pool=40")
-    assert viewer.get(config(with_value), expect=200).text == before.replace("pool: 20", "pool: 40")
-    refused = admin.put(config(with_value), b"pool: 20\npassword: staple\n", expect=400)
-    assert has_reason(refused, "sealed_value_replaced_by_plain", key="password")
-    admin.put(config(with_value), b"pool: 20\npassword: staple\n", query={"force": "true"}, expect=200)
+    cli("publish", config_with_secret, "--file", tmp_path / "application.yaml")
+    assert viewer.get(config_path(config_with_secret), expect=200).text == before.replace("pool: 20", "pool: 30")
+    cli("set", config_with_secret, "pool=40")
+    assert viewer.get(config_path(config_with_secret), expect=200).text == before.replace("pool: 20", "pool: 40")
+    rejected = admin.put(config_path(config_with_secret), b"pool: 20\npassword: staple\n", expect=400)
+    assert has_reason(rejected, "sealed_value_replaced_by_plain", key="password")
+    admin.put(config_path(config_with_secret), b"pool: 20\npassword: staple\n", query={"force": "true"}, expect=200)
 
 
-def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, app, with_value):
+def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, app, config_with_secret):
     """A guess is refused like any other value in plain text, and no error contains a value."""
     publisher = make_user("publisher", application=app)
-    sealed = publisher.get(config(with_value), expect=200).text.split()[-1]
-    both = {f"{sealed}": 1, f"{sealed} ": 2}
-    refused = publisher.put(
-        config(f"dev/{app}/default/x.json"), json.dumps(both).replace('} "', '}"').encode(), expect=400
+    encrypted = publisher.get(config_path(config_with_secret), expect=200).text.split()[-1]
+    both = {f"{encrypted}": 1, f"{encrypted} ": 2}
+    rejected = publisher.put(
+        config_path(f"dev/{app}/default/x.json"), json.dumps(both).replace('} "', '}"').encode(), expect=400
     )
-    assert "correct" not in refused.text
-    right, wrong = (f"pool: 20\npassword: {json.dumps(guess)}\n".encode() for guess in (PASSWORD, "staple"))
-    refused = {publisher.put(config(with_value), content, expect=400).error[1] for content in (right, wrong)}
-    assert len(refused) == 1 and has_reason(refused.pop(), "sealed_value_replaced_by_plain", key="password")
-    assert not publisher.put(config(with_value), right, query={"force": "true"}, expect=200).json().get("unchanged")
+    assert "correct" not in rejected.text
+    right, invalid = (f"pool: 20\npassword: {json.dumps(guess)}\n".encode() for guess in (PASSWORD, "staple"))
+    rejected = {
+        publisher.put(config_path(config_with_secret), content, expect=400).error[1] for content in (right, invalid)
+    }
+    assert len(rejected) == 1 and has_reason(rejected.pop(), "sealed_value_replaced_by_plain", key="password")
+    assert (
+        not publisher.put(config_path(config_with_secret), right, query={"force": "true"}, expect=200)
+        .json()
+        .get("unchanged")
+    )
 
 
-WAYS_TO_PUBLISH = {
-    "publish": lambda client, key, content: client.put(config(key), content.encode()),
-    "another format": lambda client, key, content: client.put(config(key), content.encode(), query={"format": "text"}),
-    "commit": lambda client, key, content: client.post("/v1/configs", {"configs": [{"address": key, "content": content}]}),
-    "draft": lambda client, key, content: (
-        client.put(draft(key), content.encode(), expect=200),
-        client.put(config(key), query={"from": "draft"}),
+PUBLISH_METHODS = {
+    "publish": lambda client, address, content: client.put(config_path(address), content.encode()),
+    "another format": lambda client, address, content: client.put(
+        config_path(address), content.encode(), query={"format": "text"}
+    ),
+    "commit": lambda client, address, content: client.post(
+        "/v1/configs", {"configs": [{"address": address, "content": content}]}
+    ),
+    "draft": lambda client, address, content: (
+        client.put(draft_path(address), content.encode(), expect=200),
+        client.put(config_path(address), query={"from": "draft"}),
     )[1],
-    "change request": lambda client, key, content: client.post(
-        "/v1/change-requests", {"title": "x", "configs": [{"address": key, "content": content}]}
+    "change request": lambda client, address, content: client.post(
+        "/v1/change-requests", {"title": "x", "configs": [{"address": address, "content": content}]}
     ),
     "import": lambda client, key, content: client.post(
-        "/v1/import/" + "/".join(key.split("/")[:2]), zip_of({"/".join(key.split("/")[2:]): content.encode()})
+        "/v1/import/" + "/".join(key.split("/")[:2]), build_zip({"/".join(key.split("/")[2:]): content.encode()})
     ),
     "gray release": lambda client, key, content: client.put(
         f"/v1/gray/{key}", {"content": content}, query={"gray": "canary"}
@@ -663,30 +687,35 @@ WAYS_TO_PUBLISH = {
 }
 
 
-@pytest.mark.parametrize("way", WAYS_TO_PUBLISH)
-def test_no_user_replaces_an_encrypted_value_with_plain_text_by_mistake(admin, make_user, app, with_value, way):
-    sealed = admin.get(config(with_value), headers={"X-Config-Values": "encrypted"}, expect=200).text
-    for content in ("pool: 20\npassword: staple\n", sealed.replace("password:", "# password:") + "password: staple\n"):
+@pytest.mark.parametrize("method", PUBLISH_METHODS)
+def test_no_user_replaces_an_encrypted_value_with_plain_text_by_mistake(
+    admin, make_user, app, config_with_secret, method
+):
+    encrypted = admin.get(config_path(config_with_secret), headers={"X-Config-Values": "encrypted"}, expect=200).text
+    for content in (
+        "pool: 20\npassword: staple\n",
+        encrypted.replace("password:", "# password:") + "password: staple\n",
+    ):
         for client in (admin, make_user("publisher", application=app)):
-            refused = WAYS_TO_PUBLISH[way](client, with_value, content)
-            assert refused.status == 400 and has_reason(refused, "sealed_value_replaced_by_plain"), refused
-            client.send("DELETE", draft(with_value))
+            rejected = PUBLISH_METHODS[method](client, config_with_secret, content)
+            assert rejected.status == 400 and has_reason(rejected, "sealed_value_replaced_by_plain"), rejected
+            client.send("DELETE", draft_path(config_with_secret))
 
 
-def test_drafts_can_contain_encrypted_values(admin, make_user, app, with_value):
-    shown = admin.get(config(with_value), expect=200).body
+def test_drafts_can_contain_encrypted_values(admin, make_user, app, config_with_secret):
+    displayed = admin.get(config_path(config_with_secret), expect=200).body
     developer = make_user("developer", application=app)
-    for more in ("more: 1\n", "more: [1\n"):  # drafts can be invalid
-        admin.put(draft(with_value), shown + more.encode(), expect=200)
-        seen = developer.get(draft(with_value), expect=200).text
-        assert "SEALED(" in seen and "correct-horse" not in seen and more in seen
+    for extra in ("more: 1\n", "more: [1\n"):  # drafts can be invalid
+        admin.put(draft_path(config_with_secret), displayed + extra.encode(), expect=200)
+        seen = developer.get(draft_path(config_with_secret), expect=200).text
+        assert "SEALED(" in seen and "correct-horse" not in seen and extra in seen
 
 
-def test_encrypted_value_belongs_to_its_application(admin, make_user, app, key, with_value):
+def test_encrypted_value_belongs_to_its_application(admin, make_user, app, address, config_with_secret):
     """Users who can publish in other places could otherwise read it there."""
-    sealed = admin.get(config(with_value), headers={"X-Config-Values": "encrypted"}, expect=200).body
-    refused = admin.put(config(f"staging/{app}/default/application.yaml"), sealed, expect=400)
-    assert has_reason(refused, "sealed_value_out_of_scope", line=2, scope=f"staging/{app}")
+    encrypted = admin.get(config_path(config_with_secret), headers={"X-Config-Values": "encrypted"}, expect=200).body
+    rejected = admin.put(config_path(f"staging/{app}/default/application.yaml"), encrypted, expect=400)
+    assert has_reason(rejected, "sealed_value_out_of_scope", line=2, scope=f"staging/{app}")
     make_user("viewer", application=app).post(f"/v1/encrypt/dev/{app}", b"x", expect=403)
 
 

@@ -4,17 +4,17 @@ import json
 
 import pytest
 
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.client import Client, log_in
 from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
-from harness.raw import Raw, request
+from harness.raw import RawConnection, request
 
 CONSOLE = {"X-Requested-With": "config-center-console"}
 LOGIN = {"username": "admin", "password": ADMIN_PASSWORD}
 
 
-def begin(node, **user):
+def start_session(node, **user):
     """A client that sends the cookie, as the console's page does."""
     client = Client(node)
     cookie = client.post("/v1/session", {**LOGIN, **user}, expect=200).headers["Set-Cookie"]
@@ -25,71 +25,73 @@ def with_cookie(node, cookie):
     client = Client(node)
     headers = {"Cookie": cookie.split(";")[0]}
 
-    def send(method, path, body=None, *, headers=None, _send=client.send, **more):
-        needed = {} if method in ("GET", "HEAD") else CONSOLE
-        return _send(method, path, body, headers={**client.cookie, **needed, **(headers or {})}, **more)
+    def send(method, path, body=None, *, headers=None, _send=client.send, **kwargs):
+        required = {} if method in ("GET", "HEAD") else CONSOLE
+        return _send(method, path, body, headers={**client.cookie, **required, **(headers or {})}, **kwargs)
 
     client.cookie, client.send = headers, send
     return client
 
 
-def test_start_page_needs_one_request(anyone):
-    answer = anyone.get("/v1/session", expect=200)
-    body = answer.json()
+def test_start_page_needs_one_request(anonymous_client):
+    response = anonymous_client.get("/v1/session", expect=200)
+    body = response.json()
     assert body["user"] is None and body["password"] is True and body["sso"] is None and body["version"]
-    assert answer.headers["Cache-Control"] == "no-store"
+    assert response.headers["Cache-Control"] == "no-store"
 
 
-def test_only_readers_get_the_name_of_the_shared_application(anyone, admin):
+def test_only_readers_get_the_name_of_the_shared_application(anonymous_client, admin):
     assert admin.get("/v1/session", expect=200).json()["shared_application"] == "application"
-    assert "shared_application" not in anyone.get("/v1/session", expect=200).json()
+    assert "shared_application" not in anonymous_client.get("/v1/session", expect=200).json()
 
 
-def test_scripts_and_other_sites_cannot_read_the_cookie(anyone):
-    answer = anyone.post("/v1/session", LOGIN, expect=200)
-    name, _, rest = answer.headers["Set-Cookie"].partition("=")
+def test_scripts_and_other_sites_cannot_read_the_cookie(anonymous_client):
+    response = anonymous_client.post("/v1/session", LOGIN, expect=200)
+    name, _, rest = response.headers["Set-Cookie"].partition("=")
     token, *flags = rest.split("; ")
     assert name.startswith("config-center-")
     assert set(flags) == {"Path=/", "Max-Age=86400", "HttpOnly", "SameSite=Strict"}
-    assert answer.json()["user"]["name"] == "admin" and token not in answer.text
+    assert response.json()["user"]["name"] == "admin" and token not in response.text
 
 
 def test_cookie_is_secure_with_tls(make_node, tmp_path):
-    authority = Authority(tmp_path / "authority")
-    certificate, key = authority.issue("first", into="server")
+    authority = CertificateAuthority(tmp_path / "authority")
+    certificate, key = authority.issue("first", file_stem="server")
     node = make_node(server_tls_certificate_file=certificate, server_tls_key_file=key)
-    with Raw(node, authority.trust()) as raw:
+    with RawConnection(node, authority.trust()) as raw:
         raw.send(request("POST", "/v1/session", body=json.dumps(LOGIN).encode(), Content_Type="application/json"))
-        status, headers, _ = raw.answer()
+        status, headers, _ = raw.read_response()
     assert status == 200 and headers["set-cookie"].endswith("; Secure")
 
 
 def test_two_installations_on_one_host_have_different_cookies(node, make_node):
-    names = {begin(each).cookie["Cookie"].split("=")[0] for each in (node, make_node())}
+    names = {start_session(server).cookie["Cookie"].split("=")[0] for server in (node, make_node())}
     assert len(names) == 2
 
 
-def test_cookie_is_valid_for_the_whole_api(node, key):
-    console = begin(node)
+def test_cookie_is_valid_for_the_whole_api(node, address):
+    console = start_session(node)
     assert console.get("/v1/session", expect=200).json()["user"]["name"] == "admin"
     large = b"x" * (1 << 20)  # only users who are logged in can send such a body
-    revision = console.publish(key, large)["revision"]
-    assert console.read(key).body == large
-    assert console.get(f"/v1/configs/{key}", query={"after": revision - 1, "wait": "30s"}, expect=200).body == large
-    console.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200)
-    console.get("/v1/export/dev/" + key.split("/")[1], expect=200)
+    revision = console.publish(address, large)["revision"]
+    assert console.read(address).body == large
+    assert console.get(f"/v1/configs/{address}", query={"after": revision - 1, "wait": "30s"}, expect=200).body == large
+    console.post("/v1/watch", {"items": [{"address": address, "revision": 0}]}, expect=200)
+    console.get("/v1/export/dev/" + address.split("/")[1], expect=200)
     console.get("/v1/whoami", query={"consistency": "strong"}, expect=200)
-    records = console.items("/v1/audit", action="config.publish", target=key)
+    records = console.items("/v1/audit", action="config.publish", target=address)
     assert [record["actor"] for record in records] == ["admin"]
 
 
-def test_pages_of_other_sites_cannot_change_anything(node, key):
-    console = begin(node)
+def test_pages_of_other_sites_cannot_change_anything(node, address):
+    console = start_session(node)
     for forged in ({}, {"X-Requested-With": "XMLHttpRequest"}):
-        refused = Client(node).put(f"/v1/configs/{key}", b"forged", headers={**console.cookie, **forged}, expect=403)
-        assert has_reason(refused, "console_header_required", header="X-Requested-With", value="config-center-console")
-        Client(node).put(f"/v1/configs/{key}", b"x" * (1 << 20), headers={**console.cookie, **forged}, expect=403)
-    console.get(f"/v1/configs/{key}", expect=404)
+        rejected = Client(node).put(
+            f"/v1/configs/{address}", b"forged", headers={**console.cookie, **forged}, expect=403
+        )
+        assert has_reason(rejected, "console_header_required", header="X-Requested-With", value="config-center-console")
+        Client(node).put(f"/v1/configs/{address}", b"x" * (1 << 20), headers={**console.cookie, **forged}, expect=403)
+    console.get(f"/v1/configs/{address}", expect=404)
     Client(node).delete("/v1/session", headers=console.cookie, expect=403)
     console.get("/v1/whoami", expect=200)
     # A form can send any text, with the type text/plain, but not JSON as such.
@@ -99,30 +101,30 @@ def test_pages_of_other_sites_cannot_change_anything(node, key):
     wait_until(lambda: console.items("/v1/audit", action="authenticate"), "the attempt is recorded")
 
 
-def test_other_protocols_ignore_the_cookie(node, admin, key):
-    admin.publish(key, b"a: 1\n")
-    console = begin(node)
-    for path in (f"/v1/kv/{key}", "/spring/dev/" + key.split("/")[1] + "/default"):
-        anonymous = Client(node, checked=False).get(path)
+def test_other_protocols_ignore_the_cookie(node, admin, address):
+    admin.publish(address, b"a: 1\n")
+    console = start_session(node)
+    for path in (f"/v1/kv/{address}", "/spring/dev/" + address.split("/")[1] + "/default"):
+        anonymous = Client(node, validate=False).get(path)
         assert anonymous.status in (401, 403)
-        assert Client(node, checked=False).get(path, headers=console.cookie).status == anonymous.status
+        assert Client(node, validate=False).get(path, headers=console.cookie).status == anonymous.status
 
 
 def test_logout_also_ends_copied_cookies(node):
-    console = begin(node)
+    console = start_session(node)
     copied = console.put("/v1/session", expect=200).headers["Set-Cookie"]
-    answer = console.delete("/v1/session", expect=204)
-    assert "=; " in answer.headers["Set-Cookie"] and "Max-Age=0" in answer.headers["Set-Cookie"]
-    for ended in (console, with_cookie(node, copied)):
-        ended.get("/v1/whoami", expect=401)
-        ended.put("/v1/session", expect=401)
-        assert ended.get("/v1/session", expect=200).json()["user"] is None
-        ended.delete("/v1/session", expect=204)
+    response = console.delete("/v1/session", expect=204)
+    assert "=; " in response.headers["Set-Cookie"] and "Max-Age=0" in response.headers["Set-Cookie"]
+    for finished in (console, with_cookie(node, copied)):
+        finished.get("/v1/whoami", expect=401)
+        finished.put("/v1/session", expect=401)
+        assert finished.get("/v1/session", expect=200).json()["user"] is None
+        finished.delete("/v1/session", expect=204)
 
 
 def test_disabled_user_is_logged_out(node, admin, make_user):
     name = make_user("viewer").name
-    console = begin(node, username=name, password=f"password of {name}")
+    console = start_session(node, username=name, password=f"password of {name}")
     console.put("/v1/session", expect=200)
     admin.put(f"/v1/users/{name}", {"disabled": True}, expect=200)
     console.put("/v1/session", expect=401)
@@ -152,16 +154,16 @@ def pair(tmp_path):
 
 def test_all_nodes_of_a_cluster_accept_the_same_cookie(pair):
     one, other = pair
-    console = begin(one)
-    there = with_cookie(other, console.cookie["Cookie"])
-    there.get("/v1/whoami", expect=200)
-    there.delete("/v1/session", expect=204)
+    console = start_session(one)
+    existing = with_cookie(other, console.cookie["Cookie"])
+    existing.get("/v1/whoami", expect=200)
+    existing.delete("/v1/session", expect=204)
     wait_until(lambda: console.get("/v1/whoami").status == 401, "it has ended on the first node, too")
     log_in(one)  # by a token as before
 
 
 def test_reading_in_the_console_does_not_create_an_instance(admin, app, node):
-    key = f"dev/{app}/default/a.txt"
-    admin.publish(key, "x")
-    begin(node).get(f"/v1/configs/{key}", expect=200)
-    assert admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"] == []
+    address = f"dev/{app}/default/a.txt"
+    admin.publish(address, "x")
+    start_session(node).get(f"/v1/configs/{address}", expect=200)
+    assert admin.get("/v1/instances", query={"address": address}, expect=200).json()["items"] == []

@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.client import config
+from harness.client import config_path
 from harness.errors import has_reason
 
 
@@ -21,9 +21,9 @@ def test_changes_one_key_in_all_configs_in_one_revision(admin, cli, app, keys):
     assert "+  size: 20  # connections" in planned.stdout and "nothing was changed" in planned.stdout
     assert admin.read(shop).body == b"# pool\npool:\n  size: 10  # connections\n"
 
-    done = cli.json("set", f"dev/{app}-*/default/application.yaml", "pool.size=20", "-m", "more", "--yes")
-    assert {one["address"] for one in done["published"]} == {shop, pay}
-    assert {one["revision"] for one in done["published"]} == {done["revision"]}
+    result = cli.json("set", f"dev/{app}-*/default/application.yaml", "pool.size=20", "-m", "more", "--yes")
+    assert {release["address"] for release in result["published"]} == {shop, pay}
+    assert {release["revision"] for release in result["published"]} == {result["revision"]}
     assert admin.read(shop).body == b"# pool\npool:\n  size: 20  # connections\n"
     assert admin.read(pay).body == b"{pool: {size: 20}, x: y}\n"
     assert "nothing was changed" in cli("set", shop, pay, "pool.size=20").stdout
@@ -34,39 +34,39 @@ def test_pattern_needs_a_confirmation_and_an_error_changes_nothing(admin, cli, a
     admin.publish(shop, b"a: 1\n")
     admin.publish(pay, b"b: 1\n")
     assert "--yes" in cli("set", f"dev/{app}-*/default/*", "a=2", expect=2).stderr
-    refused = cli("set", shop, pay, "a=2", expect=1).stderr
-    assert pay in refused and has_reason(refused, "key_not_in_document", key="a") and "config-center edit" in refused
+    rejected = cli("set", shop, pay, "a=2", expect=1).stderr
+    assert pay in rejected and has_reason(rejected, "key_not_in_document", key="a") and "config-center edit" in rejected
     assert "no config matches" in cli("set", "dev/none/*/*", "a=2", "--yes", expect=1).stderr
     cli("set", shop, expect=2)
     assert admin.read(shop).body == b"a: 1\n"
 
 
 def test_adds_a_new_property_only_on_request(admin, cli, app):
-    key = f"dev/{app}/default/shop.properties"
-    admin.publish(key, b"# x\na=1")
-    assert "--add" in cli("set", key, "b=2", expect=1).stderr
-    cli("set", key, "b=2", "a=3", "--add")
-    assert admin.read(key).body == b"# x\na=3\nb=2\n"
+    address = f"dev/{app}/default/shop.properties"
+    admin.publish(address, b"# x\na=1")
+    assert "--add" in cli("set", address, "b=2", expect=1).stderr
+    cli("set", address, "b=2", "a=3", "--add")
+    assert admin.read(address).body == b"# x\na=3\nb=2\n"
 
 
-def test_instances_shows_outdated_clients(admin, make_user, cli, app, key):
+def test_instances_shows_outdated_clients(admin, make_user, cli, app, address):
     reader = make_user("viewer")
-    admin.publish(key, b"a: 1\n")
-    reader.get(config(key), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
-    admin.publish(key, b"a: 2\n")
-    reader.get(config(key), headers={"User-Agent": "shop/2", "X-Config-Instance": "b"}, expect=200)
-    shown = {each["client"]: each for each in cli.json("instances", key)}
-    assert (shown["shop/1"]["release"], shown["shop/1"]["behind"]) == (1, True)
-    assert (shown["shop/2"]["release"], shown["shop/2"]["behind"]) == (2, False)
+    admin.publish(address, b"a: 1\n")
+    reader.get(config_path(address), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
+    admin.publish(address, b"a: 2\n")
+    reader.get(config_path(address), headers={"User-Agent": "shop/2", "X-Config-Instance": "b"}, expect=200)
+    displayed = {item["client"]: item for item in cli.json("instances", address)}
+    assert (displayed["shop/1"]["release"], displayed["shop/1"]["behind"]) == (1, True)
+    assert (displayed["shop/2"]["release"], displayed["shop/2"]["behind"]) == (2, False)
     second = f"dev/{app}/default/second.yaml"
     admin.publish(second, b"a: 1\n")
-    reader.get(config(second), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
+    reader.get(config_path(second), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
     behind = cli("instances", f"dev/{app}", "--behind")
     assert "shop/1" in behind.stdout and "shop/2" not in behind.stdout and "1 of 2 instances behind" in behind.stderr
 
 
-def test_instances_includes_waiting_clients(admin, cli, key):
-    revision = admin.publish(key, b"a: 1\n")["revision"]
+def test_instances_includes_waiting_clients(admin, cli, address):
+    revision = admin.publish(address, b"a: 1\n")["revision"]
     headers = {"User-Agent": "waiting/1", "X-Config-Instance": "a"}
-    admin.get(config(key), query={"after": revision, "wait": "1ms"}, headers=headers, expect=304)
-    assert [each["release"] for each in cli.json("instances", key) if each["client"] == "waiting/1"] == [1]
+    admin.get(config_path(address), query={"after": revision, "wait": "1ms"}, headers=headers, expect=304)
+    assert [item["release"] for item in cli.json("instances", address) if item["client"] == "waiting/1"] == [1]

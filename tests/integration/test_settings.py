@@ -9,11 +9,11 @@ import pytest
 import yaml
 
 from harness import ROOT
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.client import log_in
 from harness.command import Command
-from harness.errors import has_reason, message_for
-from harness.node import BINARY, StartFailed, environment, free_port, wait_until
+from harness.errors import format_message, has_reason
+from harness.node import BINARY, StartError, environment, free_port, wait_until
 
 DOCS = ROOT / "docs"
 SECRET = "a long enough secret, made by nobody else 1"
@@ -35,53 +35,53 @@ def file(tmp_path):
     return write
 
 
-def shown(command, path=None, **variables):
+def show_settings(command, path=None, **variables):
     command.variables = variables
     return yaml.safe_load(command("node", "settings", "show", *([path] if path else [])).stdout)
 
 
 def test_accepts_a_valid_file(command, file):
-    done = command(
+    result = command(
         "node",
         "settings",
         "check",
         file("server:\n  port: 9000\n  tls:\n    certificate_file: ''\nlog:\n  level: debug\n"),
     )
-    assert "valid" in done.stdout
+    assert "valid" in result.stdout
 
 
 @pytest.mark.parametrize(
-    "text,line,told",
+    "text,line,reported",
     [
         ("server:\n  prot: 9000\n", 2, "port"),
         ("sever:\n  port: 9000\n", 1, "sever"),
-        ("server:\n  port: 9000\n  port: 9001\n", 3, message_for("syntax_duplicate_key", key="port", first_line=2)),
+        ("server:\n  port: 9000\n  port: 9001\n", 3, format_message("syntax_duplicate_key", key="port", first_line=2)),
         ("server:\n  host: x\n  port: many\n", 3, "many"),
         ("server:\n  port: 70000\n", 2, "70000"),
         ("server:\n  timeout: 30\n", 2, "timeout"),
         ("raft:\n  peers: [1@a:1]\n\nsecurity:\n  jwt_expirations: 1h\n", 5, "jwt_expiration"),
         ("log:\n  level: loud\n", 2, "loud"),
         ("server:\n  host:\n", 2, "0.0.0.0"),
-        ("server:\n  port: {a: 1}\n", 2, message_for("setting_takes_no_mapping", name="server.port")),
-        ("server.port: 1\nserver: {port: 2}\n", 2, message_for("setting_given_twice", name="server.port")),
-        ("server: {port: 1}\n---\nserver: {port: 2}\n", 3, message_for("yaml_file_second_document")),
+        ("server:\n  port: {a: 1}\n", 2, format_message("setting_takes_no_mapping", name="server.port")),
+        ("server.port: 1\nserver: {port: 2}\n", 2, format_message("setting_given_twice", name="server.port")),
+        ("server: {port: 1}\n---\nserver: {port: 2}\n", 3, format_message("yaml_file_second_document")),
         ("backup:\n  schedule:\n    cron: nonsense\n", 3, "cron"),
         ("server: [1\n", None, "line"),
-        ("- server\n", 1, message_for("settings_file_has_no_sections")),
+        ("- server\n", 1, format_message("settings_file_has_no_sections")),
     ],
 )
-def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told):
+def test_reports_errors_in_a_file_with_the_line(command, file, text, line, reported):
     path = file(text)
-    done = command("node", "settings", "check", path, expect=2)
-    assert told in done.stderr and str(path) in done.stderr
+    result = command("node", "settings", "check", path, expect=2)
+    assert reported in result.stderr and str(path) in result.stderr
     if line:
-        assert f"line {line}" in done.stderr
+        assert f"line {line}" in result.stderr
     serve = command("serve", "--config", path, expect=2)  # the node refuses the same file with the same words
-    assert told in serve.stderr.replace('\\"', '"')  # the log escapes quotation marks
+    assert reported in serve.stderr.replace('\\"', '"')  # the log escapes quotation marks
 
 
 @pytest.mark.parametrize(
-    "text,told",
+    "text,reported",
     [
         ("raft: {peers: junk}", "raft.peers"),
         ("server: {host: no-such-host.invalid}", "no-such-host.invalid"),
@@ -93,11 +93,11 @@ def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told)
         ("monitoring: {alert_rules: /nowhere}", "/nowhere"),
     ],
 )
-def test_check_rejects_what_serve_rejects_in_a_file(command, file, text, told):
+def test_check_rejects_what_serve_rejects_in_a_file(command, file, text, reported):
     path = file(text)
     for arguments in (("node", "settings", "check", path), ("serve", "--config", path)):
-        refused = command(*arguments, expect=2)
-        assert told in refused.stderr
+        rejected = command(*arguments, expect=2)
+        assert reported in rejected.stderr
     assert not (command.home / "config-center-data").exists()
 
 
@@ -140,7 +140,7 @@ def test_prints_settings_as_json(command, file):
     settings = command.json("node", "settings", "show", path)
     assert settings["server.port"] == {"value": "9000", "origin": f"{path} line 1"}
     assert settings["security.jwt_secret"]["value"] == "***" and settings["log.level"]["origin"] == "default"
-    reference = {each["name"]: each for each in command.json("node", "settings", "reference")}
+    reference = {item["name"]: item for item in command.json("node", "settings", "reference")}
     assert reference.keys() == settings.keys()
     assert reference["data_dir"]["variables"] == ["DATA_DIR", "CONFIG_CENTER_DATA_DIR"]
     assert reference["server.workers"]["default"] == "cores" and "[cores]" in command("serve", "--help").stdout
@@ -161,13 +161,13 @@ def test_chinese_page_has_the_same_settings_and_defaults():
 
 def test_later_source_overrides_earlier_ones(command, file):
     path = file("server:\n  port: 1001\n  host: from-file\n  timeout: 11s\n")
-    sections = shown(command, path, CONFIG_CENTER_SERVER_PORT="1002", CONFIG_CENTER_SERVER_TIMEOUT="12s")
+    sections = show_settings(command, path, CONFIG_CENTER_SERVER_PORT="1002", CONFIG_CENTER_SERVER_TIMEOUT="12s")
     assert (sections["server"]["port"], sections["server"]["host"], sections["server"]["timeout"]) == (
         1002,
         "from-file",
         "12s",
     )
-    assert shown(command, None, CONFIG_PATH=str(path))["server"]["port"] == 1001
+    assert show_settings(command, None, CONFIG_PATH=str(path))["server"]["port"] == 1001
 
 
 def test_flags_override_everything(make_node, tmp_path):
@@ -195,17 +195,17 @@ def test_masks_secrets(command, file, tmp_path):
     for secret in (SECRET, "password-from-a-file", "hunter2-hunter2", "redis-password"):
         assert secret not in text
     assert text.count("***") == 4
-    refused = subprocess.run(
+    rejected = subprocess.run(
         [BINARY, "node", "settings", "check", str(file("security:\n  jwt_secrett: " + SECRET + "\n"))],
         env=command.environment(),
         capture_output=True,
         text=True,
     )
-    assert refused.returncode != 0 and SECRET not in refused.stderr
+    assert rejected.returncode != 0 and SECRET not in rejected.stderr
 
 
 @pytest.mark.parametrize(
-    "given,told",
+    "provided,reported",
     [
         ({}, "jwt_secret"),
         ({"security_jwt_secret": "short"}, "jwt_secret"),
@@ -215,11 +215,11 @@ def test_masks_secrets(command, file, tmp_path):
         ({"security_jwt_secret": SECRET, "security_encryption_key": "short"}, "encryption_key"),
     ],
 )
-def test_production_rejects_missing_short_and_well_known_secrets(make_node, given, told):
-    node = make_node(start=False, variables={"APP_ENV": "production"}, **given)
-    with pytest.raises(StartFailed) as failed:
+def test_production_rejects_missing_short_and_well_known_secrets(make_node, provided, reported):
+    node = make_node(start=False, variables={"APP_ENV": "production"}, **provided)
+    with pytest.raises(StartError) as failed:
         node.start()
-    assert told in failed.value.output
+    assert reported in failed.value.output
     assert failed.value.status == 2
     assert not (node.data / "secrets").exists(), "it must not make its own"
 
@@ -239,30 +239,30 @@ def test_production_starts_with_good_secrets_from_files(make_node, tmp_path):
 
 
 @pytest.fixture
-def open_folder():
+def public_directory():
     """Others get there: those of pytest are closed."""
-    with tempfile.TemporaryDirectory(prefix="config-center-") as folder:
-        pathlib.Path(folder).chmod(0o755)
-        yield pathlib.Path(folder)
+    with tempfile.TemporaryDirectory(prefix="config-center-") as directory:
+        pathlib.Path(directory).chmod(0o755)
+        yield pathlib.Path(directory)
 
 
-def test_production_rejects_a_settings_file_with_secrets_that_others_can_read(command, open_folder):
-    path = open_folder / "config.yaml"
+def test_production_rejects_a_settings_file_with_secrets_that_others_can_read(command, public_directory):
+    path = public_directory / "config.yaml"
     path.write_text(
-        f"app_env: production\nsecurity: {{jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'}}\ndata_dir: {open_folder}/data\n"
+        f"app_env: production\nsecurity: {{jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'}}\ndata_dir: {public_directory}/data\n"
     )
     path.chmod(0o644)
-    refused = command("node", "settings", "check", path, expect=2).stderr
-    assert str(path) in refused and "chmod" in refused
+    rejected = command("node", "settings", "check", path, expect=2).stderr
+    assert str(path) in rejected and "chmod" in rejected
     path.chmod(0o640)
     command("node", "settings", "check", path)
     path.chmod(0o644)
-    open_folder.chmod(0o750)
+    public_directory.chmod(0o750)
     command("node", "settings", "check", path)
 
 
-def test_names_secret_files_that_others_can_read_or_change(command, file, open_folder):
-    secret = open_folder / "jwt"
+def test_names_secret_files_that_others_can_read_or_change(command, file, public_directory):
+    secret = public_directory / "jwt"
     secret.write_text(SECRET + "\n")
     path = file(f"security: {{jwt_secret_file: {secret}}}\n")
     secret.chmod(0o644)
@@ -277,7 +277,7 @@ def test_names_secret_files_that_others_can_read_or_change(command, file, open_f
 
 def test_warns_of_a_certificate_that_clients_will_reject(command, file, tmp_path):
     """Before the node runs: the same is in its log."""
-    authority = Authority(tmp_path / "authority")
+    authority = CertificateAuthority(tmp_path / "authority")
     certificate, key = authority.issue("server", names="DNS:elsewhere.invalid")
     [warning] = command.json(
         "node", "settings", "check", file(f"server: {{tls: {{certificate_file: {certificate}, key_file: {key}}}}}\n")
@@ -295,25 +295,25 @@ def test_development_generates_secrets_once(make_node):
     client.get("/v1/whoami", expect=200)  # the token is still valid
 
 
-@pytest.mark.parametrize("name,told", [("CONFIG_CENTER_SERVER_HOST", "0.0.0.0"), ("DATA_DIR", "data_dir")])
-def test_rejects_empty_variables_that_would_open_the_node_or_move_its_data(make_node, name, told):
+@pytest.mark.parametrize("name,reported", [("CONFIG_CENTER_SERVER_HOST", "0.0.0.0"), ("DATA_DIR", "data_dir")])
+def test_rejects_empty_variables_that_would_open_the_node_or_move_its_data(make_node, name, reported):
     node = make_node(start=False, variables={name: ""})
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         node.start()
     assert failed.value.status == 2
-    assert name in failed.value.output and told in failed.value.output
-    assert sorted(path.name for path in node.folder.iterdir()) == ["log", "output"]
+    assert name in failed.value.output and reported in failed.value.output
+    assert sorted(path.name for path in node.directory.iterdir()) == ["log", "output"]
 
 
 def test_check_rejects_what_serve_rejects_in_variables(make_node, tmp_path):
-    """Typing errors in variables are reported, and an unusable data folder is found before the start."""
+    """Typing errors in variables are reported, and an unusable data directory is found before the start."""
     file = tmp_path / "file"
     file.write_text("")
     for number, variables in enumerate(
         ({"CONFIG_CENTER_SERVER_PROT": "1"}, {"DATA_DIR": f"{file}/data"}, {"DATA_DIR": "/proc/none/data"})
     ):
         name, value = next(iter(variables.items()))
-        with pytest.raises(StartFailed) as failed:
+        with pytest.raises(StartError) as failed:
             make_node(name=f"wrong{number}", variables=variables)
         checked = subprocess.run(
             [BINARY, "node", "settings", "check"],
@@ -322,20 +322,20 @@ def test_check_rejects_what_serve_rejects_in_variables(make_node, tmp_path):
             text=True,
         )
         assert checked.returncode == 2
-        # A folder may be mounted later: with 1 the service manager tries again.
+        # A directory may be mounted later: with 1 the service manager tries again.
         assert failed.value.status == (1 if name == "DATA_DIR" else 2)
-        for said in (failed.value.output, checked.stderr):
-            assert (name if name != "DATA_DIR" else value) in said
+        for output in (failed.value.output, checked.stderr):
+            assert (name if name != "DATA_DIR" else value) in output
 
 
 def test_names_a_variable_with_an_invalid_value(make_node):
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(server_workers="none")
     assert "CONFIG_CENTER_SERVER_WORKERS" in failed.value.output and failed.value.status == 2
 
 
 def test_rejects_an_unusable_backup_storage(make_node):
     node = make_node(start=False, backup_schedule_enabled="true", backup_storage_type="s3")
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         node.start()
     assert has_reason(failed.value.output, "store_bucket_missing")

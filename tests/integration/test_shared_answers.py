@@ -6,10 +6,10 @@ import re
 
 import pytest
 
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port, wait_until
-from harness.watchers import InBackground, wait_for_watchers
+from harness.watchers import BackgroundCall, wait_for_watchers
 
 FILLER = "".join(f"filler.{n}={n}\n" for n in range(200)) + "copy=${filler.1}\n"  # large enough to be compressed
 OWN = "application.properties"
@@ -20,9 +20,9 @@ MERGING = [
     "/spring/dev/{app}-default.yml",
     "/spring/dev/{app}-default.json",
 ]
-FOLDER = "/v1/kv/dev/{app}/?recurse"
+DIRECTORY = "/v1/kv/dev/{app}/?recurse"
 TRANSACTIONS = {"txn get": ("get", "default/application.properties"), "txn recurse": ("get-tree", "")}
-MADE = [
+RENDERED = [
     *TRANSACTIONS,
     *MERGING,
     "/spring/dev/{app}/default/default/application.properties",
@@ -32,8 +32,8 @@ MADE = [
     "/nacos/v2/cs/config?tenant=dev&group={app}&dataId=application.properties",
     "/nacos/v3/client/cs/config?namespaceId=dev&groupName={app}&dataId=application.properties",
     "/v1/kv/dev/{app}/default/application.properties",
-    FOLDER,
-    FOLDER + "&pretty",
+    DIRECTORY,
+    DIRECTORY + "&pretty",
 ]
 # Each is the content itself, which is only compressed.
 RAW = [
@@ -42,7 +42,7 @@ RAW = [
     "/nacos/v1/cs/configs?tenant=dev&group={app}&dataId=application.properties",
     "/v1/kv/dev/{app}/default/application.properties?raw",
 ]
-ALL = MADE + RAW
+ALL = RENDERED + RAW
 instances = itertools.count()
 
 
@@ -66,126 +66,128 @@ def publish(admin, app):
 
 @pytest.fixture
 def new_key(admin, app):
-    return lambda **more: admin.post("/v1/keys", {"application": app, **more}, expect=201).json()["key"]
+    return lambda **kwargs: admin.post("/v1/keys", {"application": app, **kwargs}, expect=201).json()["key"]
 
 
 @pytest.fixture
-def ask(node, app):
+def fetch(node, app):
     """Each request is that of a new instance, on a new connection: so they reach all threads."""
 
-    def ask(path, token, labels=""):
-        client = Client(node, token, checked=False)
+    def fetch(path, token, labels=""):
+        client = Client(node, token, validate=False)
         headers = {"Accept-Encoding": "gzip", "X-Config-Instance": f"i-{next(instances)}", "X-Config-Labels": labels}
         if path in TRANSACTIONS:
             verb, name = TRANSACTIONS[path]
-            answer = client.put("/v1/txn", [{"KV": {"Verb": verb, "Key": f"dev/{app}/{name}"}}], headers=headers)
+            response = client.put("/v1/txn", [{"KV": {"Verb": verb, "Key": f"dev/{app}/{name}"}}], headers=headers)
         else:
-            answer = client.get(path.format(app=app), headers=headers)
+            response = client.get(path.format(app=app), headers=headers)
         client.close()
-        return answer
+        return response
 
-    return ask
+    return fetch
 
 
-def text_of(answer):
+def decode_body(response):
     """With the values of Consul decoded."""
-    values = re.findall(rb'"Value": ?"([^"]*)"', answer.content)
-    return (b"".join(map(base64.b64decode, values)) or answer.content).decode()
+    values = re.findall(rb'"Value": ?"([^"]*)"', response.content)
+    return (b"".join(map(base64.b64decode, values)) or response.content).decode()
 
 
-def made(node):
+def cache_misses(node):
     return node.metrics()["config_center_answer_cache_misses_total"]
 
 
-def test_all_clients_share_an_answer_until_a_source_changes(node, admin, app, publish, new_key, ask):
+def test_all_clients_share_a_response_until_a_source_changes(node, admin, app, publish, new_key, fetch):
     keys = [new_key(), new_key(), admin.token]
     publish("b=0", name="unrelated.properties")  # /v1/merged names it as left out
     for value in ("first-value", "second-value"):
         publish(f"a={value}")
-        before = made(node)
+        before = cache_misses(node)
         for path in ALL:
-            answer = ask(path, keys[0])
-            assert value in text_of(answer) and answer.headers["Content-Encoding"] == "gzip", path
-        assert made(node) == before + len(MADE) + 1
+            response = fetch(path, keys[0])
+            assert value in decode_body(response) and response.headers["Content-Encoding"] == "gzip", path
+        assert cache_misses(node) == before + len(RENDERED) + 1
         admin.publish(f"dev/{app}-other/default/{OWN}", value.encode())
         admin.publish(f"staging/{app}/default/{OWN}", value.encode())
         for key, path in itertools.product(keys, ALL):
-            assert value in text_of(ask(path, key)), path
+            assert value in decode_body(fetch(path, key)), path
         publish(f"b={value}", name="unrelated.properties")
         for path in ALL:
             if "recurse" not in path:
-                assert value in text_of(ask(path, keys[1])), path
-        assert made(node) == before + len(MADE) + 1
+                assert value in decode_body(fetch(path, keys[1])), path
+        assert cache_misses(node) == before + len(RENDERED) + 1
 
 
-def test_read_of_an_old_version_does_not_replace_the_published_answer(node, publish, new_key, ask):
+def test_read_of_an_old_version_does_not_replace_the_published_answer(node, publish, new_key, fetch):
     key = new_key()
     publish("a=old-value")
     publish("a=new-value")
-    ask(RAW[0], key)
-    assert "old-value" in text_of(ask(RAW[0] + "?release=1", key))
-    before = made(node)
-    assert "new-value" in text_of(ask(RAW[0], key))
-    assert made(node) == before
+    fetch(RAW[0], key)
+    assert "old-value" in decode_body(fetch(RAW[0] + "?release=1", key))
+    before = cache_misses(node)
+    assert "new-value" in decode_body(fetch(RAW[0], key))
+    assert cache_misses(node) == before
 
 
-def test_source_that_appears_or_is_deleted_changes_the_answer(admin, app, publish, new_key, ask):
+def test_source_that_appears_or_is_deleted_changes_the_response(admin, app, publish, new_key, fetch):
     key = new_key()
     publish("spring.config.import=optional:more.properties")
     for exists in (False, True, False, True):
         if exists:
             publish("b=imported-value", name="more.properties")
         else:
-            admin.delete(config(f"dev/{app}/default/more.properties"))
-        for path in [*MERGING, FOLDER]:
-            answer = ask(path, key)
-            assert answer.status == 200 and ("imported-value" in text_of(answer)) == exists, path
-        assert ("more.properties" in text_of(ask("/v1/kv/dev/{app}/?keys", key))) == exists
+            admin.delete(config_path(f"dev/{app}/default/more.properties"))
+        for path in [*MERGING, DIRECTORY]:
+            response = fetch(path, key)
+            assert response.status == 200 and ("imported-value" in decode_body(response)) == exists, path
+        assert ("more.properties" in decode_body(fetch("/v1/kv/dev/{app}/?keys", key))) == exists
 
 
-def test_instances_with_the_same_gray_release_share_an_answer(node, admin, app, publish, new_key, ask):
-    key, path_of_gray = new_key(), f"/v1/gray/dev/{app}/default/{OWN}"
+def test_instances_with_the_same_gray_release_share_a_response(node, admin, app, publish, new_key, fetch):
+    key, gray_path = new_key(), f"/v1/gray/dev/{app}/default/{OWN}"
     publish("a=main-value")
     content = f"{FILLER}a=gray-value\nspring.config.import=optional:more.properties\n"
-    admin.put(path_of_gray, {"content": content, "labels": ["blue"]}, query={"gray": "canary"}, expect=201)
+    admin.put(gray_path, {"content": content, "labels": ["blue"]}, query={"gray": "canary"}, expect=201)
 
     def check(blue):
         for path in ALL:
-            assert "main-value" in text_of(ask(path, key)) and blue in text_of(ask(path, key, "blue")), path
+            assert "main-value" in decode_body(fetch(path, key)) and blue in decode_body(fetch(path, key, "blue")), path
 
     check("gray-value")
-    before = made(node)
+    before = cache_misses(node)
     check("gray-value")
-    assert made(node) == before
+    assert cache_misses(node) == before
     publish("b=imported-value", name="more.properties")  # only the gray release imports it
     for path in MERGING:
-        assert "imported-value" not in text_of(ask(path, key)), path
-        assert "imported-value" in text_of(ask(path, key, "blue")), path
-    admin.delete(path_of_gray, query={"gray": "canary"}, expect=200)
+        assert "imported-value" not in decode_body(fetch(path, key)), path
+        assert "imported-value" in decode_body(fetch(path, key, "blue")), path
+    admin.delete(gray_path, query={"gray": "canary"}, expect=200)
     check("main-value")
 
 
-@pytest.mark.parametrize("sealed", [False, True], ids=["secret config", "sealed value"])
-def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publish, new_key, make_user, ask, sealed):
+@pytest.mark.parametrize("encrypted", [False, True], ids=["secret config", "sealed value"])
+def test_secrets_reach_only_callers_who_may_see_them_now(
+    node, admin, app, publish, new_key, make_user, fetch, encrypted
+):
     user, without_secrets = make_user("viewer", application=app), new_key(secrets=False)
     grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], None)
 
     def sees(token):
-        seen = {"hunter2" in text_of(ask(path, token)) for path in ALL}
+        seen = {"hunter2" in decode_body(fetch(path, token)) for path in ALL}
         grpc.headers = {"accessToken": token}
         query = {"tenant": "dev", "group": app, "dataId": OWN}
         return seen | {"hunter2" in grpc.request("ConfigQueryRequest", query).get("content", "")}
 
     publish("password=hunter2")
     assert sees(user.token) == {True}
-    if sealed:
+    if encrypted:
         value = admin.post(f"/v1/encrypt/dev/{app}", b"hunter2", expect=200).json()["encrypted"]
         publish(f"password={value}")
     else:
         publish("password=hunter2", secret="true")
     key = new_key()
     assert [sees(token) for token in (user.token, key, without_secrets, key)] == [{False}, {True}, {False}, {True}]
-    assert {ask(path, key).headers["Content-Encoding"] for path in ALL} == {None}
+    assert {fetch(path, key).headers["Content-Encoding"] for path in ALL} == {None}
 
     grants, grant = f"/v1/users/{user.name}/grants", {"role": "admin", "application": app}
     admin.post(grants, grant, expect=200)
@@ -195,19 +197,19 @@ def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publi
     grpc.close()
 
 
-@pytest.mark.parametrize("sealed", [False, True], ids=["secret config", "sealed value"])
-def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_key, make_user, ask, sealed):
-    if sealed:
+@pytest.mark.parametrize("encrypted", [False, True], ids=["secret config", "sealed value"])
+def test_each_reveal_from_a_shared_response_is_audited(admin, app, publish, new_key, make_user, fetch, encrypted):
+    if encrypted:
         publish("password=" + admin.post(f"/v1/encrypt/dev/{app}", b"hunter2", expect=200).json()["encrypted"])
     else:
         publish("password=hunter2", secret="true")
     user, key = make_user("admin", application=app), new_key()
     requests = set()
-    for path in MADE:
-        ask(path, key)
-        answer = ask(path, user.token)
-        assert "hunter2" in text_of(answer), path
-        requests.add(answer.headers["X-Request-Id"])
+    for path in RENDERED:
+        fetch(path, key)
+        response = fetch(path, user.token)
+        assert "hunter2" in decode_body(response), path
+        requests.add(response.headers["X-Request-Id"])
 
     def reveals():
         return admin.items("/v1/audit", action="config.reveal", actor=user.name)
@@ -215,16 +217,16 @@ def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_ke
     wait_until(lambda: sum(record.get("count", 1) for record in reveals()) >= len(requests), "all are recorded")
 
 
-def test_one_answer_is_made_for_all_woken_clients(node, publish, new_key, ask):
+def test_one_response_is_made_for_all_woken_clients(node, publish, new_key, fetch):
     key = new_key()
     for number in range(20):
         index = publish("a=old-value", name=f"{number}.properties")["revision"]
-    waiting = [InBackground(lambda n=n: ask(f"{FOLDER}&index={index}&wait={60 + n}s", key)) for n in range(20)]
+    waiting = [BackgroundCall(lambda n=n: fetch(f"{DIRECTORY}&index={index}&wait={60 + n}s", key)) for n in range(20)]
     wait_for_watchers(node, len(waiting))
-    before = made(node)
+    before = cache_misses(node)
     publish("a=new-value", name="0.properties")
-    assert all("new-value" in text_of(client.result()) for client in waiting)
-    assert made(node) == before + 1
+    assert all("new-value" in decode_body(client.result()) for client in waiting)
+    assert cache_misses(node) == before + 1
 
 
 def test_watchers_share_a_list_of_changes_only_if_they_may_see_the_same(node, admin, app, publish, new_key):
@@ -232,10 +234,10 @@ def test_watchers_share_a_list_of_changes_only_if_they_may_see_the_same(node, ad
         publish("a=1", name=f"{number}.properties", secret="true" if number == 4 else "false")
 
     def checksums(token):
-        answer = Client(node, token).post("/v1/watch", {"items": [{"prefix": f"dev/{app}/"}]}, expect=200)
-        return [bool(change.get("md5")) for change in answer.json()["changes"]]
+        response = Client(node, token).post("/v1/watch", {"items": [{"prefix": f"dev/{app}/"}]}, expect=200)
+        return [bool(change.get("md5")) for change in response.json()["changes"]]
 
-    keys, without_secrets, before = [new_key(), new_key()], new_key(secrets=False), made(node)
+    keys, without_secrets, before = [new_key(), new_key()], new_key(secrets=False), cache_misses(node)
     assert checksums(keys[0]) == checksums(keys[1]) == [True] * 5
-    assert made(node) == before + 1
+    assert cache_misses(node) == before + 1
     assert checksums(without_secrets) == [True] * 4 + [False]

@@ -7,7 +7,7 @@ import types
 import pytest
 
 from harness.change_requests import open_request, publish, review
-from harness.client import Client, config, draft
+from harness.client import Client, config_path, draft_path
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port
 
@@ -50,31 +50,31 @@ def team(admin, make_user, env, app):
 
 def test_members_change_their_config_and_only_read_the_others(team, env, app):
     li = team.li
-    li.put(draft(team.owned), b"a: 2\n", expect=(200, 201))
-    assert [each["address"] for each in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
+    li.put(draft_path(team.owned), b"a: 2\n", expect=(200, 201))
+    assert [draft["address"] for draft in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
     li.publish(team.owned, b"a: 3\n")
     li.publish(team.owned.replace("/default/", "/east/"), b"a: 4\n")
     li.put(f"/v1/gray/{team.owned}", {"content": "a: 5\n", "percent": 10}, query={"gray": "canary"}, expect=201)
 
     assert li.read(team.other).body == b"a: 1\n"
-    for key in (team.other, team.owned + ".new"):
-        li.put(config(key), b"a: 2\n", expect=403)
-        li.put(draft(key), b"a: 2\n", expect=403)
-        li.delete(config(key), expect=403)
+    for address in (team.other, team.owned + ".new"):
+        li.put(config_path(address), b"a: 2\n", expect=403)
+        li.put(draft_path(address), b"a: 2\n", expect=403)
+        li.delete(config_path(address), expect=403)
     li.put(f"/v1/applications/{SHARED}", {"config_teams": {"other.yaml": team.name}}, expect=403)
     li.put(f"/v1/applications/{SHARED}", {"config_teams": {f"{app}.yaml": ""}}, expect=403)
 
 
 def test_owning_a_config_reveals_no_secret(admin, team, env):
     admin.post(f"/v1/teams/{team.name}/grants", {"role": "secrets", "team": team.name}, expect=200)
-    sealed = team.li.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
-    team.li.publish(team.owned, f"password: {sealed}\n".encode())
+    encrypted = team.li.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
+    team.li.publish(team.owned, f"password: {encrypted}\n".encode())
     assert b"hunter2" not in team.li.read(team.owned).body
 
 
 def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, team, env):
     admin.put(f"/v1/teams/{team.name}/rules/{env}", {"approvals": 1}, expect=200)
-    admin.put(config(team.owned), b"a: 2\n", expect=403)
+    admin.put(config_path(team.owned), b"a: 2\n", expect=403)
     admin.publish(team.other, b"a: 2\n")
     request = open_request(team.li, team.owned)
     publish(team.li, request, expect=403)
@@ -86,11 +86,11 @@ def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, te
 def test_a_variant_of_the_config_does_not_avoid_the_rules_of_its_team(admin, team, env):
     admin.put(f"/v1/teams/{team.name}/rules/{env}", {"approvals": 1}, expect=200)
     for ending, status in (("-default.yaml", 403), (".properties", 403), ("s.yaml", 201)):
-        admin.put(config(team.owned.replace(".yaml", ending)), b"a: 2\n", expect=status)
+        admin.put(config_path(team.owned.replace(".yaml", ending)), b"a: 2\n", expect=status)
 
 
 def test_owners_are_reported_as_publishers_and_read_the_records_of_their_config(admin, team, env):
-    report = {each["name"]: each for each in admin.items(f"/v1/applications/{SHARED}/access", environment=env)}
+    report = {item["name"]: item for item in admin.items(f"/v1/applications/{SHARED}/access", environment=env)}
     assert report[team.li.name]["publish"] == [env]
     assert team.li.items("/v1/audit", target=team.owned)
     team.li.get("/v1/audit", query={"target": team.other}, expect=403)
@@ -106,18 +106,20 @@ def test_owners_with_the_role_secrets_approve_their_secret_config(admin, make_us
 
 
 def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, admin, team, env, app):
-    made = admin.post("/v1/keys", {"application": f"{app}-other", "environment": env}, expect=201).json()
-    for key in (team.owned, team.other):
-        Client(node, made["key"]).get(config(key), headers={"X-Config-Instance": "other-1"}, expect=200)
-    for key, shown in ((team.owned, made["id"]), (team.other, None)):
-        assert [each.get("access_key") for each in team.li.items("/v1/instances", address=key)] == [shown]
+    created = admin.post("/v1/keys", {"application": f"{app}-other", "environment": env}, expect=201).json()
+    for address in (team.owned, team.other):
+        Client(node, created["key"]).get(config_path(address), headers={"X-Config-Instance": "other-1"}, expect=200)
+    for address, displayed in ((team.owned, created["id"]), (team.other, None)):
+        assert [instance.get("access_key") for instance in team.li.items("/v1/instances", address=address)] == [
+            displayed
+        ]
 
 
 def test_a_team_is_deleted_only_after_its_config_was_taken_away(admin, cli, team, app):
     assert cli.json("app", "show", SHARED)["config_teams"][f"{app}.yaml"] == team.name
     admin.delete(f"/v1/teams/{team.name}", expect=412)
     cli("app", "set", SHARED, "--config", f"{app}.yaml", "--team", "")
-    team.li.put(config(team.owned), b"a: 2\n", expect=403)
+    team.li.put(config_path(team.owned), b"a: 2\n", expect=403)
     admin.delete(f"/v1/teams/{team.name}", expect=200)
 
 
@@ -139,11 +141,11 @@ class Readers:
         self.nacos = {"tenant": env, "group": SHARED, "dataId": "redis.properties"}
 
     def get(self, path, headers=None, **query):
-        client = Client(self.node, self.token, checked=False)
+        client = Client(self.node, self.token, validate=False)
         return client.get(path, query=query, headers=headers, expect=200).body.decode()
 
     def native(self, application):
-        return self.get(config(self.key), {"X-Config-Labels": f"application={application}"})
+        return self.get(config_path(self.key), {"X-Config-Labels": f"application={application}"})
 
     def consul(self, application):
         return self.get(f"/v1/kv/{self.key}", {"X-Config-Labels": f"application={application}"}, raw="")
@@ -175,15 +177,15 @@ def start_for(admin, key, application):
     admin.put(f"/v1/gray/{key}", rule, query={"gray": "canary"}, expect=201)
 
 
-@pytest.mark.parametrize("read", Readers.PROTOCOLS, ids=lambda each: each.__name__)
+@pytest.mark.parametrize("read", Readers.PROTOCOLS, ids=lambda item: item.__name__)
 def test_applications_on_one_machine_are_told_apart(admin, readers, read):
     start_for(admin, readers.key, "mail")
     assert "new" in read(readers, "mail")
     assert "old" in read(readers, "shop")
     listed = admin.items("/v1/instances", address=readers.key)
-    assert sorted((each["application"], each["gray"]) for each in listed) == [("mail", "canary"), ("shop", "")]
+    assert sorted((item["application"], item["gray"]) for item in listed) == [("mail", "canary"), ("shop", "")]
     counts = admin.get("/v1/instances/counts", query={"address": readers.key}, expect=200).json()["applications"]
-    assert [(each["application"], each["instances"]) for each in counts] == [("mail", 1), ("shop", 1)]
+    assert [(count["application"], count["instances"]) for count in counts] == [("mail", 1), ("shop", 1)]
 
 
 def test_the_access_key_of_an_application_names_it(admin, cli, readers, env, app):
@@ -191,34 +193,34 @@ def test_the_access_key_of_an_application_names_it(admin, cli, readers, env, app
     readers.token = admin.post("/v1/keys", {"application": app}, expect=201).json()["key"]
     start_for(admin, readers.key, app)
     assert "new" in readers.native("another")
-    done = cli("instances", readers.key)
-    assert f"read by the applications {app} (1)" in done.stdout + done.stderr
+    result = cli("instances", readers.key)
+    assert f"read by the applications {app} (1)" in result.stdout + result.stderr
 
 
 def test_apollo_notifies_the_application_of_its_gray_release(admin, readers, env):
     before = admin.read(readers.key).revision
     start_for(admin, readers.key, "mail")
     followed = json.dumps([{"namespaceName": "redis", "notificationId": before}])
-    news = readers.get(f"/apollo/{env}/notifications/v2", appId="mail", ip="10.0.0.7", notifications=followed)
-    assert json.loads(news)[0]["notificationId"] > before
+    notifications = readers.get(f"/apollo/{env}/notifications/v2", appId="mail", ip="10.0.0.7", notifications=followed)
+    assert json.loads(notifications)[0]["notificationId"] > before
 
 
 # --- inherited keys ---
 
 
-def listed_keys(client, place):
+def listed_keys(client, scope):
     """For each key its own and its inherited value, each with the reason why it is not used."""
 
     def side(source):
         return source and (source.get("value"), source.get("overridden_by"))
 
-    keys = client.get(f"/v1/explain/{place}/default", expect=200).json()["keys"]
-    return {each["key"]: (side(each.get("own")), side(each.get("inherited"))) for each in keys}
+    keys = client.get(f"/v1/explain/{scope}/default", expect=200).json()["keys"]
+    return {key["key"]: (side(key.get("own")), side(key.get("inherited"))) for key in keys}
 
 
 def test_inherited_keys_are_listed_beside_the_own_ones(admin, cli, env, app):
-    sealed = admin.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
-    admin.publish(f"{env}/{SHARED}/default/application.yaml", f"a: 1\nb: 2\nhosts: [x, z]\np: {sealed}\n".encode())
+    encrypted = admin.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
+    admin.publish(f"{env}/{SHARED}/default/application.yaml", f"a: 1\nb: 2\nhosts: [x, z]\np: {encrypted}\n".encode())
     admin.publish(f"{env}/{app}/default/application.yaml", b"b: 3\nc: 4\nhosts: [w]\n")
     assert listed_keys(admin, f"{env}/{app}") == {
         "a": (None, ("1", None)),

@@ -8,9 +8,9 @@ import zipfile
 
 import pytest
 
-from harness.client import Client, config, log_in, releases
+from harness.client import Client, config_path, log_in, releases_path
 from harness.node import SANITIZER, wait_until
-from harness.raw import Closed, Raw, request
+from harness.raw import ConnectionClosed, RawConnection, request
 
 pytestmark = pytest.mark.ci
 
@@ -25,7 +25,7 @@ def lines(number):
     return b"".join(b"%d %d\n" % (number, line) for line in range(60_000))
 
 
-def publish_much(admin):
+def publish_large_configs(admin):
     """Publishes 20 configs of half a MiB, and several versions of one of them."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
@@ -39,11 +39,11 @@ def publish_much(admin):
 
 # The largest responses of every protocol.
 LARGEST = [
-    f"{releases(LARGE)}?diff=1..5&output=json",
-    f"{releases(LARGE)}?diff=2..4",
-    f"{releases(LARGE)}?release=2",
-    f"{releases(LARGE)}?limit=1000",
-    f"{config(LARGE)}?release=3",
+    f"{releases_path(LARGE)}?diff=1..5&output=json",
+    f"{releases_path(LARGE)}?diff=2..4",
+    f"{releases_path(LARGE)}?release=2",
+    f"{releases_path(LARGE)}?limit=1000",
+    f"{config_path(LARGE)}?release=3",
     "/v1/export/dev",
     "/v1/export/dev/large",
     "/v1/configs?q=7&in=all&limit=1000",
@@ -64,37 +64,37 @@ def node(make_node):
 
 def test_clients_that_do_not_receive_do_not_exhaust_the_node(node):
     admin = log_in(node)
-    publish_much(admin)
-    before = node.resident()
+    publish_large_configs(admin)
+    before = node.resident_bytes()
     slow = []
     for number in range(CLIENTS):
         target = LARGEST[number % len(LARGEST)].replace("{n}", str(number))
-        raw = Raw(node, receive_buffer=4096)
+        raw = RawConnection(node, receive_buffer=4096)
         # Several requests per connection, because the kernel buffers a part of the first response.
         raw.send(b"".join(request("GET", target, token=admin.token, Accept_Encoding="identity") for _ in range(3)))
         slow.append(raw)
-    most = 0
+    maximum = 0
 
-    def settled():
+    def wait_until_idle():
         """Waits until all responses are sent or wait for the client."""
-        nonlocal most
+        nonlocal maximum
         metrics = node.metrics()
-        most = max(most, metrics["config_center_http_answer_bytes"])
-        return metrics["config_center_http_connections"] >= CLIENTS / 2 and most > 0
+        maximum = max(maximum, metrics["config_center_http_answer_bytes"])
+        return metrics["config_center_http_connections"] >= CLIENTS / 2 and maximum > 0
 
-    wait_until(settled, "answers wait for their clients")
+    wait_until(wait_until_idle, "answers wait for their clients")
     others = Client(node, admin.token)
     for number in range(50):
         assert others.read("dev/large/default/1.txt").body == lines(1)
         others.publish("dev/small/default/a.txt", b"%d" % number)
         assert others.read("dev/small/default/a.txt").body == b"%d" % number
-        most = max(most, node.metrics()["config_center_http_answer_bytes"])
+        maximum = max(maximum, node.metrics()["config_center_http_answer_bytes"])
     assert node.probe("/readyz") == 200
-    assert most <= MEMORY
+    assert maximum <= MEMORY
     if not SANITIZER:
         # In addition to the counted memory: one comparison and one search at a time per worker, and memory kept by the
         # allocator.
-        assert node.resident() - before < 8 * MEMORY, "200 clients cost more than they may"
+        assert node.resident_bytes() - before < 8 * MEMORY, "200 clients cost more than they may"
     for raw in slow:
         raw.close()
     wait_until(lambda: node.metrics()["config_center_http_answer_bytes"] == 0, "all memory is given back")
@@ -107,40 +107,42 @@ def test_returns_503_when_memory_is_exhausted(make_node):
     admin.publish(LARGE, lines(2))
     slow = []
 
-    def refused():
-        raw = Raw(node, receive_buffer=4096)
+    def is_rejected():
+        raw = RawConnection(node, receive_buffer=4096)
         raw.send(
-            request("GET", f"{releases(LARGE)}?diff=1..2&output=json", token=admin.token, Accept_Encoding="identity")
+            request(
+                "GET", f"{releases_path(LARGE)}?diff=1..2&output=json", token=admin.token, Accept_Encoding="identity"
+            )
         )
         status, headers = raw.head()
         slow.append(raw)
         return status == 503 and headers
 
-    headers = wait_until(refused, "there is no more memory")
+    headers = wait_until(is_rejected, "there is no more memory")
     assert int(headers["retry-after"]) >= 1
     assert admin.read(LARGE).body == lines(2)
     for raw in slow:
         raw.close()
-    wait_until(lambda: admin.get(releases(LARGE), query={"diff": "1..2"}).status == 200, "there is memory again")
+    wait_until(lambda: admin.get(releases_path(LARGE), query={"diff": "1..2"}).status == 200, "there is memory again")
 
 
 def test_large_export_is_complete_or_recognisably_interrupted(node):
     admin = log_in(node)
-    publish_much(admin)
+    publish_large_configs(admin)
     exported = admin.get("/v1/export/dev/large", expect=200)
     assert "Content-Length" not in exported.headers
     with zipfile.ZipFile(io.BytesIO(exported.body)) as archive:
         assert archive.testzip() is None
         assert archive.read("default/7.txt") == lines(7)
-    unchecked = Client(node, admin.token, checked=False)  # the check of 120,000 items would take longer than all else
-    compared = unchecked.get(releases(LARGE), query={"diff": "1..2", "output": "json"}, expect=200).json()
+    unchecked = Client(node, admin.token, validate=False)  # the check of 120,000 items would take longer than all else
+    compared = unchecked.get(releases_path(LARGE), query={"diff": "1..2", "output": "json"}, expect=200).json()
     assert len(compared["lines"]) == 120_000
     consul = json.loads(unchecked.get("/v1/kv/dev/large/?recurse&pretty", expect=200).body)
     assert len(consul) == 21
-    raw = Raw(node, receive_buffer=4096)
+    raw = RawConnection(node, receive_buffer=4096)
     raw.send(request("GET", "/v1/export/dev/large", token=admin.token)).head()
     node.kill()
-    with pytest.raises((Closed, socket.error)):
+    with pytest.raises((ConnectionClosed, socket.error)):
         while True:
             raw._fill()
     node.start()

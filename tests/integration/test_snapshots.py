@@ -5,7 +5,7 @@ import concurrent.futures
 import pytest
 
 from harness.accounts import make_key
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.node import wait_until
 
 
@@ -14,10 +14,10 @@ class Program:
         self.access_key, self.app, self.name = make_key(admin, app), app, name
         self.client = Client(node, self.access_key["key"])
 
-    def ask(self, expect=200, cluster="default", **body):
+    def fetch(self, expect=200, cluster="default", **body):
         path = f"/v1/merged/dev/{self.app}/{cluster}"
-        answer = self.client.post(path, body, headers={"X-Config-Instance": self.name}, expect=expect)
-        return answer.json() if answer.body else None
+        response = self.client.post(path, body, headers={"X-Config-Instance": self.name}, expect=expect)
+        return response.json() if response.body else None
 
 
 @pytest.fixture
@@ -27,11 +27,14 @@ def program(node, admin, app):
 
 @pytest.fixture
 def publish(admin, app):
-    return lambda name, content, **more: admin.publish(f"dev/{app}/default/{name}", content, **more)
+    return lambda name, content, **kwargs: admin.publish(f"dev/{app}/default/{name}", content, **kwargs)
 
 
 def states(admin, app):
-    return {each["address"].rsplit("/")[-1]: each["state"] for each in admin.items("/v1/instances", prefix=f"dev/{app}/")}
+    return {
+        instance["address"].rsplit("/")[-1]: instance["state"]
+        for instance in admin.items("/v1/instances", prefix=f"dev/{app}/")
+    }
 
 
 def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publish):
@@ -41,19 +44,19 @@ def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publ
     publish("order-db.toml", "size = 2\n")
     publish("nginx.conf", "worker_processes 1;")
     expected = {"size": 2, "large": 123456789012345678901234567890, "hosts": ["a"], "pool": {"max": 2.5}, "DEBUG": True}
-    assert program.ask()["values"] == expected | {"home": "${size}"}
+    assert program.fetch()["values"] == expected | {"home": "${size}"}
     publish("application.properties", "size=3\n")
-    assert program.ask(resolve=True)["values"] == expected | {"size": 3, "home": 3}
-    assert program.ask(configs=["order-db.toml", "ORDER.YAML"])["values"]["size"] == 1
+    assert program.fetch(resolve=True)["values"] == expected | {"size": 3, "home": 3}
+    assert program.fetch(configs=["order-db.toml", "ORDER.YAML"])["values"]["size"] == 1
 
 
 def test_profiles_and_clusters_select_variants(admin, app, program, publish):
     publish("order.yaml", "a: base\nb: base\n")
     publish("order-eu.json", '{"a": "eu"}')
     publish("order-us.yaml", "c: us\n")
-    assert program.ask(profiles=["eu"])["values"] == {"a": "eu", "b": "base"}
+    assert program.fetch(profiles=["eu"])["values"] == {"a": "eu", "b": "base"}
     admin.publish(f"dev/{app}/north/order.yaml", "a: north\n")
-    assert program.ask(cluster="north", configs=["order.yaml"])["values"] == {"a": "north"}
+    assert program.fetch(cluster="north", configs=["order.yaml"])["values"] == {"a": "north"}
 
 
 def test_shared_application_is_below_each_own_config(make_node):
@@ -62,31 +65,31 @@ def test_shared_application_is_below_each_own_config(make_node):
     admin.publish("dev/application/default/application.yaml", "a: shared\nb: shared\n")
     admin.publish("dev/application/default/other.yaml", "c: shared\n")
     program = Program(node, admin, "shop")
-    assert program.ask(expect=404)["error"]["reason"] == "snapshot_without_configs"
+    assert program.fetch(expect=404)["error"]["reason"] == "snapshot_without_configs"
     admin.publish("dev/shop/default/order.yaml", "a: own\n")
-    first = program.ask()
+    first = program.fetch()
     assert first["values"] == {"a": "own", "b": "shared"}
     admin.publish("dev/application/default/application.yaml", "b: new\n")
-    assert program.ask(after=first["cursor"], wait="1m")["values"]["b"] == "new"
+    assert program.fetch(after=first["cursor"], wait="1m")["values"]["b"] == "new"
 
 
 def test_mistyped_name_is_refused(program, publish):
     publish("order.yaml", "a: 1\n")
-    assert program.ask(expect=404, configs=["order"])["error"]["reason"] == "snapshot_lacks_config"
+    assert program.fetch(expect=404, configs=["order"])["error"]["reason"] == "snapshot_lacks_config"
     program.app = "another"
-    program.ask(expect=403)
+    program.fetch(expect=403)
 
 
 def test_wait_ends_only_with_a_change_of_the_snapshot(node, admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
     publish("b.yaml", "b: 1\n")
-    first = program.ask()
-    assert program.ask(expect=204, after=first["cursor"], wait="10ms") is None
+    first = program.fetch()
+    assert program.fetch(expect=204, after=first["cursor"], wait="10ms") is None
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        waiting = pool.submit(program.ask, after=first["cursor"], applied=first["cursor"], wait="1m")
+        waiting = pool.submit(program.fetch, after=first["cursor"], applied=first["cursor"], wait="1m")
         wait_until(lambda: states(admin, app) == {"a.yaml": "applied", "b.yaml": "applied"}, "the program waits")
         publish("nginx.conf", "not for the program")
-        admin.delete(config(f"dev/{app}/default/b.yaml"), expect=200)
+        admin.delete(config_path(f"dev/{app}/default/b.yaml"), expect=200)
         second = waiting.result()
     assert second["values"] == {"a": 1}
     assert second["revision"] > first["revision"], "a node without the deletion must know that it is behind"
@@ -97,14 +100,16 @@ def test_snapshot_never_has_half_of_a_commit(admin, app, program):
     filler = "".join(f"key{number}: {number}\n" for number in range(3000))  # parsed by a worker
 
     def commit(number):
-        configs = [{"address": f"dev/{app}/default/{name}.yaml", "content": f"{filler}{name}: {number}"} for name in "ab"]
+        configs = [
+            {"address": f"dev/{app}/default/{name}.yaml", "content": f"{filler}{name}: {number}"} for name in "ab"
+        ]
         admin.post("/v1/configs", {"configs": configs}, expect=200)
 
     commit(0)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         publishing = pool.submit(lambda: [commit(number) for number in range(1, 40)])
         while not publishing.done():
-            values = program.ask()["values"]
+            values = program.fetch()["values"]
             assert values["a"] == values["b"]
         publishing.result()
 
@@ -112,11 +117,11 @@ def test_snapshot_never_has_half_of_a_commit(admin, app, program):
 def test_refusal_is_about_the_configs_that_have_changed(admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
     publish("b.yaml", "b: 1\n")
-    good = program.ask()["cursor"]
+    good = program.fetch()["cursor"]
     publish("b.yaml", "b: 0\n")
-    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
+    bad = program.fetch(after=good, applied=good, wait="1m")["cursor"]
     assert states(admin, app)["b.yaml"] != "applied", "the report was about the content before"
-    program.ask(expect=204, after=bad, applied=good, refusal="b must be positive", wait="10ms")
+    program.fetch(expect=204, after=bad, applied=good, refusal="b must be positive", wait="10ms")
     assert states(admin, app) == {"a.yaml": "applied", "b.yaml": "refused"}
     [instance] = admin.items("/v1/instances", address=f"dev/{app}/default/b.yaml")
     assert (instance["release"], instance["refusal"]["reason"]) == (1, "b must be positive")
@@ -125,22 +130,22 @@ def test_refusal_is_about_the_configs_that_have_changed(admin, app, program, pub
 def test_older_release_that_a_deletion_uncovers_is_not_applied_yet(admin, app, program, publish):
     publish("a.yaml", "a: default\n")
     admin.publish(f"dev/{app}/north/a.yaml", "a: north\n")
-    good = program.ask(cluster="north")["cursor"]
-    admin.delete(config(f"dev/{app}/north/a.yaml"), expect=200)
-    bad = program.ask(cluster="north", after=good, applied=good, wait="1m")["cursor"]
+    good = program.fetch(cluster="north")["cursor"]
+    admin.delete(config_path(f"dev/{app}/north/a.yaml"), expect=200)
+    bad = program.fetch(cluster="north", after=good, applied=good, wait="1m")["cursor"]
     [instance] = admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")
     assert instance["state"] != "applied"
-    program.ask(cluster="north", after=bad, applied=good, refusal="a is wrong")
-    assert [each["state"] for each in admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")] == ["refused"]
+    program.fetch(cluster="north", after=bad, applied=good, refusal="a is wrong")
+    assert [item["state"] for item in admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")] == ["refused"]
 
 
 def test_refused_deletion_shows_at_the_configs_that_are_left(admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
     publish("b.yaml", "b: 1\n")
-    good = program.ask()["cursor"]
-    admin.delete(config(f"dev/{app}/default/b.yaml"), expect=200)
-    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
-    program.ask(after=bad, applied=good, refusal="b is missing")
+    good = program.fetch()["cursor"]
+    admin.delete(config_path(f"dev/{app}/default/b.yaml"), expect=200)
+    bad = program.fetch(after=good, applied=good, wait="1m")["cursor"]
+    program.fetch(after=bad, applied=good, refusal="b is missing")
     assert states(admin, app)["a.yaml"] == "refused"
 
 
@@ -150,19 +155,19 @@ def test_program_that_is_stuck_does_not_blame_a_later_shared_config(make_node):
     admin.publish("dev/application/default/application.yaml", "shared: 1\n")
     admin.publish("dev/shop/default/a.yaml", "a: 1\n")
     program = Program(node, admin, "shop")
-    good = program.ask()["cursor"]
+    good = program.fetch()["cursor"]
     admin.publish("dev/shop/default/a.yaml", "a: 0\n")
     admin.publish("dev/application/default/application.yaml", "shared: 2\n")
-    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
-    program.ask(after=bad, applied=good, refusal="a must be positive")
+    bad = program.fetch(after=good, applied=good, wait="1m")["cursor"]
+    program.fetch(after=bad, applied=good, refusal="a must be positive")
     assert states(admin, "shop") == {"a.yaml": "refused"}
     assert states(admin, "application")["application.yaml"] not in ("refused", "applied")
 
 
 def test_program_is_an_instance_of_a_config_without_keys_yet(admin, app, program, publish):
     publish("flags.yaml", "# none yet\n")
-    first = program.ask()
-    program.ask(after=first["cursor"], applied=first["cursor"])
+    first = program.fetch()
+    program.fetch(after=first["cursor"], applied=first["cursor"])
     assert first["values"] == {} and states(admin, app) == {"flags.yaml": "applied"}
 
 
@@ -170,68 +175,68 @@ def test_env_files_follow_the_rules_of_names_and_have_no_placeholders(program, p
     publish("application.env", "DB=main\nPASSWORD='a${b:c}d'\n")
     publish("application-prod.env", "DB=prod\n")
     publish("z.yaml", "DB: other\nurl: x/${PASSWORD}\n")
-    assert program.ask(resolve=True)["values"] == {"DB": "main", "PASSWORD": "a${b:c}d", "url": "x/a${b:c}d"}
-    assert program.ask(profiles=["prod"])["values"]["DB"] == "prod"
+    assert program.fetch(resolve=True)["values"] == {"DB": "main", "PASSWORD": "a${b:c}d", "url": "x/a${b:c}d"}
+    assert program.fetch(profiles=["prod"])["values"]["DB"] == "prod"
 
 
 @pytest.mark.parametrize("unknown", ["damaged", "{high}.0.{timeline}", "{revision}.{digest}.other"])
 def test_cursor_of_another_history_gets_the_snapshot_and_reports_nothing(admin, app, program, publish, unknown):
     publish("a.yaml", "a: 1\n")
-    revision, digest, timeline = program.ask()["cursor"].split(".")
+    revision, digest, timeline = program.fetch()["cursor"].split(".")
     cursor = unknown.format(high=10**9, revision=revision, digest=digest, timeline=timeline)
-    assert program.ask(after=cursor, applied=cursor, wait="1m")["values"] == {"a": 1}
+    assert program.fetch(after=cursor, applied=cursor, wait="1m")["values"] == {"a": 1}
     assert states(admin, app)["a.yaml"] != "applied"
 
 
 def test_gray_release_wakes_only_its_instance(node, admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
-    other, first = Program(node, admin, app, "shop-2"), program.ask()["cursor"]
+    other, first = Program(node, admin, app, "shop-2"), program.fetch()["cursor"]
     admin.put(
         f"/v1/gray/dev/{app}/default/a.yaml",
         {"content": "a: 2\n", "members": ["shop-1"]},
         query={"gray": "one"},
         expect=201,
     )
-    gray = program.ask(after=first, wait="1m")
+    gray = program.fetch(after=first, wait="1m")
     assert gray["values"] == {"a": 2}
-    other.ask(expect=204, after=first, wait="10ms")
+    other.fetch(expect=204, after=first, wait="10ms")
     admin.delete(f"/v1/gray/dev/{app}/default/a.yaml", query={"gray": "one"}, expect=200)
-    assert program.ask(after=gray["cursor"], wait="1m")["values"] == {"a": 1}
+    assert program.fetch(after=gray["cursor"], wait="1m")["values"] == {"a": 1}
 
 
 def test_remembered_list_of_configs_follows_changes_and_is_right_for_each_instance(node, admin, app, program, publish):
-    def values_of_both():
-        return [each.ask()["values"] for each in (program, other)]
+    def both_values():
+        return [instance.fetch()["values"] for instance in (program, other)]
 
     other = Program(node, admin, app, "shop-2")
     publish("a.yaml", "a: 1\n")
-    assert values_of_both() == [{"a": 1}] * 2
+    assert both_values() == [{"a": 1}] * 2
     publish("b.yaml", "b: 1\n")
-    assert values_of_both() == [{"a": 1, "b": 1}] * 2
+    assert both_values() == [{"a": 1, "b": 1}] * 2
     gray = {"content": "b: 2\n", "members": ["shop-1"]}
     admin.put(f"/v1/gray/dev/{app}/default/b.yaml", gray, query={"gray": "one"}, expect=201)
-    assert values_of_both() == [{"a": 1, "b": 2}, {"a": 1, "b": 1}]
-    assert program.ask()["revision"] > other.ask()["revision"]
-    admin.delete(config(f"dev/{app}/default/a.yaml"), expect=200)
-    assert values_of_both() == [{"b": 2}, {"b": 1}]
+    assert both_values() == [{"a": 1, "b": 2}, {"a": 1, "b": 1}]
+    assert program.fetch()["revision"] > other.fetch()["revision"]
+    admin.delete(config_path(f"dev/{app}/default/a.yaml"), expect=200)
+    assert both_values() == [{"b": 2}, {"b": 1}]
 
 
 def test_secret_is_for_programs_and_not_for_caches(make_user, app, program, publish):
     publish("db.yaml", "password: swordfish\n", secret="true")
     path = f"/v1/merged/dev/{app}/default"
-    answer = program.client.post(path, {}, headers={"Accept-Encoding": "gzip"}, expect=200)
-    assert answer.json()["secret"] and "no-store" in answer.headers["Cache-Control"]
-    assert "Content-Encoding" not in answer.headers
+    response = program.client.post(path, {}, headers={"Accept-Encoding": "gzip"}, expect=200)
+    assert response.json()["secret"] and "no-store" in response.headers["Cache-Control"]
+    assert "Content-Encoding" not in response.headers
     viewer = make_user("viewer")
     viewer.post(path, {}, expect=403)
-    viewer.post(path, {"after": answer.json()["cursor"], "wait": "10ms"}, expect=403)
+    viewer.post(path, {"after": response.json()["cursor"], "wait": "10ms"}, expect=403)
 
 
 def test_revocation_ends_the_wait(admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
-    cursor = program.ask()["cursor"]
+    cursor = program.fetch()["cursor"]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        waiting = pool.submit(program.ask, expect=401, after=cursor, applied=cursor, wait="5m")
+        waiting = pool.submit(program.fetch, expect=401, after=cursor, applied=cursor, wait="5m")
         wait_until(lambda: states(admin, app) == {"a.yaml": "applied"}, "the program waits")
         admin.delete(f"/v1/keys/{program.access_key['id']}", expect=(200, 204))
         waiting.result()
@@ -243,9 +248,9 @@ def test_stopping_node_sends_a_waiting_program_to_another_node(make_node):
     admin = log_in(node)
     admin.publish("dev/shop/default/a.yaml", "a: 1\n")
     program = Program(node, admin, "shop")
-    cursor = program.ask()["cursor"]
+    cursor = program.fetch()["cursor"]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        waiting = pool.submit(program.ask, expect=503, after=cursor, applied=cursor, wait="5m")
+        waiting = pool.submit(program.fetch, expect=503, after=cursor, applied=cursor, wait="5m")
         wait_until(lambda: states(admin, "shop") == {"a.yaml": "applied"}, "the program waits")
         node.stop()
         assert waiting.result()["error"]["reason"] == "node_stopping_use_another"

@@ -13,7 +13,7 @@ VERSIONED = "application/vnd.spring-cloud.config-server.v2+json"
 
 class Spring:
     def __init__(self, node, headers=None, base="/spring/dev", port=None):
-        self.http = Client(node, checked=False)
+        self.http = Client(node, validate=False)
         if port is not None:
             self.http.node = type("Port", (), {"host": node.host, "port": port})
         self.headers, self.base = headers or {}, base
@@ -25,7 +25,8 @@ class Spring:
     def sources(self, path):
         """[(name without the environment, {key: value})] of all sources with keys, the first wins."""
         sources = [
-            (one["name"].removeprefix("dev/"), one["source"]) for one in self.get(path).json()["propertySources"]
+            (source["name"].removeprefix("dev/"), source["source"])
+            for source in self.get(path).json()["propertySources"]
         ]
         assert len(sources) == len(dict(sources)), "clients lose one of two sources of the same name"
         return [(name, source) for name, source in sources if source]
@@ -74,9 +75,9 @@ def shared(admin, publish):
 
 def test_response_matches_the_real_server(spring, publish, app):
     revision = publish("application.yml", "server: {port: 8080}\nhosts: [a, 你]\nnone: ~\n")
-    answer = spring.get(f"/{app}/default")
-    assert answer.headers["Content-Type"] == VERSIONED
-    assert answer.json() == {
+    response = spring.get(f"/{app}/default")
+    assert response.headers["Content-Type"] == VERSIONED
+    assert response.json() == {
         "name": app,
         "profiles": ["default"],
         "label": None,
@@ -206,7 +207,7 @@ def test_follows_included_profiles_groups_and_imports(spring, publish, shared, a
     assert "application-eu.yml" in spring.get(f"/{app}/eu", expect=400).json()["message"]
 
 
-def test_refuses_requests_that_it_would_misunderstand(spring, publish, app):
+def test_rejects_requests_that_it_would_misunderstand(spring, publish, app):
     publish("application.yml", "a: 1\n")
     assert "send-all-labels" in spring.get(f"/{app}/dev/default,north", expect=400).json()["message"]
     spring.get(f"/{app}-dev.yml?resolvePlaceholders=never", expect=400)
@@ -221,7 +222,9 @@ def test_configs_without_keys_remain_empty_sources(spring, publish, admin, app):
     publish("application.yml", "a: 4\n", cluster="north")
     admin.delete(f"/v1/configs/dev/{app}/default/application-dev.yml", expect=200)
     publish("application.properties", "# a=2\n")
-    sources = [(one["name"], one["source"]) for one in spring.get(f"/{app}/dev/north").json()["propertySources"]]
+    sources = [
+        (source["name"], source["source"]) for source in spring.get(f"/{app}/dev/north").json()["propertySources"]
+    ]
     assert [source for source in sources if f"/{app}/" in source[0]] == [
         (f"dev/{app}/default/application-dev.yml", {}),
         (f"dev/{app}/north/application.yml", {"a": 4}),
@@ -272,8 +275,8 @@ def test_returns_all_sources_as_one_file(spring, merged, app):
 def test_returns_a_config_as_published(spring, publish, app):
     publish("logback.xml", "<a/>\n")
     publish("logback-dev.xml", "<dev/>\n")
-    answer = spring.get(f"/{app}/default/default/logback.xml")
-    assert (answer.text, answer.headers["Content-Type"]) == ("<a/>\n", "application/xml")
+    response = spring.get(f"/{app}/default/default/logback.xml")
+    assert (response.text, response.headers["Content-Type"]) == ("<a/>\n", "application/xml")
     assert spring.get(f"/{app}/dev/logback.xml?useDefaultLabel").text == "<dev/>\n"
     publish("ssl/ca.txt", "pem")
     assert spring.get(f"/{app}/default/default/ssl/ca.txt").text == "pem"

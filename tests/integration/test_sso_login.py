@@ -12,13 +12,13 @@ from harness.client import Client, log_in
 from harness.command import Command
 from harness.counting_proxy import CountingProxy
 from harness.errors import has_reason
-from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, Node, StartFailed, free_port, wait_until
-from harness.sso_provider import Provider, browse, challenge_of
+from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, Node, StartError, free_port, wait_until
+from harness.sso_provider import FakeOidcProvider, browse, pkce_challenge
 
 
 @pytest.fixture(scope="module")
 def provider():
-    with Provider() as provider:
+    with FakeOidcProvider() as provider:
         yield provider
 
 
@@ -93,14 +93,14 @@ def test_login_without_a_browser_asks_for_the_code(command, provider):
 
 def test_code_is_worthless_for_another_login(command, node, provider):
     provider.choose("li")
-    code = code_at(f"{node.url}/v1/sso/login?challenge={challenge_of('mine')}")
-    anyone = Client(node, checked=False)
-    for verifier in ("", "another", challenge_of("mine")):
-        anyone.post("/v1/sso/token", {"code": code, "verifier": verifier}, expect=401)
+    code = code_at(f"{node.url}/v1/sso/login?challenge={pkce_challenge('mine')}")
+    anonymous_client = Client(node, validate=False)
+    for verifier in ("", "another", pkce_challenge("mine")):
+        anonymous_client.post("/v1/sso/token", {"code": code, "verifier": verifier}, expect=401)
     Client(node, code).get("/v1/whoami", expect=401)
     with waiting_login(command) as (process, _):
         assert has_reason(finish(process, code + "\n", expect=1), "login_code_invalid")
-    assert anyone.post("/v1/sso/token", {"code": code, "verifier": "mine"}, expect=200).json()["user"] == "li"
+    assert anonymous_client.post("/v1/sso/token", {"code": code, "verifier": "mine"}, expect=200).json()["user"] == "li"
 
 
 def test_code_is_not_sent_to_another_server_than_that_of_the_browser(node, provider, tmp_path):
@@ -112,8 +112,8 @@ def test_code_is_not_sent_to_another_server_than_that_of_the_browser(node, provi
 
 @pytest.mark.parametrize("port", ["80", "0", "70000", "1234@evil.example", "1234/x", ""])
 def test_link_can_name_only_a_port_of_the_users_machine(node, port):
-    query = {"challenge": challenge_of("mine"), "port": port}
-    Client(node, checked=False).get("/v1/sso/login", query=query, expect=400)
+    query = {"challenge": pkce_challenge("mine"), "port": port}
+    Client(node, validate=False).get("/v1/sso/login", query=query, expect=400)
 
 
 def test_groups_of_each_login_decide_the_teams(admin, node, provider, tmp_path):
@@ -138,7 +138,7 @@ def test_requires_the_second_factor_in_the_id_token(make_node, provider, tmp_pat
         provider.choose("li", **claims)
         assert "requires a second factor" in log_in_by_browser(command, expect=1)
     assert browse(f"{node.url}/v1/sso/login")[0].endswith("?login=second_factor")
-    assert provider.asked["acr_values"] == "gold silver"
+    assert provider.last_query["acr_values"] == "gold silver"
     provider.choose("li", **strong)
     log_in_by_browser(command)
 
@@ -146,13 +146,13 @@ def test_requires_the_second_factor_in_the_id_token(make_node, provider, tmp_pat
 def test_only_a_reset_password_works_while_local_passwords_are_off(make_node, tmp_path):
     nacos = {"protocols_nacos": "true", "protocols_nacos_grpc_port": free_port()}
     node = make_node(security_local_passwords="false", security_login_failures=100, **nacos)
-    anyone, login = Client(node, checked=False), {"username": "admin", "password": ADMIN_PASSWORD}
-    assert anyone.get("/v1/session", expect=200).json()["password"] is False
+    anonymous_client, login = Client(node, validate=False), {"username": "admin", "password": ADMIN_PASSWORD}
+    assert anonymous_client.get("/v1/session", expect=200).json()["password"] is False
     for path in ("/v1/login", "/v1/session"):
-        assert has_reason(anyone.post(path, login, expect=401), "advice_local_passwords_off")
+        assert has_reason(anonymous_client.post(path, login, expect=401), "advice_local_passwords_off")
     for path in ("/nacos/v1/auth/login", "/nacos/v3/auth/user/login"):
-        anyone.post(path, urllib.parse.urlencode(login), expect=(401, 403))
-    anyone.get("/nacos/v1/cs/configs", query={"dataId": "a", "group": "shop", **login}, expect=(401, 403))
+        anonymous_client.post(path, urllib.parse.urlencode(login), expect=(401, 403))
+    anonymous_client.get("/nacos/v1/cs/configs", query={"dataId": "a", "group": "shop", **login}, expect=(401, 403))
 
     reset = Command(tmp_path / "home").json("user", "reset-password", "admin", "--data-dir", node.data)
     admin = log_in(node, "admin", reset["password"])
@@ -160,12 +160,12 @@ def test_only_a_reset_password_works_while_local_passwords_are_off(make_node, tm
 
 
 def test_setting_of_grants_names_what_replaces_it(make_node):
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(sso_grants="shop=viewer")
     assert has_reason(failed.value.output, "sso_grants_removed")
 
 
-class InTurn:
+class RoundRobin:
     """For a proxy: each connection goes to the next node."""
 
     host = "127.0.0.1"
@@ -184,24 +184,24 @@ def test_logs_in_behind_a_load_balancer_and_through_an_observer(make_node, provi
             start=False,
             raft_node_id=number,
             raft_address=addresses[number],
-            raft_peers=",".join(f"{each}@{addresses[each]}" for each in (1, 2, 3)),
+            raft_peers=",".join(f"{item}@{addresses[item]}" for item in (1, 2, 3)),
             raft_secret="the secret of three voters and an observer, in tests",
             server_drain="0s",
             sso_issuer=provider.url,
             **settings,
         ).start(wait=False)
 
-    with CountingProxy(InTurn()) as balancer:
+    with CountingProxy(RoundRobin()) as balancer:
         voters = [start(number, raft_admit_observers="4", sso_url=balancer.url) for number in (1, 2, 3)]
         observer = start(4, raft_join_as="observer")
         for node in (*voters, observer):
             node.wait_ready()
         balancer.node.ports = itertools.cycle([node.port for node in voters])
-        ways = itertools.product((balancer, observer), (log_in_by_browser, log_in_by_code))
-        for number, (server, way) in enumerate(ways):
+        methods = itertools.product((balancer, observer), (log_in_by_browser, log_in_by_code))
+        for number, (server, method) in enumerate(methods):
             command = with_browser(tmp_path / f"home{number}", server)
             provider.choose(f"person-{number}")
-            way(command)
+            method(command)
             assert command.json("user", "whoami")["name"] == f"person-{number}"
-        refused = Command(tmp_path / "direct", voters[0])("login", expect=1)
-        assert f"config-center login --server {balancer.url}" in refused.stderr
+        rejected = Command(tmp_path / "direct", voters[0])("login", expect=1)
+        assert f"config-center login --server {balancer.url}" in rejected.stderr

@@ -13,13 +13,13 @@ import pytest
 
 from harness.client import Client, log_in
 from harness.command import Command
-from harness.machine import in_own_network, needs_ipv6, needs_namespaces
-from harness.node import BINARY, TIMEOUT_FACTOR, StartFailed, environment, free_port, wait_until
+from harness.machine import needs_ipv6, needs_namespaces, with_private_network
+from harness.node import BINARY, TIMEOUT_FACTOR, StartError, environment, free_port, wait_until
 
 
 @needs_namespaces
 def test_serve_works_without_settings(tmp_path):
-    """In its own folder and on the default ports, in a separate network."""
+    """In its own directory and on the default ports, in a separate network."""
     script = (
         "import subprocess, sys, time, urllib.request\n"
         f"server = subprocess.Popen([{BINARY!r}, 'serve'])\n"
@@ -34,53 +34,53 @@ def test_serve_works_without_settings(tmp_path):
         "server.terminate()\n"
         "sys.exit(server.wait())\n"
     )
-    done = subprocess.run(
-        in_own_network("/usr/bin/python3", "-c", script),
+    result = subprocess.run(
+        with_private_network("/usr/bin/python3", "-c", script),
         cwd=tmp_path,
         env=environment(tmp_path),
         capture_output=True,
         text=True,
         timeout=90 * TIMEOUT_FACTOR,
     )
-    assert done.returncode == 0, done.stderr
-    assert done.stdout.count("200") >= 2
+    assert result.returncode == 0, result.stderr
+    assert result.stdout.count("200") >= 2
     assert (tmp_path / "config-center-data").is_dir()
 
 
-def password_told(node):
+def read_initial_password(node):
     """Without a terminal, the welcome text names the password file, and no log contains the password."""
-    told = re.findall(r"password +in the file (\S+)", node.output())
-    if not told:
+    reported = re.findall(r"password +in the file (\S+)", node.output())
+    if not reported:
         return None
     assert re.search(r"serves (\S+), console \1/console/\n", node.output())
-    password = pathlib.Path(told[0]).read_text().strip()
+    password = pathlib.Path(reported[0]).read_text().strip()
     assert password not in node.output() + node.log()
     return password
 
 
 @pytest.mark.parametrize(
-    "what,setting,other",
+    "description,setting,other",
     [
         ("server_port", "server.port", "prometheus_port"),
         ("monitoring_prometheus_port", "monitoring.prometheus_port", "server.port"),
     ],
 )
 def test_first_start_names_the_setting_of_a_port_in_use_and_the_next_shows_the_password(
-    make_node, what, setting, other
+    make_node, description, setting, other
 ):
     node = make_node(start=False, admin_password=None)
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         taken.listen()
-        node.settings[what] = taken.getsockname()[1]
-        with pytest.raises(StartFailed) as failed:
+        node.settings[description] = taken.getsockname()[1]
+        with pytest.raises(StartError) as failed:
             node.start()
     assert failed.value.status == 1
     assert setting in failed.value.output and other not in failed.value.output
-    assert password_told(node) is None
-    node.settings[what] = 0
+    assert read_initial_password(node) is None
+    node.settings[description] = 0
     node.start()
-    log_in(node, password=password_told(node))
+    log_in(node, password=read_initial_password(node))
     greeted = node.output()
     node.restart()
     assert node.output() == greeted, "it greets once"
@@ -93,11 +93,11 @@ def test_first_start_with_invalid_tls_files_creates_nothing(make_node, tmp_path)
         server_tls_certificate_file=tmp_path / "no",
         server_tls_key_file=tmp_path / "no",
     )
-    with pytest.raises(StartFailed):
+    with pytest.raises(StartError):
         node.start()
     node.settings.update(server_tls_certificate_file="", server_tls_key_file="")
     node.start()
-    log_in(node, password=password_told(node))
+    log_in(node, password=read_initial_password(node))
 
 
 def test_next_start_prints_a_welcome_that_could_not_be_written(make_node):
@@ -107,11 +107,11 @@ def test_next_start_prints_a_welcome_that_could_not_be_written(make_node):
     node.stop()
     node.output_file = real
     node.start()
-    log_in(node, password=password_told(node))
+    log_in(node, password=read_initial_password(node))
 
 
 def test_address_of_another_machine_is_reported_as_server_host(make_node):
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(server_host="192.0.2.1")
     assert "server.host" in failed.value.output and "server.port" not in failed.value.output
 
@@ -122,8 +122,8 @@ def test_welcome_shows_an_ipv6_address_in_brackets(make_node):
     node.start(wait=False)
     wait_until(lambda: "http://[::1]:" in node.output(), "it greets")
     url = re.search(r"--server (\S+) ", node.output())[1]
-    own = Command(node.folder / "home", CONFIG_CENTER_SERVER=url)
-    own("login", "--username", "admin", "--password-file", node.data / "admin-password")
+    node_cli = Command(node.directory / "home", CONFIG_CENTER_SERVER=url)
+    node_cli("login", "--username", "admin", "--password-file", node.data / "admin-password")
 
 
 def test_idle_connections_leave_files_for_changes(make_node):
@@ -131,8 +131,8 @@ def test_idle_connections_leave_files_for_changes(make_node):
     node = make_node(start=False)
     node.start(wrapper=["bash", "-c", 'ulimit -n 180 && exec "$@"', "bash"])
     admin = log_in(node)
-    (told,) = [r for r in node.records() if "limit of open files" in r["message"]]
-    assert (told["connections"], told["open_files"], told["level"]) == (90, 180, "info")
+    (reported,) = [r for r in node.records() if "limit of open files" in r["message"]]
+    assert (reported["connections"], reported["open_files"], reported["level"]) == (90, 180, "info")
     admin.close()  # the node would close this connection for a newer one, perhaps just when it is used again
     idle = [socket.create_connection(("127.0.0.1", port)) for port in [node.port] * 180 + [node.metrics_port] * 60]
     wait_until(lambda: node.metrics()["config_center_http_connections"] >= 85, "the node is full")
@@ -147,24 +147,28 @@ def test_idle_connections_leave_files_for_changes(make_node):
 def test_warns_if_the_limit_of_open_files_is_below_the_configured_connections(make_node):
     node = make_node(start=False, server_max_connections=1000, server_workers=10)
     node.start(wrapper=["bash", "-c", 'ulimit -n 1024 && exec "$@"', "bash"])
-    (told,) = [r for r in node.records() if "limit of open files" in r["message"]]
-    assert (told["connections"], told["max_connections"], told["level"]) == (1024 - 240 - 10 * 8, 1000, "warn")
+    (reported,) = [r for r in node.records() if "limit of open files" in r["message"]]
+    assert (reported["connections"], reported["max_connections"], reported["level"]) == (
+        1024 - 240 - 10 * 8,
+        1000,
+        "warn",
+    )
 
 
 def test_last_output_of_a_failed_start_is_a_log_line(make_node):
     node = make_node(start=False, server_host="192.0.2.1")
-    with pytest.raises(StartFailed):
+    with pytest.raises(StartError):
         node.start()
     lines = node.log().splitlines()
     assert all(line.startswith("{") for line in lines)
     assert "192.0.2.1" in json.loads(lines[-1])["reason"]
     text = make_node(start=False, server_host="192.0.2.1", log_format="text")
-    with pytest.raises(StartFailed):
+    with pytest.raises(StartError):
         text.start()
     assert text.log().splitlines()[-1].startswith("config-center serve: cannot listen")
 
 
-def test_second_node_is_rejected_before_it_changes_the_folder(make_node):
+def test_second_node_is_rejected_before_it_changes_the_directory(make_node):
     """It must not complete, migrate or repair files of the running node."""
     node = make_node()
     admin = log_in(node)
@@ -173,13 +177,13 @@ def test_second_node_is_rejected_before_it_changes_the_folder(make_node):
     for path in left:  # as a crash in the middle of a restore leaves them
         path.write_bytes((node.data / "state.db").read_bytes())
 
-    def files():  # files in the folder, except those that the running node prepares for its log, and its audit journal
+    def files():  # files in the directory, except those that the running node prepares for its log, and its audit journal
         paths = (path for path in node.data.rglob("*") if not path.name.startswith("open-"))
         return {path: path.stat().st_ino for path in paths if not path.is_relative_to(node.data / "audit")}
 
     before = files()
     second = make_node(start=False, name="second", variables={"DATA_DIR": str(node.data)})
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         second.start()
     assert failed.value.status == 1
     assert str(node.data) in failed.value.output and str(node.process.pid) in failed.value.output
@@ -246,8 +250,8 @@ def test_logs_are_text_on_a_terminal(tmp_path):
         pass  # the end of a terminal
     assert process.wait(30 * TIMEOUT_FACTOR) == 0
     assert b'{"time"' not in seen
-    [shown] = re.findall(rb"password +(\S+) +\(shown once", seen)
-    assert shown == (tmp_path / "data" / "admin-password").read_bytes().strip(), (
+    [displayed] = re.findall(rb"password +(\S+) +\(shown once", seen)
+    assert displayed == (tmp_path / "data" / "admin-password").read_bytes().strip(), (
         "the first password is printed on a terminal"
     )
     os.close(master)
@@ -265,4 +269,4 @@ def test_notifies_systemd_of_start_and_stop(make_node, tmp_path, abstract):
         node.wait_ready()
         node.signal(signal.SIGTERM)
         assert b"STOPPING=1" in notified.recv(4096)
-        assert node.wait_end() == 0
+        assert node.wait_for_exit() == 0

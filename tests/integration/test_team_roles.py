@@ -3,7 +3,7 @@
 import pytest
 
 from harness.change_requests import open_request, publish, review
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.command import Command
 
 SECRET = b"password: hunter2\n"
@@ -32,40 +32,40 @@ def member(make_user, grant, app):
 
 
 @pytest.fixture
-def secret(admin, key):
-    admin.put(config(key), SECRET, query={"secret": "true"}, expect=201)
-    return key
+def secret(admin, address):
+    admin.put(config_path(address), SECRET, query={"secret": "true"}, expect=201)
+    return address
 
 
 @pytest.fixture
 def create_key(node, app):
-    def create(user, expect=201, **more):
-        made = user.post("/v1/keys", {"application": app, "environment": "dev", **more}, expect=expect).json()
-        return (made, Client(node, made["key"])) if expect == 201 else made
+    def create(user, expect=201, **kwargs):
+        created = user.post("/v1/keys", {"application": app, "environment": "dev", **kwargs}, expect=expect).json()
+        return (created, Client(node, created["key"])) if expect == 201 else created
 
     return create
 
 
 def test_secrets_are_seen_only_where_the_user_also_reads(admin, member, grant, secret, app):
     other = f"dev/{app}-other/default/a.yaml"
-    admin.put(config(other), SECRET, query={"secret": "true"}, expect=201)
+    admin.put(config_path(other), SECRET, query={"secret": "true"}, expect=201)
     li = member("viewer")
     assert li.read(secret).body == b"***"
     grant(li, "secrets")
     assert li.read(secret).body == SECRET
-    li.get(config(other), expect=403)
+    li.get(config_path(other), expect=403)
     assert [found["address"] for found in li.items("/v1/configs", q="hunter2", **{"in": "content"})] == [secret]
-    li.put(config(secret), b"password: x\n", expect=403)
-    member("secrets").get(config(secret), expect=403)
+    li.put(config_path(secret), b"password: x\n", expect=403)
+    member("secrets").get(config_path(secret), expect=403)
 
 
 def test_a_secret_config_is_approved_without_an_administrator(admin, make_user, grant, app):
-    key = f"reviewed/{app}/default/a.yaml"
+    address = f"reviewed/{app}/default/a.yaml"
     admin.put("/v1/environments/reviewed", {}, expect=201)
-    admin.put(config(key), SECRET, query={"secret": "true"}, expect=201)
+    admin.put(config_path(address), SECRET, query={"secret": "true"}, expect=201)
     admin.put("/v1/environments/reviewed", {"approvals": 1}, expect=200)
     author, reviewer = make_user("developer"), make_user("publisher")
-    request = open_request(author, key, "password: new\n")
+    request = open_request(author, address, "password: new\n")
     review(reviewer, request, expect=403)
     grant(reviewer, "secrets")
     review(reviewer, request)
@@ -80,7 +80,7 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
     create_key(member("publisher"), expect=403)
     create_key(member("keys"), expect=403)
     li = member("developer", "keys")
-    for more in (
+    for extra in (
         {"role": "publisher"},
         {"role": "operator"},
         {"secrets": True},
@@ -88,13 +88,13 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
         {"environment": ""},
         {"application": f"{app}-other"},
     ):
-        create_key(li, expect=403, **more)
+        create_key(li, expect=403, **extra)
     li.post("/v1/keys", {"environment": "dev", "role": "viewer"}, expect=403)
     for role in ("admin", "emergency", "secrets", "keys", "auditor"):
         create_key(li, expect=400, role=role)
 
-    made, program = create_key(li)
-    assert made["delegated"] and not made["secrets"]
+    created, program = create_key(li)
+    assert created["delegated"] and not created["secrets"]
     assert program.read(secret).body == b"***"
     create_key(create_key(li, role="developer")[1], expect=403)
 
@@ -102,14 +102,14 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
 def test_a_key_reads_the_shared_application_as_its_creator_does(admin, member, grant, create_key, secret, app):
     plain, hidden = (f"dev/application/default/{app}-{name}.yaml" for name in ("plain", "hidden"))
     admin.publish(plain, b"a: 1\n")
-    admin.put(config(hidden), SECRET, query={"secret": "true"}, expect=201)
+    admin.put(config_path(hidden), SECRET, query={"secret": "true"}, expect=201)
     li = member("viewer", "secrets", "keys")
     _, program = create_key(li)
     for caller in (li, program):
-        assert [caller.read(each).body for each in (secret, plain, hidden)] == [SECRET, b"a: 1\n", b"***"]
-    member("keys").get(config(plain), expect=403)
+        assert [caller.read(item).body for item in (secret, plain, hidden)] == [SECRET, b"a: 1\n", b"***"]
+    member("keys").get(config_path(plain), expect=403)
     grant(li, "keys")
-    li.get(config(plain.replace("dev/", "prod/")), expect=403)
+    li.get(config_path(plain.replace("dev/", "prod/")), expect=403)
     grant(li, "secrets", environment="dev")
     assert program.read(hidden).body == SECRET
 
@@ -117,10 +117,10 @@ def test_a_key_reads_the_shared_application_as_its_creator_does(admin, member, g
 @pytest.mark.parametrize("role", ["viewer", "secrets", "keys"])
 def test_a_key_pauses_with_each_role_that_it_rests_on(member, grant, create_key, secret, app, role):
     li = member("viewer", "secrets", "keys")
-    made, program = create_key(li)
+    created, program = create_key(li)
     [lost] = grant(li, role, revoke=True, environment="dev", application=app)["dependents"]
-    assert (lost["name"], lost["effect"]) == (made["id"], "paused")
-    program.get(config(secret), expect=401)
+    assert (lost["name"], lost["effect"]) == (created["id"], "paused")
+    program.get(config_path(secret), expect=401)
     grant(li, role, environment="dev", application=app)
     assert program.read(secret).body == SECRET
 
@@ -130,28 +130,28 @@ def test_a_key_ends_with_its_creator_unless_that_is_an_administrator(admin, memb
         user = member(*roles)
         _, program = create_key(user)
         admin.delete(f"/v1/users/{user.name}", expect=200)
-        program.get(config(secret), expect=status)
+        program.get(config_path(secret), expect=status)
 
 
 def test_the_keys_of_others_cannot_be_seen_or_revoked(admin, member, grant, create_key):
     li, wang = member("viewer", "keys"), member("viewer", "keys")
     own, others = create_key(li)[0], [create_key(wang)[0], create_key(admin)[0]]
     for status in (403, 404):
-        assert [each["id"] for each in li.items("/v1/keys")] == [own["id"]]
-        for each in (*others, {"id": "ck_0000000000000000"}):
-            li.delete(f"/v1/keys/{each['id']}", expect=status)
+        assert [key["id"] for key in li.items("/v1/keys")] == [own["id"]]
+        for item in (*others, {"id": "ck_0000000000000000"}):
+            li.delete(f"/v1/keys/{item['id']}", expect=status)
         grant(li, "keys")
     li.delete(f"/v1/keys/{own['id']}", expect=200)
     member("admin").delete(f"/v1/keys/{others[0]['id']}", expect=200)
 
 
-def test_a_user_cannot_approve_what_their_key_has_proposed(member, create_key, key):
+def test_a_user_cannot_approve_what_their_key_has_proposed(member, create_key, address):
     li = member("publisher", "keys")
     _, pipeline = create_key(li, role="publisher")
-    review(li, open_request(pipeline, key), expect=403)
+    review(li, open_request(pipeline, address), expect=403)
 
 
-def test_the_command_line_says_what_a_key_depends_on(node, cli, member, app, tmp_path):
+def test_the_command_line_reports_what_a_key_depends_on(node, cli, member, app, tmp_path):
     li = member("viewer")
     cli("user", "grant", li.name, "keys", "--environment", "dev")
     notices = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)("key", "create", app, "--environment", "dev")

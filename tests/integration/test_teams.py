@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from harness import ROOT
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.command import Command
 from harness.errors import has_reason
 
@@ -25,23 +25,23 @@ def lead(admin, make_user, team):
     return user
 
 
-def test_a_team_runs_itself(node, lead, make_user, team, app, key):
+def test_a_team_runs_itself(node, lead, make_user, team, app, address):
     member, path = make_user(), f"/v1/teams/{team}"
     lead.put(f"/v1/applications/{app}", {"team": team}, expect=201)
     lead.post(path + "/grants", {"role": "publisher", "environment": "dev", "team": team}, expect=200)
-    member.publish(key, b"a: 1\n", expect=403)
+    member.publish(address, b"a: 1\n", expect=403)
     lead.post(path + "/members", {"user": member.name}, expect=200)
-    member.publish(key, b"a: 1\n")
-    member.publish(key.replace("dev", "prod"), b"a: 1\n", expect=403)
+    member.publish(address, b"a: 1\n")
+    member.publish(address.replace("dev", "prod"), b"a: 1\n", expect=403)
     assert member.get(path, expect=200).json()["applications"] == [app]
     member.post(path + "/members", {"user": member.name, "admin": True}, expect=403)
 
     reader = Client(node, lead.post("/v1/keys", {"application": app}, expect=201).json()["key"])
     for user in (member, lead):
         lead.send("DELETE", path + "/members", {"user": user.name}, expect=200)
-        user.get(config(key), expect=403)
+        user.get(config_path(address), expect=403)
         assert user.items("/v1/teams") == []
-    reader.get(config(key), expect=200)
+    reader.get(config_path(address), expect=200)
 
 
 def test_an_administrator_of_a_team_gives_no_role_beyond_it(admin, lead, make_user, team):
@@ -63,7 +63,7 @@ def test_members_read_the_shared_application_where_they_read_their_own(admin, ma
     for environment, status in (("dev", 200), ("prod", 403)):
         shared = f"{environment}/application/default/{app}.yaml"
         admin.publish(shared, b"a: 1\n")
-        member.get(config(shared), expect=status)
+        member.get(config_path(shared), expect=status)
 
 
 def test_a_new_team_or_user_gets_nothing_of_a_deleted_one(admin, lead, make_user, team):
@@ -87,17 +87,17 @@ def test_the_command_line_of_a_team(tmp_path, node, lead, make_user, team, app):
     cli("team", "member", "delete", team, member, "--dry-run")
     assert member in cli("team", "list").stdout
     cli("team", "member", "delete", team, member, "--yes")
-    shown = cli.json("team", "show", team)
-    assert shown["members"] == [{"name": lead.name, "admin": True}]
-    assert shown["groups"] == [{"name": "Sales / Berlin", "admin": False}]
-    assert [(each["role"], each["environment"], each["team"]) for each in shown["grants"]] == [
+    body = cli.json("team", "show", team)
+    assert body["members"] == [{"name": lead.name, "admin": True}]
+    assert body["groups"] == [{"name": "Sales / Berlin", "admin": False}]
+    assert [(grant["role"], grant["environment"], grant["team"]) for grant in body["grants"]] == [
         ("publisher", "dev", team)
     ]
-    assert shown["rules"] == [{"environment": "prod", "approvals": 2}]
+    assert body["rules"] == [{"environment": "prod", "approvals": 2}]
     assert cli.json("team", "rules", team, "prod", "--approvals", "0")["rules"] == []
 
 
-def test_a_misspelled_team_is_refused_with_a_suggestion(cli, make_user):
+def test_a_misspelled_team_is_rejected_with_a_suggestion(cli, make_user):
     cli("team", "add", "trade")
     assert "trade" in cli("user", "grant", make_user().name, "developer", "--team", "trdae", expect=1).stderr
     cli("team", "delete", "trade", "--yes")

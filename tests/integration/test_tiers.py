@@ -53,7 +53,7 @@ def test_marker_of_a_tier_that_does_not_visit_the_area_is_an_error(run_pytest):
 
 
 @pytest.mark.parametrize(
-    "obstacle, status",
+    "blocker, status",
     [
         ("@mark.skip", pytest.ExitCode.TESTS_FAILED),
         ("@mark.needs('a moon', lambda: False)", pytest.ExitCode.TESTS_FAILED),
@@ -61,9 +61,9 @@ def test_marker_of_a_tier_that_does_not_visit_the_area_is_an_error(run_pytest):
         ("pytest.importorskip('moon')", pytest.ExitCode.INTERRUPTED),
     ],
 )
-def test_test_that_cannot_run_fails_the_run(run_pytest, tmp_path, obstacle, status):
+def test_test_that_cannot_run_fails_the_run(run_pytest, tmp_path, blocker, status):
     (tmp_path / "unshare").symlink_to(shutil.which("false"))
-    assert run_pytest(f"{obstacle}\ndef test_a(): pass", PATH=tmp_path) == (status, [])
+    assert run_pytest(f"{blocker}\ndef test_a(): pass", PATH=tmp_path) == (status, [])
 
 
 @pytest.mark.parametrize("markers, repeated", [("[]", ["b", "c", "d"]), ("mark.ordered", ["a", "b", "c", "d"])])
@@ -111,7 +111,7 @@ def script_test(tmp_path, monkeypatch):
     test = 'add_test({0} test ! -e "{1}/{0}")\nset_tests_properties({0} PROPERTIES LABELS "unit;{0}")\n'
     tests = test.format("short", tmp_path) + test.format("ci", tmp_path)
     (tmp_path / "build/release/CTestTestfile.cmake").write_text(tests)
-    return lambda *words: runner.main(["unit", *words])
+    return lambda *args: runner.main(["unit", *args])
 
 
 def test_each_tier_keeps_its_failures_until_they_pass(script_test, tmp_path):

@@ -6,16 +6,16 @@ import shutil
 
 import pytest
 
-from harness.agent import Running
+from harness.agent import BackgroundCommand
 from harness.client import log_in
 from harness.command import Command
 from harness.errors import has_reason
-from harness.node import StartFailed, free_port, wait_until
+from harness.node import StartError, free_port, wait_until
 from harness.shifted_clock import MINUTE, ShiftedClock
 
 pytestmark = [pytest.mark.long, pytest.mark.ci]
 
-KEY, LOST = "dev/shop/default/a.properties", "dev/shop/default/lost.properties"
+ADDRESS, LOST = "dev/shop/default/a.properties", "dev/shop/default/lost.properties"
 ENCRYPTION_KEY = "ab" * 32
 
 
@@ -32,56 +32,58 @@ def cli(tmp_path):
 @pytest.fixture
 def make(make_node, tmp_path):
     shared = {"security_encryption_key": ENCRYPTION_KEY, "backup_storage_path": tmp_path / "backups"}
-    return lambda **more: make_node(server_port=free_port(), security_anonymous_read="true", **shared, **more)
+    return lambda **kwargs: make_node(server_port=free_port(), security_anonymous_read="true", **shared, **kwargs)
 
 
 def back_up(cli, node):
-    made = cli.json("backup", "create", "--data-dir", node.data)
-    cli("backup", "verify", made["file"], "--data-dir", node.data)
-    return made
+    created = cli.json("backup", "create", "--data-dir", node.data)
+    cli("backup", "verify", created["file"], "--data-dir", node.data)
+    return created
 
 
-@pytest.mark.parametrize("how", ["second restore", "new installation"])
-def test_agent_and_watch_read_again_when_revisions_are_repeated(make, cli, tmp_path, how):
+@pytest.mark.parametrize("mode", ["second restore", "new installation"])
+def test_agent_and_watch_read_again_when_revisions_are_repeated(make, cli, tmp_path, mode):
     node = make()
-    log_in(node).publish(KEY, b"a=backup")
+    log_in(node).publish(ADDRESS, b"a=backup")
     backup = back_up(cli, node)["file"]
 
-    def begin_again():
+    def start_new_timeline():
         node.stop()
         shutil.rmtree(node.data)
-        if how == "second restore":
+        if mode == "second restore":
             cli("backup", "restore", backup, "--data-dir", node.data, "--yes")
         return log_in(node.start())
 
-    admin = begin_again()
-    admin.publish(KEY, b"a=first")
+    admin = start_new_timeline()
+    admin.publish(ADDRESS, b"a=first")
     admin.publish(LOST, b"lost=1")
     file = tmp_path / "merged.env"
     settings = tmp_path / "agent.json"
     settings.write_text(json.dumps({"files": [{"path": str(file), "configs": ["dev/shop/default/"], "format": "env"}]}))
-    agent = Running(Command(tmp_path / "agent", node), "agent", "--config", settings)
-    watch = Running(Command(tmp_path / "watch", node), "watch", "dev/shop", "--initial", "-o", "json")
+    agent = BackgroundCommand(Command(tmp_path / "agent", node), "agent", "--config", settings)
+    watch = BackgroundCommand(Command(tmp_path / "watch", node), "watch", "dev/shop", "--initial", "-o", "json")
     with contextlib.closing(agent), contextlib.closing(watch):
         agent.wait_for(lambda: file.exists() and "LOST" in file.read_text(), "the agent has started")
         watch.wait_for(lambda: LOST in watch.output(), "the watch has started")
-        published = begin_again().publish(KEY, b"a=second")
+        published = start_new_timeline().publish(ADDRESS, b"a=second")
         agent.wait_for(lambda: "second" in file.read_text() and "LOST" not in file.read_text(), "it has read again")
-        agent.says("the cluster was restored or replaced")
+        agent.wait_for_log("the cluster was restored or replaced")
 
-        def printed():
+        def printed_checksums():
             lines = watch.output().split("\n")[:-1]
-            return {each["address"]: None if each["deleted"] else each["md5"] for each in map(json.loads, lines)}
+            return {item["address"]: None if item["deleted"] else item["md5"] for item in map(json.loads, lines)}
 
-        watch.wait_for(lambda: printed() == {KEY: published["md5"], LOST: None}, "it prints the differences")
+        watch.wait_for(
+            lambda: printed_checksums() == {ADDRESS: published["md5"], LOST: None}, "it prints the differences"
+        )
 
 
 def test_copy_neither_outranks_its_original_nor_deletes_its_backups(make, cli):
     original = make()
-    log_in(original).publish(KEY, b"a=original")
+    log_in(original).publish(ADDRESS, b"a=original")
     first = back_up(cli, original)
     copy = make(backup_restore_from="latest")
-    log_in(copy).publish(KEY, b"a=trial")
+    log_in(copy).publish(ADDRESS, b"a=trial")
     trial = back_up(cli, copy)
     assert trial["timeline"] != first["timeline"] and trial["revision"] > first["revision"]
     assert cli.json("backup", "prune", "--data-dir", copy.data, "--yes")["removed"] == []
@@ -91,29 +93,29 @@ def test_copy_neither_outranks_its_original_nor_deletes_its_backups(make, cli):
     assert "a copy of this cluster" in original.log()
     listed = cli.json("backup", "list", "--data-dir", original.data)
     assert listed[0]["timeline"] == first["timeline"] and listed[-1]["name"] == trial["name"]
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make(backup_restore_from="latest")
     assert has_reason(failed.value.output, "backups_of_several_clusters")
-    assert log_in(make(backup_restore_from=listed[0]["name"])).read(KEY).body == b"a=original"
+    assert log_in(make(backup_restore_from=listed[0]["name"])).read(ADDRESS).body == b"a=original"
 
 
 def test_original_outlasts_a_copy_whose_clock_is_ahead(make, cli, clock, tmp_path):
     original = make(variables=clock.environment, backup_schedule_cron="0 0 29 2 *")
     back_up(cli, original)
     copy = make(variables=ShiftedClock(tmp_path / "ahead", 60 * MINUTE).environment, backup_restore_from="latest")
-    log_in(copy).publish(KEY, b"a=trial")
+    log_in(copy).publish(ADDRESS, b"a=trial")
     back_up(cli, copy)
 
     original.restart()
     wait_until(lambda: "a copy of this cluster" in original.log(), "it has found the copy")
     clock.set(120 * MINUTE)
     wait_until(lambda: "created and verified a backup" in original.log(), "it shows that it still runs")
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make(backup_restore_from="latest")
     assert has_reason(failed.value.output, "backups_of_several_clusters")
 
 
-def test_original_answers_a_copy_again_after_a_failed_backup(make, cli, clock, tmp_path):
+def test_original_responds_to_a_copy_again_after_a_failed_backup(make, cli, clock, tmp_path):
     original = make(variables=clock.environment, backup_schedule_cron="0 0 29 2 *")
     back_up(cli, original)
     copy = make(variables=ShiftedClock(tmp_path / "ahead", 60 * MINUTE).environment, backup_restore_from="latest")
@@ -124,13 +126,13 @@ def test_original_answers_a_copy_again_after_a_failed_backup(make, cli, clock, t
 
     storage = tmp_path / "backups"
     away = storage.rename(tmp_path / "away")
-    storage.touch()  # no folder can be created in its place
+    storage.touch()  # no directory can be created in its place
     clock.set(120 * MINUTE)  # the answer is due, and no scheduled backup
     wait_until(lambda: "a backup failed and will be retried" in original.log(), "the answer fails")
     storage.unlink()
     away.rename(storage)
     wait_until(lambda: "created and verified a backup" in original.log(), "it answers, 30 s later", 120)
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make(backup_restore_from="latest")
     assert has_reason(failed.value.output, "backups_of_several_clusters")
 
@@ -140,8 +142,8 @@ def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
     laptop = Command(tmp_path / "laptop", node, CONFIG_CENTER_TOKEN=log_in(node).token)
     assert "has no backups in" in laptop("backup", "list").stdout
     back_up(cli, node)
-    [there], [here] = cli.json("backup", "list"), laptop.json("backup", "list")
-    assert here["timeline"] and here == {name: there[name] for name in here}
+    [existing], [local] = cli.json("backup", "list"), laptop.json("backup", "list")
+    assert local["timeline"] and local == {name: existing[name] for name in local}
     assert has_reason(
         laptop("backup", "list", "--data-dir", tmp_path / "typo", expect=1).stderr, "data_folder_has_no_state"
     )

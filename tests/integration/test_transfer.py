@@ -1,4 +1,4 @@
-"""Export and import: the exported folder or ZIP of a node has the same content in another one."""
+"""Export and import: the exported directory or ZIP of a node has the same content in another one."""
 
 import json
 import random
@@ -33,13 +33,13 @@ def empty(tmp_path_factory):
     from harness.node import Node
 
     node = Node(tmp_path_factory.mktemp("empty")).start()
-    yield Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
+    yield Command(node.directory / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
     node.stop()
     node.check_log()
 
 
-def hostile_names(dice, count):
-    """Names that are legal, and that file systems, shells, zips and JSON have opinions on; none is the folder of another."""
+def hostile_names(rng, count):
+    """Names that are legal, and that file systems, shells, zips and JSON have opinions on; none is the directory of another."""
     letters = list("abcXYZ019 .-_~%#:;,'\"\\*?[]{}()<>|&$!@=+^`") + ["中", "é", "🎉", "ä"]
     names = {
         ".env",
@@ -59,13 +59,13 @@ def hostile_names(dice, count):
         ".config-center.json.txt",
     }
     while len(names) < count:
-        segments = ["".join(dice.choices(letters, k=dice.randint(1, 20))).strip() for _ in range(dice.randint(1, 4))]
+        segments = ["".join(rng.choices(letters, k=rng.randint(1, 20))).strip() for _ in range(rng.randint(1, 4))]
         if all(segment and segment not in (".", "..") for segment in segments):
-            names.add("/".join(segments) + dice.choice(EXTENSIONS))
+            names.add("/".join(segments) + rng.choice(EXTENSIONS))
     return [name for name in sorted(names) if not any(name.startswith(other + "/") for other in names)]
 
 
-def configs_of(cli, where):
+def list_configs(cli, where):
     """{key below the environment: (format, checksum)}"""
     return {item["address"].partition("/")[2]: (item["format"], item["sha256"]) for item in cli.json("list", where)}
 
@@ -75,7 +75,7 @@ def configs_of(cli, where):
 def test_export_and_import_round_trip_any_names(cli, empty, admin, app, tmp_path, form, depth):
     seed = random.randrange(1 << 32)
     print("seed", seed)
-    dice = random.Random(seed)
+    rng = random.Random(seed)
     environment = f"env-{app}-{form}"
     cli("env", "add", environment)
     empty("env", "add", environment)
@@ -87,21 +87,21 @@ def test_export_and_import_round_trip_any_names(cli, empty, admin, app, tmp_path
         else ["shop/default"]
     )
     for cluster in clusters:
-        for name in hostile_names(dice, 40):
+        for name in hostile_names(rng, 40):
             if (depth, form) == (3, "zip") and "\\" in name and "/" not in name:
                 continue
-            kind = dice.choice(list(CONTENT))
+            kind = rng.choice(list(CONTENT))
             admin.publish(f"{environment}/{cluster}/{name}", CONTENT[kind].encode(), format=kind)
     where = "/".join([environment, "shop", "default"][:depth])
-    there = configs_of(cli, where)
-    assert len(there) > 30
+    existing = list_configs(cli, where)
+    assert len(existing) > 30
     to = tmp_path / ("out" if form == "folder" else "out.zip")
-    assert f"exported {len(there)} configs" in cli("export", where, to).stdout
-    done = empty("apply", to, "--to", where)
-    assert "left out" not in done.stderr
-    assert configs_of(empty, where) == there
+    assert f"exported {len(existing)} configs" in cli("export", where, to).stdout
+    result = empty("apply", to, "--to", where)
+    assert "left out" not in result.stderr
+    assert list_configs(empty, where) == existing
     again = empty.json("apply", to, "--to", where)
-    assert all(each["unchanged"] for each in again["published"])
+    assert all(release["unchanged"] for release in again["published"])
 
 
 def test_export_rejects_names_that_a_zip_would_change(cli, admin, app, tmp_path):
@@ -115,43 +115,44 @@ def test_export_rejects_names_that_a_zip_would_change(cli, admin, app, tmp_path)
 
 def test_export_by_application_has_the_same_content(cli, empty, admin, app, tmp_path):
     environment = f"env-{app}"
-    for one in (cli, empty):
-        one("env", "add", environment)
+    for caller in (cli, empty):
+        caller("env", "add", environment)
     for number in range(3):
         admin.publish(f"{environment}/{app}-{number}/default/settings", b"{}", format="json")
     cli("export", environment, tmp_path / "parts", "--by-application")
     cli("export", environment, tmp_path / "whole.zip")
     outcome = empty.json("apply", tmp_path / "parts", "--to", environment, "--by-application")
-    assert len(outcome["published"]) == 3 and len({each["revision"] for each in outcome["published"]}) == 3
+    assert len(outcome["published"]) == 3 and len({release["revision"] for release in outcome["published"]}) == 3
     assert all(
-        each["unchanged"] for each in empty.json("apply", tmp_path / "whole.zip", "--to", environment)["published"]
+        release["unchanged"]
+        for release in empty.json("apply", tmp_path / "whole.zip", "--to", environment)["published"]
     )
-    assert configs_of(empty, environment) == configs_of(cli, environment)
+    assert list_configs(empty, environment) == list_configs(cli, environment)
 
 
 def test_skips_and_reports_hidden_files_of_other_programs(cli, app, tmp_path):
-    folder = tmp_path / "clone"
-    (folder / ".git").mkdir(parents=True)
-    (folder / ".git" / "config").write_text("x")
-    (folder / ".env").write_text("A=1")
-    (folder / "a.txt").write_text("x")
-    (folder / "outside").symlink_to("/etc/hostname")
-    done = cli("apply", folder, "--to", f"dev/{app}/default")
-    assert "hidden: .env, .git/ (to include them: --hidden)" in done.stderr and "outside" in done.stderr
+    directory = tmp_path / "clone"
+    (directory / ".git").mkdir(parents=True)
+    (directory / ".git" / "config").write_text("x")
+    (directory / ".env").write_text("A=1")
+    (directory / "a.txt").write_text("x")
+    (directory / "outside").symlink_to("/etc/hostname")
+    result = cli("apply", directory, "--to", f"dev/{app}/default")
+    assert "hidden: .env, .git/ (to include them: --hidden)" in result.stderr and "outside" in result.stderr
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == ["a.txt"]
-    cli("apply", folder, "--to", f"dev/{app}/default", "--hidden")
+    cli("apply", directory, "--to", f"dev/{app}/default", "--hidden")
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == [".env", ".git/config", "a.txt"]
 
 
 def test_export_reports_conflicting_names_before_it_writes(cli, empty, admin, app, tmp_path):
     for name in ("a", "a/b"):
         admin.publish(f"dev/{app}/default/{name}", b"x")
-    refused = cli("export", f"dev/{app}", tmp_path / "out", expect=1).stderr
-    assert "default/a and default/a/b" in refused and ".zip" in refused
+    rejected = cli("export", f"dev/{app}", tmp_path / "out", expect=1).stderr
+    assert "default/a and default/a/b" in rejected and ".zip" in rejected
     assert not (tmp_path / "out").exists()
     cli("export", f"dev/{app}", tmp_path / "out.zip")
     empty("apply", tmp_path / "out.zip", "--to", f"dev/{app}")
-    assert configs_of(empty, f"dev/{app}") == configs_of(cli, f"dev/{app}")
+    assert list_configs(empty, f"dev/{app}") == list_configs(cli, f"dev/{app}")
 
 
 def test_config_can_have_the_name_of_the_manifest(cli, empty, admin, app, tmp_path):
@@ -159,7 +160,7 @@ def test_config_can_have_the_name_of_the_manifest(cli, empty, admin, app, tmp_pa
     assert f"export dev/{app} instead" in cli("export", f"dev/{app}/default", tmp_path / "out", expect=1).stderr
     cli("export", f"dev/{app}", tmp_path / "out")
     empty("apply", tmp_path / "out", "--to", f"dev/{app}")
-    assert configs_of(empty, f"dev/{app}") == configs_of(cli, f"dev/{app}")
+    assert list_configs(empty, f"dev/{app}") == list_configs(cli, f"dev/{app}")
 
 
 def test_other_programs_can_read_the_zip(cli, admin, app, tmp_path):
@@ -178,45 +179,45 @@ def test_other_programs_can_read_the_zip(cli, admin, app, tmp_path):
 
 def test_import_that_is_too_large_explains_what_to_do(make_node, tmp_path):
     node = make_node(server_max_body="1MiB", server_max_content="1MiB")
-    own = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
-    dice = random.Random(1)
+    node_cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
+    rng = random.Random(1)
     for application in ("shop", "mail"):
         (tmp_path / "big" / application / "default").mkdir(parents=True)
         (tmp_path / "big" / application / "default" / "a.txt").write_text(
-            "".join(dice.choices("abcdefghijklmnop", k=1_000_000))
+            "".join(rng.choices("abcdefghijklmnop", k=1_000_000))
         )
-    refused = own("apply", tmp_path / "big", "--to", "dev", expect=1).stderr
-    assert "server.max_body" in refused and "--by-application" in refused
-    assert own.json("list", "dev") == []
-    assert len(own.json("apply", tmp_path / "big", "--to", "dev", "--by-application")["published"]) == 2
+    rejected = node_cli("apply", tmp_path / "big", "--to", "dev", expect=1).stderr
+    assert "server.max_body" in rejected and "--by-application" in rejected
+    assert node_cli.json("list", "dev") == []
+    assert len(node_cli.json("apply", tmp_path / "big", "--to", "dev", "--by-application")["published"]) == 2
 
 
 def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
     node = make_node(server_max_body="1MiB", server_max_content="1MiB")
-    own = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
-    dice = random.Random(1)
-    folder = tmp_path / "shop" / "default"
-    folder.mkdir(parents=True)
+    node_cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=log_in(node).token)
+    rng = random.Random(1)
+    directory = tmp_path / "shop" / "default"
+    directory.mkdir(parents=True)
     for number in range(5):
-        (folder / f"{number}.txt").write_text("".join(dice.choices("abcdefghijklmnop", k=900_000)))
-    own("publish", "dev/shop/default/old.txt", "--file", "-", input="old")
-    refused = own("apply", tmp_path / "shop", "--to", "dev/shop", expect=1).stderr
-    assert "server.max_body" in refused and "--in-parts" in refused
-    outcome = own.json("apply", tmp_path / "shop", "--to", "dev/shop", "--in-parts", "--prune", "--yes")
-    assert {each["address"] for each in outcome["published"]} == {f"dev/shop/default/{number}.txt" for number in range(5)}
+        (directory / f"{number}.txt").write_text("".join(rng.choices("abcdefghijklmnop", k=900_000)))
+    node_cli("publish", "dev/shop/default/old.txt", "--file", "-", input="old")
+    rejected = node_cli("apply", tmp_path / "shop", "--to", "dev/shop", expect=1).stderr
+    assert "server.max_body" in rejected and "--in-parts" in rejected
+    outcome = node_cli.json("apply", tmp_path / "shop", "--to", "dev/shop", "--in-parts", "--prune", "--yes")
+    assert {release["address"] for release in outcome["published"]} == {
+        f"dev/shop/default/{number}.txt" for number in range(5)
+    }
     assert outcome["deleted"] == ["dev/shop/default/old.txt"]
-    assert len({each["revision"] for each in outcome["published"]}) > 1
+    assert len({release["revision"] for release in outcome["published"]}) > 1
 
     # Exports of any size can be imported.
-    own("export", "dev/shop", tmp_path / "out")
+    node_cli("export", "dev/shop", tmp_path / "out")
     for number in range(5):
-        (tmp_path / "out" / "default" / f"{number}.txt").write_text(
-            "".join(dice.choices("abcdefghijklmnop", k=900_000))
-        )
-    assert len(own.json("apply", tmp_path / "out", "--to", "dev/shop", "--in-parts")["published"]) == 5
+        (tmp_path / "out" / "default" / f"{number}.txt").write_text("".join(rng.choices("abcdefghijklmnop", k=900_000)))
+    assert len(node_cli.json("apply", tmp_path / "out", "--to", "dev/shop", "--in-parts")["published"]) == 5
 
 
-def zip_of(path, files):
+def build_zip(path, files):
     with zipfile.ZipFile(path, "w") as archive:
         for name, content in files.items():
             archive.writestr(name, content)
@@ -240,42 +241,42 @@ def test_import_does_not_overwrite_later_changes_of_others(cli, node, admin, app
     anna = as_anna(cli, node, admin, tmp_path)
     anna("publish", f"{where}/a.txt", "--file", "-", "-m", "hotfix", input="hers\n")
     anna("publish", f"{where}/b.txt", "--file", "-", input="hers\n")
-    for more in ((), ("--dry-run",)):
-        refused = cli("apply", to, "--to", where, *more, expect=1).stderr
-        assert has_reason(refused, "import_changed_since_export", count=2, total=3) and "(hotfix)" in refused
+    for extra in ((), ("--dry-run",)):
+        rejected = cli("apply", to, "--to", where, *extra, expect=1).stderr
+        assert has_reason(rejected, "import_changed_since_export", count=2, total=3) and "(hotfix)" in rejected
         assert (
-            "default/a.txt: anna published release 2" in refused
-            and "default/b.txt: anna published release 2" in refused
+            "default/a.txt: anna published release 2" in rejected
+            and "default/b.txt: anna published release 2" in rejected
         )
     assert cli("get", f"{where}/a.txt").stdout == "hers\n"
     cli("apply", to, "--to", where, "--force")
     assert cli("get", f"{where}/a.txt").stdout == "first\n"
 
 
-def test_exported_folder_can_be_edited_and_imported_repeatedly(cli, node, admin, app, tmp_path):
-    where, folder = f"dev/{app}/default", tmp_path / "out"
+def test_exported_directory_can_be_edited_and_imported_repeatedly(cli, node, admin, app, tmp_path):
+    where, directory = f"dev/{app}/default", tmp_path / "out"
     cli("publish", f"{where}/a.txt", "--file", "-", input="0\n")
-    cli("export", where, folder)
+    cli("export", where, directory)
     for number in range(1, 4):
-        (folder / "a.txt").write_text(f"{number}\n")
-        (folder / f"new-{number}.txt").write_text("x\n")
-        cli("apply", folder, "--to", where)
+        (directory / "a.txt").write_text(f"{number}\n")
+        (directory / f"new-{number}.txt").write_text("x\n")
+        cli("apply", directory, "--to", where)
     as_anna(cli, node, admin, tmp_path)("publish", f"{where}/new-1.txt", "--file", "-", input="hers\n")
-    (folder / "new-1.txt").write_text("mine\n")
-    assert has_reason(cli("apply", folder, "--to", where, expect=1).stderr, "import_config_published", author="anna")
+    (directory / "new-1.txt").write_text("mine\n")
+    assert has_reason(cli("apply", directory, "--to", where, expect=1).stderr, "import_config_published", author="anna")
 
 
 def test_names_all_invalid_files(cli, app, tmp_path):
     for name in ("a.json", "b.json", "c.json"):
         (tmp_path / name).write_text("{")
-    refused = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--include", "*.json", expect=1).stderr
-    assert all(f"default/{name}: " in refused for name in ("a.json", "b.json", "c.json"))
+    rejected = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--include", "*.json", expect=1).stderr
+    assert all(f"default/{name}: " in rejected for name in ("a.json", "b.json", "c.json"))
 
 
 def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
-    done = cli(
+    result = cli(
         "apply",
-        zip_of(
+        build_zip(
             tmp_path / "mac.zip",
             {
                 "default/カ\u3099.yaml": "a: 1\n",
@@ -287,12 +288,12 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
         "--to",
         f"dev/{app}",
     )
-    assert "created by an operating system: " in done.stderr and "Thumbs.db" in done.stderr
+    assert "created by an operating system: " in result.stderr and "Thumbs.db" in result.stderr
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == ["ガ.yaml"]
 
-    done = cli(
+    result = cli(
         "apply",
-        zip_of(
+        build_zip(
             tmp_path / "nacos.zip",
             {
                 f"{app}/order-service": "pool: 5\n",
@@ -302,12 +303,12 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
         "--to",
         f"dev/{app}",
     )
-    assert "export from Nacos" in done.stderr
-    assert configs_of(cli, f"dev/{app}/default")[f"{app}/default/order-service"][0] == "yaml"
+    assert "export from Nacos" in result.stderr
+    assert list_configs(cli, f"dev/{app}/default")[f"{app}/default/order-service"][0] == "yaml"
 
     cli(
         "apply",
-        zip_of(
+        build_zip(
             tmp_path / "apollo.zip",
             {f"me/{app}/app.metadata": "{}", f"me/{app}/DEV/{app}+default+application.properties": "a = 1\n"},
         ),
@@ -321,22 +322,22 @@ def test_detects_files_with_a_wrong_extension(cli, app, tmp_path):
     (tmp_path / "appsettings.json").write_text('{\n  // why\n  "a": 1\n}\n')
     (tmp_path / "chart.yaml").write_text("{{ template }}: {\n")
     assert "chart.yaml" in cli("apply", tmp_path, "--to", f"dev/{app}/default", expect=1).stderr
-    done = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--format", "chart.*=text")
-    assert "JSON with comments" in done.stderr and "appsettings.json" in done.stderr
-    assert {form for form, _ in configs_of(cli, f"dev/{app}").values()} == {"text"}
+    result = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--format", "chart.*=text")
+    assert "JSON with comments" in result.stderr and "appsettings.json" in result.stderr
+    assert {form for form, _ in list_configs(cli, f"dev/{app}").values()} == {"text"}
 
 
 def test_dry_run_shows_the_changes_of_an_import(cli, app, tmp_path):
     where = f"dev/{app}/default"
     cli("publish", f"{where}/a.txt", "--file", "-", input="old\n")
     (tmp_path / "a.txt").write_text("new\n")
-    shown = cli("apply", tmp_path, "--to", where, "--diff").stdout
-    assert "-old\n+new\n" in shown and "nothing was changed" in shown
+    output = cli("apply", tmp_path, "--to", where, "--diff").stdout
+    assert "-old\n+new\n" in output and "nothing was changed" in output
     cli("apply", tmp_path, "--to", where, "--draft")
     assert cli("get", f"{where}/a.txt").stdout == "old\n" and cli("draft", "show", f"{where}/a.txt").stdout == "new\n"
 
 
-def test_deletes_configs_missing_from_the_folder_on_request(cli, app, tmp_path):
+def test_deletes_configs_missing_from_the_directory_on_request(cli, app, tmp_path):
     where = f"dev/{app}/default"
     for name in ("a.txt", "b.txt"):
         cli("publish", f"{where}/{name}", "--file", "-", input="x\n")
@@ -352,28 +353,28 @@ def test_deletes_configs_missing_from_the_folder_on_request(cli, app, tmp_path):
     ]
 
 
-def test_keeps_configs_whose_files_are_links_to_other_folders(cli, app, tmp_path):
-    where, folder = f"dev/{app}/default", tmp_path / "shop"
+def test_keeps_configs_whose_files_are_links_to_other_directories(cli, app, tmp_path):
+    where, directory = f"dev/{app}/default", tmp_path / "shop"
     names = ["a.txt", "common.txt", "conf.d/b.txt"]
     for name in [*names, "conf.d.old", "old.txt"]:
         cli("publish", f"{where}/{name}", "--file", "-", input="x\n")
-    folder.mkdir()
-    (folder / "a.txt").write_text("y\n")
-    (folder / "common.txt").symlink_to("../common.txt")
-    (folder / "conf.d").symlink_to(tmp_path)
-    assert "common.txt, conf.d" in cli("apply", folder, "--to", where, "--prune", "--yes").stderr
+    directory.mkdir()
+    (directory / "a.txt").write_text("y\n")
+    (directory / "common.txt").symlink_to("../common.txt")
+    (directory / "conf.d").symlink_to(tmp_path)
+    assert "common.txt, conf.d" in cli("apply", directory, "--to", where, "--prune", "--yes").stderr
     assert [item["name"] for item in cli.json("list", where)] == names
 
 
 def test_export_does_not_overwrite_edited_files(cli, app, tmp_path):
-    where, folder = f"dev/{app}/default", tmp_path / "out"
+    where, directory = f"dev/{app}/default", tmp_path / "out"
     cli("publish", f"{where}/a.txt", "--file", "-", input="1\n")
-    cli("export", where, folder)
+    cli("export", where, directory)
     cli("publish", f"{where}/a.txt", "--file", "-", input="2\n")
-    cli("export", where, folder)
-    assert (folder / "a.txt").read_text() == "2\n"
-    (folder / "a.txt").write_text("mine\n")
-    assert "a.txt" in cli("export", where, folder, expect=1).stderr
-    assert (folder / "a.txt").read_text() == "mine\n"
-    cli("export", where, folder, "--force")
-    assert (folder / "a.txt").read_text() == "2\n"
+    cli("export", where, directory)
+    assert (directory / "a.txt").read_text() == "2\n"
+    (directory / "a.txt").write_text("mine\n")
+    assert "a.txt" in cli("export", where, directory, expect=1).stderr
+    assert (directory / "a.txt").read_text() == "mine\n"
+    cli("export", where, directory, "--force")
+    assert (directory / "a.txt").read_text() == "2\n"

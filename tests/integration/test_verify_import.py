@@ -8,11 +8,11 @@ import pytest
 from harness import foreign_servers
 from harness.client import Client
 from harness.errors import has_reason
-from harness.foreign_servers import StandIn
+from harness.foreign_servers import StubServer
 from harness.node import Node, free_port
-from harness.old_apollo import OldApollo
-from harness.old_nacos import OldNacos
-from harness.zip_files import packed
+from harness.old_apollo import FakeApollo
+from harness.old_nacos import FakeNacos
+from harness.zip_files import make_uncompressed_zip
 
 
 @pytest.fixture(scope="module")
@@ -36,11 +36,14 @@ def environment(admin, app):
 
 
 def findings(result):
-    return {(each["request"], each.get("key"), each["kind"]) for each in result["differences"] + result["unchecked"]}
+    return {
+        (difference["request"], difference.get("key"), difference["kind"])
+        for difference in result["differences"] + result["unchecked"]
+    }
 
 
 def causes(result):
-    return [each["cause"] for each in result["causes"]]
+    return [cause["cause"] for cause in result["causes"]]
 
 
 # --- Spring Cloud Config ---
@@ -50,10 +53,10 @@ REPOSITORY = {"shop.yml": "pool: 5\npassword: hunter2\n", "shop-dev.yml": "debug
 
 def spring_server(allowed=lambda headers: True):
     def sources(*keys):
-        return 200, {"propertySources": [{"name": "a file", "source": each} for each in keys]}
+        return 200, {"propertySources": [{"name": "a file", "source": key} for key in keys]}
 
     shop = {"pool": 5, "password": "hunter2"}
-    return StandIn(
+    return StubServer(
         {
             ("GET", "/application/default"): sources(),
             ("GET", "/shop/default"): sources(shop),
@@ -67,7 +70,7 @@ def spring_server(allowed=lambda headers: True):
 
 
 def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values(cli, admin, environment, tmp_path):
-    (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY))
+    (tmp_path / "repo.zip").write_bytes(make_uncompressed_zip(REPOSITORY))
     source = tmp_path / "repo.zip", "--to", environment, "--from", "spring"
     assert "--source-server" in cli("apply", *source, "--verify", expect=2).stderr
     assert cli.json("list", environment) == []
@@ -80,7 +83,7 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
 
         admin.publish(f"{environment}/shop/default/application.yml", b"pool: '5'\npassword: swordfish\n")
         admin.publish(f"{environment}/application/default/map.json", b"[]")
-        server.answers["GET", "/application/default"] = 500, "cannot parse hunter2"
+        server.responses["GET", "/application/default"] = 500, "cannot parse hunter2"
         result = cli.json("apply", *source, "--verify-only", expect=1)
         table = cli("apply", *source, "--verify", expect=1)
     assert findings(result) == {
@@ -96,15 +99,15 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
 
 
 def test_spring_is_verified_by_access_order_and_what_was_deleted_there(cli, admin, environment, tmp_path):
-    (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY | {"gone.yml": "a: 1\n"}))
+    (tmp_path / "repo.zip").write_bytes(make_uncompressed_zip(REPOSITORY | {"gone.yml": "a: 1\n"}))
     (tmp_path / "token").write_text("t")
     source = tmp_path / "repo.zip", "--to", environment, "--from", "spring"
     cli("apply", *source)
-    (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY))
+    (tmp_path / "repo.zip").write_bytes(make_uncompressed_zip(REPOSITORY))
     admin.publish(f"{environment}/shop/default/application.yml", b"password: hunter2\npool: 5\n")
     cli("app", "set", "shop", "--anonymous-read", environment)
     with spring_server(lambda headers: headers["X-Config-Token"] == "t") as server:
-        server.answers["GET", "/gone/default"] = 200, {"propertySources": []}
+        server.responses["GET", "/gone/default"] = 200, {"propertySources": []}
         source += "--source-server", server.url, "--token-file", tmp_path / "token"
         assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
             ("shop/default", None, "open"),
@@ -117,19 +120,21 @@ def test_spring_is_verified_by_access_order_and_what_was_deleted_there(cli, admi
 def test_a_file_of_a_spring_repository_is_served_to_other_applications_that_may_read_it(
     cli, admin, environment, tmp_path
 ):
-    (tmp_path / "repo.zip").write_bytes(packed({"shop.yml": "a: 1\n", "card-template.properties": "b=2\n"}))
+    (tmp_path / "repo.zip").write_bytes(
+        make_uncompressed_zip({"shop.yml": "a: 1\n", "card-template.properties": "b=2\n"})
+    )
     cli("apply", tmp_path / "repo.zip", "--to", environment, "--from", "spring")
     path = f"/spring/{environment}/shop/default/main/card-template.properties"
-    assert Client(admin.node, admin.token, checked=False).get(path, expect=200).text == "b=2\n"
+    assert Client(admin.node, admin.token, validate=False).get(path, expect=200).text == "b=2\n"
     key = cli.json("key", "create", "shop", "--environment", environment)["key"]
-    Client(admin.node, key, checked=False).get(path, expect=404)
+    Client(admin.node, key, validate=False).get(path, expect=404)
 
 
 # --- Apollo ---
 
 
-def test_contents_are_compared_although_the_secret_of_apollo_is_refused_here(cli, environment, tmp_path):
-    with OldApollo({"pay/default/application": {"a": "1"}}, secrets={"pay": "0123456789abcdef"}) as apollo:
+def test_contents_are_compared_although_the_secret_of_apollo_is_rejected_here(cli, environment, tmp_path):
+    with FakeApollo({"pay/default/application": {"a": "1"}}, secrets={"pay": "0123456789abcdef"}) as apollo:
         source = apollo.url, "--to", environment, "--from", "apollo"
         cli("apply", *source)
         apollo.release("pay/default/application", {"a": "2"})
@@ -142,8 +147,8 @@ def test_contents_are_compared_although_the_secret_of_apollo_is_refused_here(cli
 
 
 def test_an_export_of_apollo_is_not_verified_without_the_lists_of_the_server(cli, environment, tmp_path):
-    with OldApollo({"pay/default/application": {"a": "1"}}) as apollo:
-        apollo.interfere = lambda request: request.parts[0] == "apps" and (401, "")
+    with FakeApollo({"pay/default/application": {"a": "1"}}) as apollo:
+        apollo.intercept = lambda request: request.parts[0] == "apps" and (401, "")
         source = apollo.export(tmp_path / "export.zip"), "--to", environment, "--from", "apollo"
         assert has_reason(
             cli("apply", *source, "--verify", "--source-server", apollo.url, expect=1).stderr,
@@ -155,7 +160,9 @@ def test_an_export_of_apollo_is_not_verified_without_the_lists_of_the_server(cli
 
 
 def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, environment, tmp_path):
-    (tmp_path / "export.zip").write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "ORDERS/cipher-aes-db": "word"}))
+    (tmp_path / "export.zip").write_bytes(
+        make_uncompressed_zip({"ORDERS/shop.yml": "a: 1\n", "ORDERS/cipher-aes-db": "word"})
+    )
     source = tmp_path / "export.zip", "--to", environment, "--from", "nacos"
     cli("apply", *source, "--verify", "--exclude", "cipher-*")
     cli("apply", *source)
@@ -173,13 +180,13 @@ def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, enviro
 
 
 def test_the_output_begins_with_cause_and_cure_and_ends_with_what_was_not_checked(cli, environment):
-    with OldNacos({"7f3a": environment}) as nacos:
+    with FakeNacos({"7f3a": environment}) as nacos:
         for number in range(100):
             nacos.publish(f"7f3a/many/{number}.txt", "x")
         source = nacos.url, "--to", environment, "--from", "nacos"
-        published, cause, cure, *rest = cli("apply", *source, "--verify", expect=1).stdout.splitlines()
+        published, cause, remedy, *rest = cli("apply", *source, "--verify", expect=1).stdout.splitlines()
         assert "100 configs" in published and "do not read the environment" in cause and len(rest) < 10
-        cli(*cure.partition("config-center ")[2].split())
+        cli(*remedy.partition("config-center ")[2].split())
         cli("app", "set", "many", "--anonymous-read", environment)
         cli("apply", *source, "--verify-only")
 
@@ -191,8 +198,8 @@ def test_the_output_begins_with_cause_and_cure_and_ends_with_what_was_not_checke
 
 
 def test_nacos_3_is_verified_without_the_reads_of_version_1(cli, environment):
-    with OldNacos({environment: environment}, version=3, needs_login=True) as nacos:
-        nacos.interfere = lambda request: request.path == "/nacos/v1/cs/configs" and (404, "")
+    with FakeNacos({environment: environment}, version=3, needs_login=True) as nacos:
+        nacos.intercept = lambda request: request.path == "/nacos/v1/cs/configs" and (404, "")
         nacos.publish(f"{environment}/shop/a.yml", "a: 1", type="yaml")
         nacos.publish(f"{environment}/shop/cipher-aes-db", "d29yZA==", key="k", plain="word")
         source = nacos.url, "--to", environment, "--from", "nacos", "--user", "nacos", "--password-stdin"
@@ -216,7 +223,7 @@ def test_consul_is_compared_by_values_flags_and_what_was_deleted_there(cli, envi
         for application in ("shop", "gone"):
             cli("app", "set", application, "--anonymous-read", environment)
         assert "new names" in cli("apply", *source, "--verify-only").stdout
-        [(_, entries)] = server.answers.values()
+        [(_, entries)] = server.responses.values()
         entries[0]["Value"], entries[2]["Flags"], entries[3]["Value"] = None, 42, None
         del entries[1]
         assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
@@ -230,7 +237,7 @@ def test_consul_is_compared_by_values_flags_and_what_was_deleted_there(cli, envi
 def test_a_key_that_needs_a_token_in_consul_must_need_one_here(cli, environment):
     cli.variables["CONSUL_HTTP_TOKEN"] = "t"
     with foreign_servers.consul({"shop/pool": "5"}, token="t") as server:
-        server.answers["GET", "/v1/kv/shop/pool"] = 403, "Permission denied"
+        server.responses["GET", "/v1/kv/shop/pool"] = 403, "Permission denied"
         source = server.url, "--to", environment, "--from", "consul"
         cli("apply", *source, "--verify")
         cli("app", "set", "shop", "--anonymous-read", environment)

@@ -12,12 +12,12 @@ SECRET = "the nodes of one group know this, and nobody else"
 
 
 @pytest.fixture
-def waiting(make_node):
-    """waiting(**settings) → one of two nodes of which the other never starts."""
+def start_waiting_node(make_node):
+    """start_waiting_node(**settings) → one of two nodes of which the other never starts."""
 
-    def make(**more):
+    def make(**kwargs):
         other = f"127.0.0.1:{free_port()}"
-        settings = {"raft_peers": f"1@127.0.0.1:{free_port()},2@{other}", "raft_secret": SECRET, **more}
+        settings = {"raft_peers": f"1@127.0.0.1:{free_port()},2@{other}", "raft_secret": SECRET, **kwargs}
         node = make_node(start=False, **settings)
         node.start(wait=False)
         record = wait_until(
@@ -31,20 +31,20 @@ def waiting(make_node):
     return make
 
 
-def ask(node, method, path, body=None):
+def fetch(node, method, path, body=None):
     connection = http.client.HTTPConnection("127.0.0.1", node.port, timeout=30)
     connection.request(method, path, body=body, headers={"Authorization": "Bearer whatever"})
-    answer = connection.getresponse()
-    text = answer.read().decode()
+    response = connection.getresponse()
+    text = response.read().decode()
     connection.close()
-    return answer.status, answer.headers, text
+    return response.status, response.headers, text
 
 
-def test_waiting_node_is_alive_but_not_ready_and_says_why(waiting):
-    node = waiting()
+def test_waiting_node_is_alive_but_not_ready_and_reports_why(start_waiting_node):
+    node = start_waiting_node()
     assert f"node 2 at {node.other}" in node.waits_for
     assert node.probe("/livez") == 200
-    status, _, text = ask(node, "GET", "/readyz")
+    status, _, text = fetch(node, "GET", "/readyz")
     assert status == 503 and node.other in text
     for method, path, body in (
         ("GET", "/healthz", None),
@@ -53,7 +53,7 @@ def test_waiting_node_is_alive_but_not_ready_and_says_why(waiting):
         ("PUT", "/v1/configs/dev/a/default/b", "x" * 1_000_000),
         ("DELETE", "/v1/users/x", None),
     ):
-        status, headers, text = ask(node, method, path, body)
+        status, headers, text = fetch(node, method, path, body)
         assert status == 503 and int(headers["Retry-After"]) > 0, (path, text)
         assert '"unavailable"' in text and node.other in text
     assert node.metrics()["config_center_revision"] == 0
@@ -62,17 +62,17 @@ def test_waiting_node_is_alive_but_not_ready_and_says_why(waiting):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-def test_waiting_node_stops_on_request(waiting, tmp_path, number):
+def test_waiting_node_stops_on_request(start_waiting_node, tmp_path, number):
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notified:
         notified.bind(str(tmp_path / "notify"))
         notified.settimeout(60 * TIMEOUT_FACTOR)
-        node = waiting(variables={"NOTIFY_SOCKET": str(tmp_path / "notify")})
+        node = start_waiting_node(variables={"NOTIFY_SOCKET": str(tmp_path / "notify")})
         node.signal(number)
-        assert node.wait_end(60) == 0
+        assert node.wait_for_exit(60) == 0
         assert notified.recv(4096) == b"STOPPING=1"
 
 
-def test_warns_of_an_even_number_of_nodes(waiting):
-    node = waiting()
+def test_warns_of_an_even_number_of_nodes(start_waiting_node):
+    node = start_waiting_node()
     assert any(record["level"] == "warn" and "even number" in record["message"] for record in node.records())
     node.stop()

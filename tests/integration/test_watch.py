@@ -5,16 +5,16 @@ import threading
 
 import pytest
 
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.node import SANITIZER, TIMEOUT_FACTOR, wait_until
-from harness.watchers import InBackground, poll, wait_for_watchers
-from harness.zip_files import zipped
+from harness.watchers import BackgroundCall, poll, wait_for_watchers
+from harness.zip_files import make_zip
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture(autouse=True)
-def nobody_watches_yet(node):
+def no_watchers(node):
     """A stream of the test before counts until the node notices that its client left."""
     wait_for_watchers(node, 0)
 
@@ -26,82 +26,86 @@ def watch(client, items, wait="0s", expect=200):
 # --- long poll ---
 
 
-def test_next_publish_answers_a_poll(node, admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    waiting = poll(node, admin, key, first["revision"])
+def test_next_publish_responds_to_a_poll(node, admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    waiting = poll(node, admin, address, first["revision"])
     wait_for_watchers(node, 1)
-    second = admin.publish(key, b"a: 2\n")
-    answer = waiting.result()
-    assert (answer.status, answer.body, answer.revision) == (200, b"a: 2\n", second["revision"])
+    second = admin.publish(address, b"a: 2\n")
+    response = waiting.result()
+    assert (response.status, response.body, response.revision) == (200, b"a: 2\n", second["revision"])
 
 
-def test_poll_with_an_old_revision_is_answered_immediately(admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    admin.publish(key, b"a: 2\n")
+def test_poll_with_an_old_revision_gets_a_response_immediately(admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    admin.publish(address, b"a: 2\n")
     for after in (0, first["revision"]):
-        assert admin.get(config(key), query={"after": after, "wait": "60s"}, expect=200).body == b"a: 2\n"
+        assert admin.get(config_path(address), query={"after": after, "wait": "60s"}, expect=200).body == b"a: 2\n"
 
 
-def test_poll_returns_304_with_the_next_revision_after_a_timeout(admin, key, app):
-    mine = admin.publish(key, b"a: 1\n")["revision"]
+def test_poll_returns_304_with_the_next_revision_after_a_timeout(admin, address, app):
+    mine = admin.publish(address, b"a: 1\n")["revision"]
     other = admin.publish(f"dev/{app}/default/other", b"x")["revision"]
-    answer = admin.get(config(key), query={"after": mine, "wait": "50ms"}, expect=304)
-    assert answer.body == b"" and answer.revision >= other
-    assert admin.get(config(key), query={"after": mine}, expect=304).revision >= other  # wait is 0 by default
+    response = admin.get(config_path(address), query={"after": mine, "wait": "50ms"}, expect=304)
+    assert response.body == b"" and response.revision >= other
+    assert admin.get(config_path(address), query={"after": mine}, expect=304).revision >= other  # wait is 0 by default
 
 
-def test_poll_waits_for_a_config_that_does_not_exist(node, admin, key):
-    waiting = poll(node, admin, key, 0)
+def test_poll_waits_for_a_config_that_does_not_exist(node, admin, address):
+    waiting = poll(node, admin, address, 0)
     wait_for_watchers(node, 1)
-    admin.publish(key, b"a: 1\n")
+    admin.publish(address, b"a: 1\n")
     assert waiting.result().body == b"a: 1\n"
 
 
-def test_deletion_answers_a_poll(node, admin, key):
-    published = admin.publish(key, b"a: 1\n")
-    waiting = poll(node, admin, key, published["revision"])
+def test_deletion_responds_to_a_poll(node, admin, address):
+    published = admin.publish(address, b"a: 1\n")
+    waiting = poll(node, admin, address, published["revision"])
     wait_for_watchers(node, 1)
-    deleted = admin.delete(config(key), expect=200).json()
-    answer = waiting.result()
-    assert (answer.status, answer.headers["X-Config-Deleted"], answer.revision) == (404, "true", deleted["revision"])
+    deleted = admin.delete(config_path(address), expect=200).json()
+    response = waiting.result()
+    assert (response.status, response.headers["X-Config-Deleted"], response.revision) == (
+        404,
+        "true",
+        deleted["revision"],
+    )
     # and a later request is answered at once
     assert (
-        admin.get(config(key), query={"after": published["revision"], "wait": "60s"}, expect=404).revision
+        admin.get(config_path(address), query={"after": published["revision"], "wait": "60s"}, expect=404).revision
         == deleted["revision"]
     )
     # nothing is newer than the deletion
-    assert admin.get(config(key), query={"after": deleted["revision"]}).status == 304
+    assert admin.get(config_path(address), query={"after": deleted["revision"]}).status == 304
 
 
-def test_other_configs_do_not_answer_a_poll(node, admin, key, app):
-    published = admin.publish(key, b"a: 1\n")
-    waiting = poll(node, admin, key, published["revision"])
+def test_other_configs_do_not_answer_a_poll(node, admin, address, app):
+    published = admin.publish(address, b"a: 1\n")
+    waiting = poll(node, admin, address, published["revision"])
     wait_for_watchers(node, 1)
     for name in ("application.yaml.bak", "application.yam", "x"):
         admin.publish(f"dev/{app}/default/{name}", b"x")
-    second = admin.publish(key, b"a: 2\n")
-    answer = waiting.result()
-    assert (answer.status, answer.body, answer.revision) == (200, b"a: 2\n", second["revision"])
+    second = admin.publish(address, b"a: 2\n")
+    response = waiting.result()
+    assert (response.status, response.body, response.revision) == (200, b"a: 2\n", second["revision"])
 
 
-def test_rollback_and_import_answer_a_poll(node, admin, key, app):
-    admin.publish(key, b"a: 1\n")
-    second = admin.publish(key, b"a: 2\n")
-    waiting = poll(node, admin, key, second["revision"])
+def test_rollback_and_import_answer_a_poll(node, admin, address, app):
+    admin.publish(address, b"a: 1\n")
+    second = admin.publish(address, b"a: 2\n")
+    waiting = poll(node, admin, address, second["revision"])
     wait_for_watchers(node, 1)
-    third = admin.post("/v1/releases/" + key, query={"rollback": 1}, expect=200).json()
+    third = admin.post("/v1/releases/" + address, query={"rollback": 1}, expect=200).json()
     assert waiting.result().body == b"a: 1\n"
-    waiting = poll(node, admin, key, third["revision"])
+    waiting = poll(node, admin, address, third["revision"])
     wait_for_watchers(node, 1)
-    admin.post(f"/v1/import/dev/{app}", zipped({"default/application.yaml": b"a: 4\n"}), expect=200)
+    admin.post(f"/v1/import/dev/{app}", make_zip({"default/application.yaml": b"a: 4\n"}), expect=200)
     assert waiting.result().body == b"a: 4\n"
 
 
-def test_answers_many_waiting_clients(node, admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    waiting = [poll(node, admin, key, first["revision"]) for _ in range(50)]
+def test_responses_many_waiting_clients(node, admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    waiting = [poll(node, admin, address, first["revision"]) for _ in range(50)]
     wait_for_watchers(node, 50)
-    second = admin.publish(key, b"a: 2\n")
+    second = admin.publish(address, b"a: 2\n")
     assert {w.result().revision for w in waiting} == {second["revision"]}
     wait_for_watchers(node, 0)
 
@@ -117,9 +121,9 @@ def test_answers_many_waiting_clients(node, admin, key):
         {"wait": "x"},
     ],
 )
-def test_rejects_invalid_polls(admin, key, query):
-    admin.publish(key, b"a: 1\n")
-    admin.get(config(key), query=query, expect=400)
+def test_rejects_invalid_polls(admin, address, query):
+    admin.publish(address, b"a: 1\n")
+    admin.get(config_path(address), query=query, expect=400)
 
 
 # --- no missed changes ---
@@ -132,7 +136,7 @@ def test_no_change_is_missed_between_check_and_wait(node, admin, app):
     failures = []
 
     def pair(number):
-        key = f"dev/{app}/default/{number}"
+        address = f"dev/{app}/default/{number}"
         try:
             publisher, watcher = Client(node, admin.token), Client(node, admin.token)
             has = threading.Semaphore(1)
@@ -140,16 +144,18 @@ def test_no_change_is_missed_between_check_and_wait(node, admin, app):
 
             def publish():
                 for n in range(rounds):
-                    assert has.acquire(timeout=60 * TIMEOUT_FACTOR), f"the watcher of {key} has not got change {n - 1}"
-                    published.append(publisher.publish(key, f"{n}")["revision"])
+                    assert has.acquire(timeout=60 * TIMEOUT_FACTOR), (
+                        f"the watcher of {address} has not got change {n - 1}"
+                    )
+                    published.append(publisher.publish(address, f"{n}")["revision"])
 
-            publishing = InBackground(publish)
+            publishing = BackgroundCall(publish)
             seen, after = [], 0
             while len(seen) < rounds:
-                answer = watcher.get(config(key), query={"after": after, "wait": "40s"}, expect=200)
-                assert answer.revision > after, "a watcher went back"
-                after = answer.revision
-                seen.append(answer.text)
+                response = watcher.get(config_path(address), query={"after": after, "wait": "40s"}, expect=200)
+                assert response.revision > after, "a watcher went back"
+                after = response.revision
+                seen.append(response.text)
                 has.release()
             publishing.result()
             assert seen == [str(n) for n in range(rounds)]
@@ -157,65 +163,65 @@ def test_no_change_is_missed_between_check_and_wait(node, admin, app):
             failures.append(error)
 
     pairs = [threading.Thread(target=pair, args=(n,)) for n in range(6)]
-    for each in pairs:
-        each.start()
-    for each in pairs:
-        each.join()
+    for item in pairs:
+        item.start()
+    for item in pairs:
+        item.join()
     assert not failures, failures[0]
 
 
-@pytest.mark.parametrize("how", ["poll", "watch", "stream"])
-def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, admin, app, how):
+@pytest.mark.parametrize("mode", ["poll", "watch", "stream"])
+def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, admin, app, mode):
     """Three clients publish to three configs as fast as possible. Each watcher must get the last release of all of
     them, with increasing revisions."""
     keys = [f"dev/{app}/default/{n}" for n in range(3)]
     publishes = 40 if SANITIZER else 150
     last = {}
 
-    def publish(key):
+    def publish(address):
         client = Client(node, admin.token)
         for n in range(publishes):
-            client.publish(key, f"{n}")
-        last[key] = client.publish(key, "last")["revision"]
+            client.publish(address, f"{n}")
+        last[address] = client.publish(address, "last")["revision"]
 
-    def by_poll(key):
+    def by_poll(address):
         client, after = Client(node, admin.token), 0
         while True:
-            answer = client.get(config(key), query={"after": after, "wait": "60s"}, expect=200)
-            assert answer.revision > after
-            after = answer.revision
-            if answer.body == b"last":
-                return {key: after}
+            response = client.get(config_path(address), query={"after": after, "wait": "60s"}, expect=200)
+            assert response.revision > after
+            after = response.revision
+            if response.body == b"last":
+                return {address: after}
 
     def by_watch(_):
-        client, ended, revision = Client(node, admin.token), {}, 0
-        while len(ended) < len(keys):
-            answer = watch(client, [{"prefix": f"dev/{app}/", "revision": revision}], "60s").json()
-            revisions = [c["revision"] for c in answer["changes"]]
+        client, finished, revision = Client(node, admin.token), {}, 0
+        while len(finished) < len(keys):
+            response = watch(client, [{"prefix": f"dev/{app}/", "revision": revision}], "60s").json()
+            revisions = [c["revision"] for c in response["changes"]]
             assert revisions == sorted(revisions) and revisions[0] > revision
-            revision = answer["revision"]
-            ended |= {
-                change["address"]: change["revision"] for change in answer["changes"] if change["size"] == len("last")
+            revision = response["revision"]
+            finished |= {
+                change["address"]: change["revision"] for change in response["changes"] if change["size"] == len("last")
             }
-        return ended
+        return finished
 
-    def by_stream(key):
-        with Client(node, admin.token).events(config(key)) as events:
+    def by_stream(address):
+        with Client(node, admin.token).events(config_path(address)) as events:
             at = 0
             while event := events.next():
                 assert int(event["id"]) == event["data"]["revision"] > at
                 at = event["data"]["revision"]
                 if event["data"]["size"] == 4:
-                    return {key: at}
+                    return {address: at}
         raise AssertionError("the stream ended")
 
-    observe = {"poll": by_poll, "watch": by_watch, "stream": by_stream}[how]
-    observing = [InBackground(lambda key=key: observe(key)) for key in keys for _ in range(3)]
-    publishing = [InBackground(lambda key=key: publish(key)) for key in keys]
-    for each in publishing:
-        each.result(120)
-    for each in observing:
-        for key, revision in each.result().items():
+    observe = {"poll": by_poll, "watch": by_watch, "stream": by_stream}[mode]
+    observing = [BackgroundCall(lambda key=key: observe(key)) for key in keys for _ in range(3)]
+    publishing = [BackgroundCall(lambda key=key: publish(key)) for key in keys]
+    for item in publishing:
+        item.result(120)
+    for item in observing:
+        for key, revision in item.result().items():
             assert revision == last[key]
 
 
@@ -224,11 +230,11 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
 
 def test_watch_of_several_configs_returns_newer_ones_oldest_first(admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(4)]
-    published = [admin.publish(key, b"x") for key in keys]
-    answer = watch(admin, [{"address": key, "revision": 0} for key in reversed(keys)]).json()
-    assert [c["address"] for c in answer["changes"]] == keys
-    assert [c["revision"] for c in answer["changes"]] == [p["revision"] for p in published]
-    assert answer["changes"][0] == {
+    published = [admin.publish(address, b"x") for address in keys]
+    response = watch(admin, [{"address": address, "revision": 0} for address in reversed(keys)]).json()
+    assert [c["address"] for c in response["changes"]] == keys
+    assert [c["revision"] for c in response["changes"]] == [p["revision"] for p in published]
+    assert response["changes"][0] == {
         "address": keys[0],
         "key": keys[0],
         "revision": published[0]["revision"],
@@ -241,13 +247,13 @@ def test_watch_of_several_configs_returns_newer_ones_oldest_first(admin, app):
         "deleted": False,
         "secret": False,
     }
-    assert answer["revision"] >= published[-1]["revision"]
+    assert response["revision"] >= published[-1]["revision"]
 
 
 def test_each_item_has_its_own_revision(admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(3)]
-    revisions = [admin.publish(key, b"x")["revision"] for key in keys]
-    answer = watch(
+    revisions = [admin.publish(address, b"x")["revision"] for address in keys]
+    response = watch(
         admin,
         [
             {"address": keys[0], "revision": revisions[0]},
@@ -255,13 +261,15 @@ def test_each_item_has_its_own_revision(admin, app):
             {"address": keys[2], "revision": revisions[2]},
         ],
     ).json()
-    assert [c["address"] for c in answer["changes"]] == [keys[1]]
+    assert [c["address"] for c in response["changes"]] == [keys[1]]
 
 
 def test_watch_waits_for_the_first_change_of_any_item(node, admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(3)]
-    at = [admin.publish(key, b"x")["revision"] for key in keys][-1]
-    waiting = InBackground(lambda: watch(Client(node, admin.token), [{"address": k, "revision": at} for k in keys], "60s"))
+    at = [admin.publish(address, b"x")["revision"] for address in keys][-1]
+    waiting = BackgroundCall(
+        lambda: watch(Client(node, admin.token), [{"address": k, "revision": at} for k in keys], "60s")
+    )
     wait_for_watchers(node, 1)
     changed = admin.publish(keys[1], b"y")
     assert [c["revision"] for c in waiting.result().json()["changes"]] == [changed["revision"]]
@@ -269,7 +277,9 @@ def test_watch_waits_for_the_first_change_of_any_item(node, admin, app):
 
 def test_prefix_includes_later_configs(node, admin, app):
     at = admin.publish(f"dev/{app}/default/there", b"x")["revision"]
-    waiting = InBackground(lambda: watch(Client(node, admin.token), [{"prefix": f"dev/{app}/", "revision": at}], "60s"))
+    waiting = BackgroundCall(
+        lambda: watch(Client(node, admin.token), [{"prefix": f"dev/{app}/", "revision": at}], "60s")
+    )
     wait_for_watchers(node, 1)
     admin.publish(f"dev/{app}-other/default/new", b"x")
     new = f"dev/{app}/beijing/new.yaml"
@@ -278,33 +288,33 @@ def test_prefix_includes_later_configs(node, admin, app):
 
 
 def test_change_that_matches_two_items_is_returned_once(admin, app):
-    key = f"dev/{app}/default/a"
-    admin.publish(key, b"x")
+    address = f"dev/{app}/default/a"
+    admin.publish(address, b"x")
     items = [
-        {"address": key, "revision": 0},
+        {"address": address, "revision": 0},
         {"prefix": f"dev/{app}/", "revision": 0},
         {"prefix": f"dev/{app}/def", "revision": 0},
     ]
-    assert [c["address"] for c in watch(admin, items).json()["changes"]] == [key]
+    assert [c["address"] for c in watch(admin, items).json()["changes"]] == [address]
 
 
-def test_deletion_is_a_change(admin, key):
-    admin.publish(key, b"a: 1\n")
-    deleted = admin.delete(config(key), expect=200).json()
-    (change,) = watch(admin, [{"address": key, "revision": deleted["revision"] - 1}]).json()["changes"]
+def test_deletion_is_a_change(admin, address):
+    admin.publish(address, b"a: 1\n")
+    deleted = admin.delete(config_path(address), expect=200).json()
+    (change,) = watch(admin, [{"address": address, "revision": deleted["revision"] - 1}]).json()["changes"]
     assert (change["deleted"], change["revision"]) == (True, deleted["revision"])
 
 
-def test_timeout_returns_an_empty_list_with_the_next_revision(admin, app, key):
-    at = admin.publish(key, b"a: 1\n")["revision"]
+def test_timeout_returns_an_empty_list_with_the_next_revision(admin, app, address):
+    at = admin.publish(address, b"a: 1\n")["revision"]
     other = admin.publish(f"dev/{app}/default/other", b"x")["revision"]
-    answer = watch(admin, [{"address": key, "revision": at}], "50ms").json()
-    assert answer["changes"] == [] and answer["revision"] >= other
+    response = watch(admin, [{"address": address, "revision": at}], "50ms").json()
+    assert response["changes"] == [] and response["revision"] >= other
 
 
 def test_accepts_up_to_ten_thousand_items(node, admin, app):
     items = [{"address": f"dev/{app}/default/{n}", "revision": 0} for n in range(10_000)]
-    waiting = InBackground(lambda: watch(Client(node, admin.token), items, "60s"))
+    waiting = BackgroundCall(lambda: watch(Client(node, admin.token), items, "60s"))
     wait_for_watchers(node, 1)
     admin.publish(items[7777]["address"], b"x")
     assert [c["address"] for c in waiting.result().json()["changes"]] == [items[7777]["address"]]
@@ -336,9 +346,9 @@ def test_rejects_invalid_watches(admin, body):
 # --- server-sent events ---
 
 
-def test_stream_sends_each_change(admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    with admin.events(config(key)) as events:
+def test_stream_sends_each_change(admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    with admin.events(config_path(address)) as events:
         assert events.status == 200
         assert events.headers["Content-Type"].startswith("text/event-stream")
         assert "no-cache" in (events.headers["Cache-Control"] or "") or "no-store" in (
@@ -347,11 +357,11 @@ def test_stream_sends_each_change(admin, key):
         event = events.next()
         assert (event["event"], int(event["id"])) == ("published", first["revision"])
         for number in range(2, 5):
-            published = admin.publish(key, f"a: {number}\n")
+            published = admin.publish(address, f"a: {number}\n")
             event = events.next()
             assert event["data"] == {
-                "address": key,
-                "key": key,
+                "address": address,
+                "key": address,
                 "revision": published["revision"],
                 "release": number,
                 "version": number,
@@ -362,20 +372,20 @@ def test_stream_sends_each_change(admin, key):
                 "deleted": False,
                 "secret": False,
             }
-        deleted = admin.delete(config(key), expect=200).json()
+        deleted = admin.delete(config_path(address), expect=200).json()
         event = events.next()
         assert (event["event"], int(event["id"]), event["data"]["deleted"]) == ("deleted", deleted["revision"], True)
-        admin.publish(key, b"a: 9\n")
+        admin.publish(address, b"a: 9\n")
         assert events.next()["event"] == "published"
 
 
-def test_stream_continues_after_the_last_event_of_the_client(admin, key):
-    first = admin.publish(key, b"a: 1\n")
-    second = admin.publish(key, b"a: 2\n")
-    with admin.events(config(key), query={"after": first["revision"]}) as events:
+def test_stream_continues_after_the_last_event_of_the_client(admin, address):
+    first = admin.publish(address, b"a: 1\n")
+    second = admin.publish(address, b"a: 2\n")
+    with admin.events(config_path(address), query={"after": first["revision"]}) as events:
         assert int(events.next()["id"]) == second["revision"]
-    with admin.events(config(key), headers={"Last-Event-ID": str(second["revision"])}) as events:
-        third = admin.publish(key, b"a: 3\n")
+    with admin.events(config_path(address), headers={"Last-Event-ID": str(second["revision"])}) as events:
+        third = admin.publish(address, b"a: 3\n")
         assert int(events.next()["id"]) == third["revision"]
 
 
@@ -397,18 +407,18 @@ def test_stream_of_many_configs_sends_the_latest_releases_in_order(admin, app):
 def test_client_far_behind_gets_everything_once_and_in_order(admin, app):
     names = [f"{number:04}" for number in range(3000)]
     first = admin.post(
-        f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[:2000]}), expect=200
+        f"/v1/import/dev/{app}", make_zip({f"default/{name}": name.encode() for name in names[:2000]}), expect=200
     ).json()
     for name in names[2000:2050]:
         admin.publish(f"dev/{app}/default/{name}", name.encode())
     last = admin.post(
-        f"/v1/import/dev/{app}", zipped({f"default/{name}": name.encode() for name in names[2050:]}), expect=200
+        f"/v1/import/dev/{app}", make_zip({f"default/{name}": name.encode() for name in names[2050:]}), expect=200
     ).json()
     everything = [f"dev/{app}/default/{name}" for name in names]
     with admin.events("/v1/watch", {"items": [{"prefix": f"dev/{app}/", "revision": 0}]}, method="POST") as events:
-        told = [events.next()["data"] for _ in names]
-        assert [one["address"] for one in told] == everything
-        assert (told[0]["revision"], told[-1]["revision"]) == (first["revision"], last["revision"])
+        reported = [events.next()["data"] for _ in names]
+        assert [item["address"] for item in reported] == everything
+        assert (reported[0]["revision"], reported[-1]["revision"]) == (first["revision"], last["revision"])
     at, pages = 0, []
     while page := watch(admin, [{"prefix": f"dev/{app}/", "revision": at}]).json():
         if not page["changes"]:
@@ -417,9 +427,9 @@ def test_client_far_behind_gets_everything_once_and_in_order(admin, app):
     assert sum(pages, []) == everything and len(pages) > 1
 
 
-def test_idle_stream_sends_keepalives(admin, key):
-    admin.publish(key, b"a: 1\n")
-    with admin.events(config(key)) as events:
+def test_idle_stream_sends_keepalives(admin, address):
+    admin.publish(address, b"a: 1\n")
+    with admin.events(config_path(address)) as events:
         events.next()
         assert events.line().startswith(":")
 
@@ -427,15 +437,15 @@ def test_idle_stream_sends_keepalives(admin, key):
 # --- permissions ---
 
 
-def test_watch_needs_read_permission(admin, anyone, make_user, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_watch_needs_read_permission(admin, anonymous_client, make_user, address, app):
+    admin.publish(address, b"a: 1\n")
     stranger = make_user("viewer", application=f"{app}-other")
-    stranger.get(config(key), query={"after": 0, "wait": "60s"}, expect=403)
-    watch(stranger, [{"address": key, "revision": 0}], "60s", expect=403)
-    with stranger.events(config(key)) as events:
+    stranger.get(config_path(address), query={"after": 0, "wait": "60s"}, expect=403)
+    watch(stranger, [{"address": address, "revision": 0}], "60s", expect=403)
+    with stranger.events(config_path(address)) as events:
         assert events.status == 403
-    watch(anyone, [{"address": key, "revision": 0}], expect=401)
-    anyone.get(config(key), query={"after": 0, "wait": "60s"}, expect=401)
+    watch(anonymous_client, [{"address": address, "revision": 0}], expect=401)
+    anonymous_client.get(config_path(address), query={"after": 0, "wait": "60s"}, expect=401)
 
 
 def test_prefix_returns_only_readable_configs(admin, make_user, app):
@@ -449,13 +459,15 @@ def test_prefix_returns_only_readable_configs(admin, make_user, app):
 
 
 @pytest.mark.parametrize("end", ["grant", "logout", "disabled", "password"])
-def test_client_that_loses_its_permission_gets_no_content(node, admin, make_user, key, app, end):
-    admin.publish(key, b"a: 1\n")
-    at = admin.read(key).revision
+def test_client_that_loses_its_permission_gets_no_content(node, admin, make_user, address, app, end):
+    admin.publish(address, b"a: 1\n")
+    at = admin.read(address).revision
     viewer = make_user("viewer", application=app)
-    waiting = InBackground(lambda: Client(node, viewer.token).get(config(key), query={"after": at, "wait": "60s"}))
-    watching = InBackground(
-        lambda: watch(Client(node, viewer.token), [{"address": key, "revision": at}], "60s", expect=(401, 403))
+    waiting = BackgroundCall(
+        lambda: Client(node, viewer.token).get(config_path(address), query={"after": at, "wait": "60s"})
+    )
+    watching = BackgroundCall(
+        lambda: watch(Client(node, viewer.token), [{"address": address, "revision": at}], "60s", expect=(401, 403))
     )
     wait_for_watchers(node, 2)
     if end == "grant":
@@ -466,29 +478,29 @@ def test_client_that_loses_its_permission_gets_no_content(node, admin, make_user
         admin.put(f"/v1/users/{viewer.name}", {"disabled": True}, expect=200)
     else:
         admin.put(f"/v1/users/{viewer.name}/password", {"password": "another password"}, expect=204)
-    admin.publish(key, b"secret: 2\n")
-    answer = waiting.result()
-    assert answer.status in (401, 403) and b"secret" not in answer.body
+    admin.publish(address, b"secret: 2\n")
+    response = waiting.result()
+    assert response.status in (401, 403) and b"secret" not in response.body
     watching.result()
 
 
-def test_stream_ends_with_its_permission(admin, make_user, key, app):
-    admin.publish(key, b"a: 1\n")
+def test_stream_ends_with_its_permission(admin, make_user, address, app):
+    admin.publish(address, b"a: 1\n")
     viewer = make_user("viewer", application=app)
-    with viewer.events(config(key)) as events:
+    with viewer.events(config_path(address)) as events:
         assert events.next()["event"] == "published"
         viewer.post("/v1/logout", expect=204)
-        admin.publish(key, b"a: 2\n")
+        admin.publish(address, b"a: 2\n")
         assert events.next() is None
 
 
 # --- slow and disconnected clients ---
 
 
-def test_disconnected_clients_are_forgotten(node, admin, key):
-    at = admin.publish(key, b"a: 1\n")["revision"]
+def test_disconnected_clients_are_purged(node, admin, address):
+    at = admin.publish(address, b"a: 1\n")["revision"]
     request = (
-        f"GET {config(key)}?after={at}&wait=5m HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {admin.token}\r\n\r\n"
+        f"GET {config_path(address)}?after={at}&wait=5m HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {admin.token}\r\n\r\n"
     ).encode()
     sockets = []
     for _ in range(300):
@@ -501,4 +513,4 @@ def test_disconnected_clients_are_forgotten(node, admin, key):
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, b"\1\0\0\0\0\0\0\0")
         connection.close()
     wait_for_watchers(node, 0)
-    wait_until(lambda: node.descriptors() < 150, "their sockets are closed")
+    wait_until(lambda: node.descriptor_count() < 150, "their sockets are closed")

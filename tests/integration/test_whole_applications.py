@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.client import config, draft
+from harness.client import config_path, draft_path
 from harness.errors import has_reason
 from harness.terminal import Terminal
 
@@ -27,9 +27,9 @@ def test_environment_is_promoted_in_one_revision_with_the_patterns_of_each_appli
         admin.publish(f"prod/{name}/default/a.yaml", b"pool: 1\nttl: 1\n")
     admin.put("/v1/environment-keys", {"application": app, "patterns": ["pool"]}, expect=200)
     assert f"{app}-b/default/a.yaml" in cli("promote", source, "prod", "--keep", f"{app}-b/default/a.yaml:ttl").stdout
-    assert admin.get(draft(f"prod/{app}/default/a.yaml")).body == b"pool: 1\nttl: 2\n"
-    assert admin.get(draft(f"prod/{app}-b/default/a.yaml")).body == b"pool: 2\nttl: 1\n"
-    assert len({one["revision"] for one in admin.items("/v1/drafts", environment="prod")}) == 1
+    assert admin.get(draft_path(f"prod/{app}/default/a.yaml")).body == b"pool: 1\nttl: 2\n"
+    assert admin.get(draft_path(f"prod/{app}-b/default/a.yaml")).body == b"pool: 2\nttl: 1\n"
+    assert len({draft["revision"] for draft in admin.items("/v1/drafts", environment="prod")}) == 1
 
 
 def test_role_for_one_application_does_not_promote_an_environment(admin, make_user, app, source):
@@ -38,8 +38,8 @@ def test_role_for_one_application_does_not_promote_an_environment(admin, make_us
 
 
 def test_copy_has_all_configs_in_one_revision_and_keeps_secrets(admin, cli, app, source):
-    sealed = admin.post(f"/v1/encrypt/{source}/{app}", b"horse", expect=200).json()["encrypted"]
-    admin.publish(f"{source}/{app}/default/a.yaml", f"password: {sealed}\n".encode())
+    encrypted = admin.post(f"/v1/encrypt/{source}/{app}", b"horse", expect=200).json()["encrypted"]
+    admin.publish(f"{source}/{app}/default/a.yaml", f"password: {encrypted}\n".encode())
     admin.publish(f"{source}/{app}/east/b.yaml", b"token: battery\n", secret="true")
     assert f"{app}/{app}/east/b.yaml" in cli("env", "add", app, "--from", source, "--dry-run").stdout
     assert "--yes" in cli("env", "add", app, "--from", source, expect=2).stderr
@@ -47,14 +47,14 @@ def test_copy_has_all_configs_in_one_revision_and_keeps_secrets(admin, cli, app,
 
     cli("env", "add", app, "--from", source, "--approvals", "1", "--yes")
     copies = admin.items("/v1/configs", environment=app)
-    assert [one["secret"] for one in copies] == [False, True] and copies[0]["revision"] == copies[1]["revision"]
-    assert b"horse" in admin.get(config(f"{app}/{app}/default/a.yaml")).body
-    assert admin.get(config(f"{app}/{app}/east/b.yaml")).body == b"token: battery\n"
+    assert [copy["secret"] for copy in copies] == [False, True] and copies[0]["revision"] == copies[1]["revision"]
+    assert b"horse" in admin.get(config_path(f"{app}/{app}/default/a.yaml")).body
+    assert admin.get(config_path(f"{app}/{app}/east/b.yaml")).body == b"token: battery\n"
     admin.publish(f"{app}/{app}/default/a.yaml", b"a: 1\n", expect=403, force="true")
     admin.post(f"/v1/environments/{app}", {"from": source}, expect=409)
 
 
-def test_copy_is_refused_if_the_source_has_changed_since_the_preview(admin, app, source):
+def test_copy_is_rejected_if_the_source_has_changed_since_the_preview(admin, app, source):
     admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
     preview = admin.post(f"/v1/environments/{app}", {"from": source, "dry_run": True}, expect=200).json()
     admin.publish(f"{source}/{app}/default/b.yaml", b"a: 1\n")
@@ -65,10 +65,10 @@ def test_copy_is_refused_if_the_source_has_changed_since_the_preview(admin, app,
 def test_the_command_copies_only_what_it_has_shown(admin, cli, app, source):
     admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
     terminal = Terminal(cli, "env", "add", app, "--from", source)
-    assert f"{app}/{app}/default/a.yaml" in terminal.read_until(lambda shown: "Really add" in shown)
+    assert f"{app}/{app}/default/a.yaml" in terminal.read_until(lambda displayed: "Really add" in displayed)
     admin.publish(f"{source}/{app}/default/b.yaml", b"a: 1\n")
     terminal.type("y\n")
-    terminal.read_until(lambda shown: "b.yaml" in shown)
+    terminal.read_until(lambda displayed: "b.yaml" in displayed)
     assert terminal.end() == 1
     admin.get(f"/v1/environments/{app}", expect=404)
 
@@ -81,30 +81,32 @@ def test_an_administrator_of_the_source_alone_cannot_copy_it(admin, make_user, a
 
 
 def test_copy_and_promotion_name_a_rollout_of_the_source(admin, cli, app, source):
-    key = f"{source}/{app}/default/a.yaml"
-    admin.publish(key, b"a: 1\n")
-    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    address = f"{source}/{app}/default/a.yaml"
+    admin.publish(address, b"a: 1\n")
+    admin.get(config_path(address), headers={"X-Config-Instance": "pod-1"}, expect=200)
     admin.put(f"/v1/environments/{source}", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
-    admin.publish(key, b"a: 2\n", expect=202)
-    assert f"gray releases of {key} are not copied" in cli("env", "add", app, "--from", source, "--dry-run").stdout
-    assert f"of {key} is not promoted" in cli("promote", source, "prod", "--dry-run").stderr
+    admin.publish(address, b"a: 2\n", expect=202)
+    assert f"gray releases of {address} are not copied" in cli("env", "add", app, "--from", source, "--dry-run").stdout
+    assert f"of {address} is not promoted" in cli("promote", source, "prod", "--dry-run").stderr
 
 
-def test_copy_is_refused_if_the_source_was_emptied_since_the_preview(admin, app, source):
+def test_copy_is_rejected_if_the_source_was_emptied_since_the_preview(admin, app, source):
     admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
     preview = admin.post(f"/v1/environments/{app}", {"from": source, "dry_run": True}, expect=200).json()
-    admin.delete(config(f"{source}/{app}/default/a.yaml"), expect=200)
+    admin.delete(config_path(f"{source}/{app}/default/a.yaml"), expect=200)
     admin.post(f"/v1/environments/{app}", {"from": source, "previewed": preview["revision"]}, expect=412)
 
 
 def test_copy_has_the_published_contents_also_of_a_frozen_source_and_names_gray_releases(admin, app, source):
-    key = f"{source}/{app}/default/a.yaml"
-    admin.publish(key, b"a: 1\n")
-    admin.put("/v1/gray/" + key, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    address = f"{source}/{app}/default/a.yaml"
+    admin.publish(address, b"a: 1\n")
+    admin.put("/v1/gray/" + address, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
     admin.put(f"/v1/environments/{source}", {"freezes": [FREEZE]}, expect=200)
     copy = admin.post(f"/v1/environments/{app}", {"from": source}, expect=200).json()
-    assert copy["with_gray_releases"] == [key]
-    assert admin.get(config(f"{app}/{app}/default/a.yaml"), headers={"X-Config-Instance": "pod-1"}).body == b"a: 1\n"
+    assert copy["with_gray_releases"] == [address]
+    assert (
+        admin.get(config_path(f"{app}/{app}/default/a.yaml"), headers={"X-Config-Instance": "pod-1"}).body == b"a: 1\n"
+    )
 
 
 def test_secret_of_an_environment_is_not_promoted_without_reveal(admin, make_user, app, source):
@@ -112,64 +114,70 @@ def test_secret_of_an_environment_is_not_promoted_without_reveal(admin, make_use
     user = make_user("publisher", environment=source)
     admin.put(f"/v1/environments/to-{app}", {}, expect=201)
     admin.post(f"/v1/users/{user.name}/grants", {"role": "admin", "environment": f"to-{app}"}, expect=200)
-    told = user.post("/v1/promote", {"from": source, "to": f"to-{app}"}).text
-    assert "a.yaml" in told and "battery" not in told
+    reported = user.post("/v1/promote", {"from": source, "to": f"to-{app}"}).text
+    assert "a.yaml" in reported and "battery" not in reported
     assert admin.items("/v1/drafts", environment=f"to-{app}") == []
 
 
-def test_deletion_names_and_ends_gray_releases(admin, app, key):
-    admin.publish(key, b"a: 1\n")
-    admin.put("/v1/gray/" + key, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
-    assert ("gray_release", "canary") in [(one["kind"], one["name"]) for one in delete(admin, app)["dependents"]]
-    assert admin.items("/v1/gray", address=key) == []
-    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=404)
+def test_deletion_names_and_ends_gray_releases(admin, app, address):
+    admin.publish(address, b"a: 1\n")
+    admin.put("/v1/gray/" + address, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    assert ("gray_release", "canary") in [
+        (dependent["kind"], dependent["name"]) for dependent in delete(admin, app)["dependents"]
+    ]
+    assert admin.items("/v1/gray", address=address) == []
+    admin.get(config_path(address), headers={"X-Config-Instance": "pod-1"}, expect=404)
 
 
-def test_deletion_does_what_its_preview_names_and_a_rollback_brings_the_configs_back(admin, cli, make_user, app, key):
-    admin.publish(key, b"a: 1\n")
+def test_deletion_does_what_its_preview_names_and_a_rollback_brings_the_configs_back(
+    admin, cli, make_user, app, address
+):
+    admin.publish(address, b"a: 1\n")
     admin.publish(f"dev/{app}-b/default/a.yaml", b"a: 1\n")
-    admin.put(draft(f"prod/{app}/default/b.yaml"), b"a: 2\n", expect=200)
+    admin.put(draft_path(f"prod/{app}/default/b.yaml"), b"a: 2\n", expect=200)
     user = make_user("viewer", application=app)
-    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    admin.get(config_path(address), headers={"X-Config-Instance": "pod-1"}, expect=200)
     preview = delete(admin, app, dry_run="true")
-    assert [(one["kind"], one["name"]) for one in preview["dependents"]] == [
-        ("config", key),
+    assert [(dependent["kind"], dependent["name"]) for dependent in preview["dependents"]] == [
+        ("config", address),
         ("draft", f"prod/{app}/default/b.yaml"),
         ("role", f"{user.name}: viewer"),
     ]
-    assert f"1 instance would lose {key}" in cli("app", "delete", app, "--with-configs", "--dry-run").stdout
+    assert f"1 instance would lose {address}" in cli("app", "delete", app, "--with-configs", "--dry-run").stdout
 
     done = delete(admin, app, previewed=preview["revision"])
     assert (done["dependents"], done["revision"]) == (preview["dependents"], preview["revision"] + 1)
-    admin.get(config(key), expect=404)
+    admin.get(config_path(address), expect=404)
     assert admin.items("/v1/drafts", application=app) == []
-    admin.get(config(f"dev/{app}-b/default/a.yaml"), expect=200)
+    admin.get(config_path(f"dev/{app}-b/default/a.yaml"), expect=200)
     cli("rollback", "--revision", str(done["revision"]), "--yes")
-    assert admin.get(config(key)).body == b"a: 1\n"
+    assert admin.get(config_path(address)).body == b"a: 1\n"
 
 
-def test_deletion_is_refused_if_there_is_more_than_in_the_preview(admin, app, key):
-    admin.publish(key, b"a: 1\n")
+def test_deletion_is_rejected_if_there_is_more_than_in_the_preview(admin, app, address):
+    admin.publish(address, b"a: 1\n")
     preview = delete(admin, app, dry_run="true")
-    admin.put(draft(key), b"a: 2\n", expect=200)
+    admin.put(draft_path(address), b"a: 2\n", expect=200)
     delete(admin, app, expect=412, previewed=preview["revision"])
-    admin.get(config(key), expect=200)
+    admin.get(config_path(address), expect=200)
 
 
 @pytest.mark.parametrize("rule", [{"approvals": 1}, {"steps": {}}, {"freezes": [FREEZE]}])
-def test_rule_of_one_environment_refuses_the_whole_deletion_except_in_an_emergency(admin, app, key, source, rule):
+def test_rule_of_one_environment_rejects_the_whole_deletion_except_in_an_emergency(admin, app, address, source, rule):
     protected = f"{source}/{app}/default/a.yaml"
-    for each in (key, protected):
-        admin.publish(each, b"a: 1\n")
-    admin.get(config(protected), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    for config_address in (address, protected):
+        admin.publish(config_address, b"a: 1\n")
+    admin.get(config_path(protected), headers={"X-Config-Instance": "pod-1"}, expect=200)
     admin.put(f"/v1/environments/{source}", rule, expect=200)
     delete(admin, app, expect=403)
-    admin.get(config(key), expect=200)
+    admin.get(config_path(address), expect=200)
     delete(admin, app, headers={"X-Config-Emergency": "closed"})
-    admin.get(config(protected), expect=404)
+    admin.get(config_path(protected), expect=404)
 
 
-def test_open_change_request_prevents_the_deletion(admin, app, key):
-    admin.publish(key, b"a: 1\n")
-    admin.post("/v1/change-requests", {"title": "t", "configs": [{"address": key, "content": "a: 2\n"}]}, expect=201)
+def test_open_change_request_prevents_the_deletion(admin, app, address):
+    admin.publish(address, b"a: 1\n")
+    admin.post(
+        "/v1/change-requests", {"title": "t", "configs": [{"address": address, "content": "a: 2\n"}]}, expect=201
+    )
     assert has_reason(delete(admin, app, expect=412), "application_has_change_request")

@@ -28,31 +28,31 @@ def test_keeps_audit_records_and_revoked_tokens(make_node, clock):
     assert "initialize" in actions and actions.count("config.publish") == 2
 
 
-def test_newest_backup_has_the_highest_revision(make_node, tmp_path, clock):
+def test_latest_backup_has_the_highest_revision(make_node, tmp_path, clock):
     node = make_node(backup_schedule_enabled="false")
     admin = log_in(node)
-    here = Command(tmp_path / "here", CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1")
+    local = Command(tmp_path / "here", CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1")
     ahead = Command(tmp_path / "ahead", **clock.environment)
     clock.set(YEAR)
     admin.publish("dev/shop/default/a", b"1")
-    made = [ahead.json("backup", "create", "--data-dir", node.data)["file"]]
+    created = [ahead.json("backup", "create", "--data-dir", node.data)["file"]]
     admin.publish("dev/shop/default/a", b"2")
-    made.append(here.json("backup", "create", "--data-dir", node.data)["file"])
-    for file in made:
-        here("backup", "verify", file, "--data-dir", node.data)
-    assert here.json("backup", "prune", "--data-dir", node.data, "--yes")["removed"] == made[:1]
+    created.append(local.json("backup", "create", "--data-dir", node.data)["file"])
+    for file in created:
+        local("backup", "verify", file, "--data-dir", node.data)
+    assert local.json("backup", "prune", "--data-dir", node.data, "--yes")["removed"] == created[:1]
 
 
 def test_scheduled_backups_continue_after_the_clock_is_corrected(make_node, clock):
     clock.set(YEAR)
     node = make_node(variables=clock.environment, backup_schedule_cron="* * * * *")
 
-    def made():
+    def backup_count():
         return node.metrics()["config_center_backup_success_total"]
 
-    clock.pass_minutes_until(lambda: made() >= 1, "one was made")
+    clock.advance_until(lambda: backup_count() >= 1, "one was made")
     clock.set(0)
-    before = made()
-    clock.pass_minutes_until(lambda: made() > before, "the next one came")
+    before = backup_count()
+    clock.advance_until(lambda: backup_count() > before, "the next one came")
     node.restart()
-    clock.pass_minutes_until(lambda: made() >= 1, "and the next after a start")
+    clock.advance_until(lambda: backup_count() >= 1, "and the next after a start")

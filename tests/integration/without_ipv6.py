@@ -20,7 +20,7 @@ FILTER = [
     (RETURN, 0, 0, ALLOW),
 ]
 
-code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *each) for each in FILTER))
+code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *instruction) for instruction in FILTER))
 prctl, word = ctypes.CDLL(None).prctl, ctypes.c_ulong
 assert prctl(SET_NO_NEW_PRIVS, word(1), word(0), word(0), word(0)) == 0
 assert prctl(SET_SECCOMP, word(MODE_FILTER), struct.pack("HP", len(FILTER), ctypes.addressof(code))) == 0

@@ -13,7 +13,7 @@ from harness.node import BINARY
 
 
 @pytest.fixture(scope="session", autouse=True)
-def in_the_test_bed():
+def require_testkube():
     """These tests delete pods and volumes, so they must never reach another cluster."""
     if not os.environ.get("TK_INSIDE"):
         pytest.exit("these tests run in the network of testkube: script/test kubernetes", 2)
@@ -33,12 +33,12 @@ def make_namespace(tmp_path_factory):
 
 @pytest.fixture
 def namespace(tmp_path):
-    with contextlib.closing(Namespace(tmp_path)) as made:
-        yield made
+    with contextlib.closing(Namespace(tmp_path)) as created:
+        yield created
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport():
     report = (yield).get_result()
     if report.failed:
-        report.sections += [(f"namespace {each.name}", each.report()) for each in Namespace.existing]
+        report.sections += [(f"namespace {namespace.name}", namespace.report()) for namespace in Namespace.existing]

@@ -161,11 +161,13 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
         }
 
     def states():
-        items = release.admin.get("/v1/instances", query={"address": f"{SHOP}/shop.properties"}, expect=200).json()["items"]
-        return [each["state"] for each in items if each["instance"] == agent]
+        items = release.admin.get("/v1/instances", query={"address": f"{SHOP}/shop.properties"}, expect=200).json()[
+            "items"
+        ]
+        return [item["state"] for item in items if item["instance"] == agent]
 
     def events(reason):
-        return [each for each in namespace.get("events") if each["reason"] == reason]
+        return [event for event in namespace.get("events") if event["reason"] == reason]
 
     publish(release, "shop.properties", "pool.size=10\n")
     publish(release, "passwords.properties", "db.password=one\n", "--secret")
@@ -177,7 +179,7 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
     (agent,) = (pod["metadata"]["name"] for pod in namespace.get("pods") if pod["metadata"]["labels"]["app"] != "shop")
     eventually(lambda: states() == ["applied"], "the first content is applied")
     namespace.kubectl("rollout", "status", "deployment/shop", f"--timeout={TIMEOUT}s")
-    old, created = set(pods()), {each["message"] for each in events("SuccessfulCreate")}
+    old, created = set(pods()), {event["message"] for event in events("SuccessfulCreate")}
 
     # While the Deployment is paused, the bad content is published and not yet refused.
     namespace.kubectl("rollout", "pause", "deployment/shop")
@@ -197,8 +199,8 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
     eventually(lambda: states() == ["refused"], "the agent reports the refusal")
     namespace.kubectl("rollout", "status", "deployment/shop", f"--timeout={TIMEOUT}s")
     assert set(pods()) == old
-    assert len({each["message"] for each in events("SuccessfulCreate")} - created) == 1
-    assert [each["involvedObject"]["name"] for each in events("ConfigRefused")] == ["shop"]
+    assert len({event["message"] for event in events("SuccessfulCreate")} - created) == 1
+    assert [event["involvedObject"]["name"] for event in events("ConfigRefused")] == ["shop"]
     assert namespace.get("configmap", "shop-variables")["data"] == {"POOL_SIZE": "10"}
 
 

@@ -11,11 +11,11 @@ import subprocess
 import pytest
 import yaml
 
-from harness.authority import Authority
-from harness.client import Client, config
+from harness.authority import CertificateAuthority
+from harness.client import Client, config_path
 from harness.cluster.followers import APP
 from harness.errors import has_reason
-from harness.kubernetes.guide import follow, use_as_default, values_file
+from harness.kubernetes.guide import run_guide_section, use_as_default, values_file
 from harness.kubernetes.kube import CHART, Release, eventually, run, url_host
 from harness.kubernetes.traffic import VALUES, Traffic
 from harness.object_stores import BUCKET, Swift
@@ -34,7 +34,7 @@ def default_image(images):
 def object_store(namespace, tmp_path):
     """The settings of an S3 server that pods can reach."""
     [address] = [
-        each["address"] for each in namespace.get("nodes")[0]["status"]["addresses"] if each["type"] == "InternalIP"
+        item["address"] for item in namespace.get("nodes")[0]["status"]["addresses"] if item["type"] == "InternalIP"
     ]
     with contextlib.closing(Swift(tmp_path / "swift")) as swift:
         listen = f"TCP{6 if ':' in address else 4}-LISTEN:{swift.port},bind={url_host(address)},fork"
@@ -44,21 +44,21 @@ def object_store(namespace, tmp_path):
 
 
 def test_install_without_values_gives_three_nodes_with_login(namespace):
-    output = follow("install", namespace)
+    output = run_guide_section("install", namespace)
     release = Release(namespace)
     assert "Next steps" in output and release.password not in output
     assert release.members() == dict.fromkeys(release.pods, "voter") and len(release.pods) == 3
     assert release.cli("get", "dev/shop/default/application.yaml") == "limit: 100\n"
-    Client(release, checked=False).get(config("dev/shop/default/application.yaml"), expect=401)
+    Client(release, validate=False).get(config_path("dev/shop/default/application.yaml"), expect=401)
     for pod in release.pods:
         assert namespace.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"] == 0
     assert not namespace.get("roles"), "the right to create Secrets ends with the installation"
 
 
-def test_refused_installation_keeps_no_right_to_create_secrets(namespace):
+def test_rejected_installation_keeps_no_right_to_create_secrets(namespace):
     values = {"settings": {"backup": {"storage": {"type": "s3", "path": "bucket"}}}}
-    refused = Release(namespace).helm("install", values, check=False)
-    assert refused.returncode != 0 and has_reason(refused.stdout + refused.stderr, "s3_credentials_invalid")
+    rejected = Release(namespace).helm("install", values, check=False)
+    assert rejected.returncode != 0 and has_reason(rejected.stdout + rejected.stderr, "s3_credentials_invalid")
     assert not namespace.get("statefulsets") and not namespace.get("roles")
 
 
@@ -71,12 +71,12 @@ def test_first_sync_of_argo_cd_brings_the_secret_under_a_limit_range(namespace):
     text = run("helm", "template", "config-center", CHART, "-n", namespace.name, "--values=-", input=values).stdout
     objects = [*filter(None, yaml.safe_load_all(text))]
 
-    def annotation(each, name):
-        return (each["metadata"].get("annotations") or {}).get(f"helm.sh/{name}", "")
+    def annotation(item, name):
+        return (item["metadata"].get("annotations") or {}).get(f"helm.sh/{name}", "")
 
     def run_hooks(*events):
-        hooks = [each for each in objects if {*annotation(each, "hook").split(",")} & {*events}]
-        for hook in sorted(hooks, key=lambda each: int(annotation(each, "hook-weight"))):
+        hooks = [item for item in objects if {*annotation(item, "hook").split(",")} & {*events}]
+        for hook in sorted(hooks, key=lambda item: int(annotation(item, "hook-weight"))):
             namespace.apply(hook)
             if hook["kind"] == "Job":
                 namespace.kubectl("wait", "--for=condition=Complete", f"job/{hook['metadata']['name']}", "--timeout=5m")
@@ -86,7 +86,7 @@ def test_first_sync_of_argo_cd_brings_the_secret_under_a_limit_range(namespace):
     namespace.kubectl(
         "create", "secret", "generic", "own", *(f"--from-literal={key}={secrets.token_hex(32)}" for key in keys)
     )
-    namespace.apply(*(each for each in objects if not annotation(each, "hook")))
+    namespace.apply(*(item for item in objects if not annotation(item, "hook")))
     run_hooks("post-install", "post-upgrade")
     Release(namespace).wait_writable()
 
@@ -105,8 +105,8 @@ def install_for_production(namespace, object_store):
     values = {"secrets": values["secrets"], "settings": {**VALUES["settings"], "backup": {"storage": object_store}}}
     values["settings"]["raft"] = {"admit_observers": f"{SITE}-*", "observer_environments": f"{SITE}-*=prod,dev"}
     values["networkPolicy"] = {"peersFrom": [{"podSelector": {}}]}
-    (namespace.folder / "values.yaml").write_text(json.dumps(values))
-    follow("production", namespace, KEY_ID=Swift.USER, SECRET_KEY=Swift.KEY)
+    (namespace.directory / "values.yaml").write_text(json.dumps(values))
+    run_guide_section("production", namespace, KEY_ID=Swift.USER, SECRET_KEY=Swift.KEY)
     return Release(namespace)
 
 
@@ -124,15 +124,18 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
         statuses = {pod["metadata"]["name"]: pod["status"].get("containerStatuses") for pod in namespace.get("pods")}
         return [name for name in release.pods if statuses.get(name) and statuses[name][0]["restartCount"]]
 
-    key = "dev/shop/default/upgrade.txt"
+    address = "dev/shop/default/upgrade.txt"
     release = install_for_production(namespace, object_store)
     site = install_observer(release)
-    release.admin.publish(key, "before")
-    backup = re.search(r"\d{8}T\d{6}Z-r\d+", follow("backup", namespace))[0]
+    release.admin.publish(address, "before")
+    backup = re.search(r"\d{8}T\d{6}Z-r\d+", run_guide_section("backup", namespace))[0]
     service = namespace.get("service", release.name)["spec"]["clusterIP"]
     # Like Traffic, the relay avoids reusing a source port, for which conntrack may remember a pod that is gone.
     http, grpc = f"{service}:8848 source 0.0.0.0:3000-9999", f"{service}:9848"
-    with under_real_clients(namespace.folder / "clients", release.admin.token, http, grpc), Traffic(release) as traffic:
+    with (
+        under_real_clients(namespace.directory / "clients", release.admin.token, http, grpc),
+        Traffic(release) as traffic,
+    ):
         next_release = {"extraEnv": [{"name": NEXT_RELEASE, "value": "1"}]}
         release.upgrade(next_release)
         assert_gate_is_closed(Release(namespace).admin)
@@ -143,18 +146,18 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
         rollback = ("helm", "rollback", release.name, "--namespace", namespace.name, "--wait", "--timeout=60s")
         assert run(*rollback, check=False).returncode != 0
         assert eventually(restarted_pods, "a node exits") == ["config-center-2"]
-        follow("rollback", namespace)
+        run_guide_section("rollback", namespace)
     traffic.check_nothing_lost(site)
-    lost = Release(namespace).admin.publish(key, "after")
+    lost = Release(namespace).admin.publish(address, "after")
 
     run("helm", "uninstall", SITE, "--namespace", namespace.name, "--wait")
     namespace.kubectl("delete", "pvc", f"data-{SITE}-0")
-    assert key in follow("downgrade", namespace, BACKUP=backup, REVISION="1", PREVIOUS_CHART=str(CHART))
+    assert address in run_guide_section("downgrade", namespace, BACKUP=backup, REVISION="1", PREVIOUS_CHART=str(CHART))
     release.wait_writable()
-    restored = Release(namespace).admin.read(key)
+    restored = Release(namespace).admin.read(address)
     assert restored.text == "before" and restored.revision > lost["revision"]
-    observer = Client(install_observer(release), Release(namespace).admin.token, checked=False)
-    assert observer.read(key, consistency="strong").text == "before"
+    observer = Client(install_observer(release), Release(namespace).admin.token, validate=False)
+    assert observer.read(address, consistency="strong").text == "before"
 
 
 def test_install_from_a_backup_in_an_object_store(namespace, object_store):
@@ -162,8 +165,8 @@ def test_install_from_a_backup_in_an_object_store(namespace, object_store):
     release.admin.publish("dev/shop/default/password", "only with the old key", secret="true")
     with Traffic(release) as traffic:
         pass
-    follow("backup", namespace)
-    follow("restore", namespace)
+    run_guide_section("backup", namespace)
+    run_guide_section("restore", namespace)
 
     restored = Release(namespace)
     assert restored.cli("get", "dev/shop/default/password") == "only with the old key"
@@ -179,14 +182,14 @@ def test_install_from_a_backup_in_an_object_store(namespace, object_store):
 
 
 def test_tls_is_turned_on_and_the_certificate_renewed_without_a_restart(namespace, images):
-    release, authority = namespace.install(images.server), Authority(namespace.folder)
+    release, authority = namespace.install(images.server), CertificateAuthority(namespace.directory)
 
     def issue():
         certificate, key = authority.issue("tls", names=f"DNS:{release.host}")
-        follow("certificate", namespace)
+        run_guide_section("certificate", namespace)
         return ssl.PEM_cert_to_DER_cert(certificate.read_text()), authority.trust((certificate, key))
 
-    def certificate_of(pod):
+    def fetch_certificate(pod):
         node = release.node(pod)
         with trust.wrap_socket(
             socket.create_connection((node.host, node.port), 10), server_hostname=release.host
@@ -198,12 +201,12 @@ def test_tls_is_turned_on_and_the_certificate_renewed_without_a_restart(namespac
     release.upgrade(
         {"tls": {"existingSecret": "config-center-tls"}, "settings": {**VALUES["settings"], "server": {"tls": tls}}}
     )
-    assert {certificate_of(pod) for pod in release.pods} == {first}
+    assert {fetch_certificate(pod) for pod in release.pods} == {first}
     with Traffic(release):
         renewed, _ = issue()
         # This makes the kubelet update the volume at once, instead of within a minute.
         namespace.kubectl("annotate", "pod", *release.pods, "renewed=true")
-        eventually(lambda: {certificate_of(pod) for pod in release.pods} == {renewed}, "all use the new certificate")
+        eventually(lambda: {fetch_certificate(pod) for pod in release.pods} == {renewed}, "all use the new certificate")
     for pod in release.pods:
         assert namespace.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"] == 0
     release.upgrade({})  # the Jobs reach the nodes with a client certificate
@@ -217,16 +220,16 @@ def test_observers_as_a_second_release(namespace, make_namespace, images):
         text = values_file(name).replace("main.example.com", f"{namespace.name}.svc.cluster.local")
         values = yaml.safe_load(text.replace("singapore.example.com", f"{site.name}.svc.cluster.local"))
         values["peers"]["services"]["type"] = "ClusterIP"
-        (namespace.folder / name).write_text(json.dumps(values))
+        (namespace.directory / name).write_text(json.dumps(values))
 
     with Traffic(voters) as traffic:
-        follow("observers", namespace, {"main": namespace, "singapore": site})
+        run_guide_section("observers", namespace, {"main": namespace, "singapore": site})
     observers = {"config-center-singapore-0": "observer", "config-center-singapore-1": "observer"}
     assert voters.members() == dict.fromkeys(voters.pods, "voter") | observers
 
     release = Release(site, "config-center-singapore")
     traffic.check_nothing_lost(release)
-    client = Client(release, traffic.token, checked=False)
+    client = Client(release, traffic.token, validate=False)
     client.publish(APP, "n=0\n")
     assert voters.admin.read(APP, consistency="strong").text == "n=0\n"
 

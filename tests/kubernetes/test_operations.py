@@ -5,13 +5,13 @@ import os
 
 import pytest
 
-from harness.errors import has_reason, message_for
-from harness.kubernetes.guide import follow
+from harness.errors import format_message, has_reason
+from harness.kubernetes.guide import run_guide_section
 from harness.kubernetes.images import load_images
 from harness.kubernetes.kube import TESTKUBE, Release, eventually, run
 from harness.kubernetes.traffic import VALUES, Traffic
 
-LONGEST_PAUSE = 1.1  # seconds without a change in a rolling update
+MAX_PAUSE = 1.1  # seconds without a change in a rolling update
 
 
 @pytest.fixture(scope="module")
@@ -46,44 +46,44 @@ def test_rolling_update_fails_no_request(release):
     with Traffic(release) as traffic:
         release.upgrade({"settings": {"history": {"releases": 1_000_000}}})
     assert not pod_ids(release) & before
-    assert traffic.longest_pause() <= LONGEST_PAUSE
+    assert traffic.max_write_gap() <= MAX_PAUSE
 
 
 def test_upgrade_to_another_build_and_back(release, images, other_image):
     with Traffic(release):
-        follow("upgrade", release.namespace, VERSION=other_image.rpartition(":")[2])
+        run_guide_section("upgrade", release.namespace, VERSION=other_image.rpartition(":")[2])
         assert images_in_use(release) == {other_image}
-        follow("rollback", release.namespace)
+        run_guide_section("rollback", release.namespace)
         assert images_in_use(release) == {images.server}
 
 
-def test_upgrade_from_another_major_version_is_refused(release):
+def test_upgrade_from_another_major_version_is_rejected(release):
     namespace, label = release.namespace, "app.kubernetes.io/version"
     before = namespace.get("statefulset", release.name)
     relabel = ("label", "--overwrite", "statefulset", release.name)
     namespace.kubectl(*relabel, f"{label}=1.1.0")
     try:
-        refused = release.helm("upgrade", {"settings": {"log": {"level": "debug"}}}, "--reuse-values", check=False)
+        rejected = release.helm("upgrade", {"settings": {"log": {"level": "debug"}}}, "--reuse-values", check=False)
     finally:
         namespace.kubectl(*relabel, f"{label}={before['metadata']['labels'][label]}")
-    assert refused.returncode != 0 and "compatibility.md" in refused.stderr
+    assert rejected.returncode != 0 and "compatibility.md" in rejected.stderr
     assert namespace.get("statefulset", release.name)["spec"] == before["spec"]
 
 
 def test_scaling_changes_the_members_and_restarts_no_pod(release):
     before = pod_ids(release)
     with Traffic(release) as traffic:
-        follow("scale-up", release.namespace)
+        run_guide_section("scale-up", release.namespace)
         assert len(release.pods) == 5 and all_vote(release)
-        traffic.goes_on()
-        follow("scale-down", release.namespace)
+        traffic.wait_for_progress()
+        run_guide_section("scale-down", release.namespace)
         assert len(release.pods) == 3 and all_vote(release)
         release.namespace.kubectl("wait", "--for=delete", "pod/config-center-3", "pod/config-center-4", "--timeout=5m")
     assert pod_ids(release) == before
 
 
 def test_all_pods_deleted(release):
-    with Traffic(release, may_fail=True):
+    with Traffic(release, allow_failures=True):
         release.namespace.kubectl("delete", "pod", *release.pods)
         release.namespace.wait_ready(*release.pods)
 
@@ -91,7 +91,7 @@ def test_all_pods_deleted(release):
 def test_one_volume_lost(release):
     volume = release.namespace.get("pvc", "data-config-center-1")["spec"]["volumeName"]
     with Traffic(release):
-        follow("one-volume", release.namespace)
+        run_guide_section("one-volume", release.namespace)
         eventually(lambda: all_vote(release), "the node votes again")
     assert release.namespace.get("pvc", "data-config-center-1")["spec"]["volumeName"] != volume
 
@@ -110,13 +110,13 @@ def test_two_volumes_lost(release):
     eventually(
         lambda: has_reason(namespace.logs("config-center-2"), "majority_lost_data"), "the survivor says what to do"
     )
-    follow("majority", namespace)
+    run_guide_section("majority", namespace)
     with Traffic(release):
         eventually(lambda: all_vote(release), "all nodes vote again")
     traffic.check_nothing_lost(release)
 
 
-def test_upgrade_is_refused_while_a_member_is_down(release):
+def test_upgrade_is_rejected_while_a_member_is_down(release):
     namespace = release.namespace
     # Its image cannot be pulled, so the node stays down.
     namespace.kubectl("set", "image", "pod/config-center-0", "node=config-center:missing")
@@ -124,9 +124,9 @@ def test_upgrade_is_refused_while_a_member_is_down(release):
         eventually(lambda: "Image" in namespace.kubectl("get", "pod", "config-center-0"), "the node is down")
         before = namespace.get("statefulset", release.name)["spec"]
         values = {"settings": {"log": {"level": "debug"}}, "hooks": {"healthTimeout": "3s"}}
-        refused = release.helm("upgrade", values, "--reuse-values", check=False)
-        assert refused.returncode != 0 and "config-center-health" in refused.stderr
-        assert "config-center-0" in refused.stdout + refused.stderr
+        rejected = release.helm("upgrade", values, "--reuse-values", check=False)
+        assert rejected.returncode != 0 and "config-center-health" in rejected.stderr
+        assert "config-center-0" in rejected.stdout + rejected.stderr
         assert namespace.get("statefulset", release.name)["spec"] == before
     finally:
         namespace.kubectl("delete", "pod", "config-center-0")
@@ -139,15 +139,15 @@ def test_upgrade_is_refused_while_a_member_is_down(release):
         ({"settings": {"log": {"levl": "debug"}}}, "log.level"),
         (
             {"settings": {"backup": {"storage": {"type": "s3", "path": "bucket"}}}},
-            message_for("s3_credentials_invalid"),
+            format_message("s3_credentials_invalid"),
         ),
         ({"secrets": {"database_password": {"existingSecret": "misspelled"}}}, "/secrets/database_password"),
     ],
 )
-def test_wrong_setting_is_refused_before_a_node_gets_it(release, values, words):
+def test_wrong_setting_is_rejected_before_a_node_gets_it(release, values, words):
     before = release.namespace.get("statefulset", release.name)["spec"]
-    refused = release.helm("upgrade", values, "--reuse-values", check=False)
-    assert refused.returncode != 0 and words in refused.stdout + refused.stderr
+    rejected = release.helm("upgrade", values, "--reuse-values", check=False)
+    assert rejected.returncode != 0 and words in rejected.stdout + rejected.stderr
     assert "levl" not in release.namespace.get("configmap", release.name)["data"]["config.yaml"]
     assert release.namespace.get("statefulset", release.name)["spec"] == before
 
@@ -155,7 +155,7 @@ def test_wrong_setting_is_refused_before_a_node_gets_it(release, values, words):
 def test_enlarging_the_volumes_restarts_no_pod(release):
     before = pod_ids(release)
     with Traffic(release):
-        follow("enlarge", release.namespace)
+        run_guide_section("enlarge", release.namespace)
     claims = [release.namespace.get("pvc", f"data-{pod}") for pod in release.pods]
     claims += release.namespace.get("statefulset", release.name)["spec"]["volumeClaimTemplates"]
     assert {claim["spec"]["resources"]["requests"]["storage"] for claim in claims} == {"20Gi"}
@@ -164,8 +164,8 @@ def test_enlarging_the_volumes_restarts_no_pod(release):
 
 def test_uninstall_and_install_over_the_kept_volumes(release, images):
     release.admin.publish("dev/shop/default/password", "only with the old key", secret="true")
-    with Traffic(release, may_fail=True):
-        follow("uninstall", release.namespace)
+    with Traffic(release, allow_failures=True):
+        run_guide_section("uninstall", release.namespace)
         assert not release.namespace.get("statefulsets")
         release.namespace.install(images.server, VALUES)
     assert Release(release.namespace).cli("get", "dev/shop/default/password") == "only with the old key"

@@ -39,8 +39,8 @@ def make_node(tmp_path):
 
 
 @pytest.fixture
-def command_of(tmp_path):
-    """command_of(node, name, password) → the command line, logged in."""
+def make_command(tmp_path):
+    """make_command(node, name, password) → the command line, logged in."""
 
     def make(node, name, password):
         command = Command(tmp_path / "homes" / name, node)

@@ -1,11 +1,11 @@
-"""A company: teams from the groups of its directory, one Git folder for prod, a leaver and an auditor."""
+"""A company: teams from the groups of its directory, one Git directory for prod, a leaver and an auditor."""
 
 import subprocess
 
-from harness.client import Client, config
+from harness.client import Client, config_path
 from harness.command import Command
-from harness.ldap.directories import password_of
-from harness.ldap.logins import attempt, person, wait_for_logout
+from harness.ldap.directories import user_password
+from harness.ldap.logins import log_in_user, try_login, wait_for_logout
 from harness.node import ADMIN_PASSWORD, environment
 
 GROUPS = {
@@ -34,14 +34,14 @@ def commit(repository, files):
         subprocess.run(["git", *words], cwd=repository, env=environment(repository), check=True, capture_output=True)
 
 
-def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, command_of, tmp_path):
+def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, make_command, tmp_path):
     dns = {name: slapd.add_person(name) for names in GROUPS.values() for name in names}
     for name, members in GROUPS.items():
-        slapd.add_group(name, *(dns[each] for each in members))
+        slapd.add_group(name, *(dns[member] for member in members))
     node = make_node(slapd)
 
     # The set-up. Nobody of the directory has logged in yet.
-    admin = command_of(node, "admin", ADMIN_PASSWORD)
+    admin = make_command(node, "admin", ADMIN_PASSWORD)
     admin("env", "set", "prod", "--approvals", "1")
     for team in ("shop", "travel"):
         admin("team", "add", team)
@@ -52,61 +52,61 @@ def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, comm
     for role in ("publisher", "keys"):
         admin("team", "grant", "platform", role, "--environment", "prod", "--all-applications")
     admin("team", "grant", "audit", "auditor", "--all-applications")
-    cli = {name: command_of(node, name, password_of(name)) for name in dns}
-    auditor = person(node, "ada")
+    cli = {name: make_command(node, name, user_password(name)) for name in dns}
+    auditor = log_in_user(node, "ada")
 
-    def changes_of_the_administrator():
-        return [each for each in auditor.items("/v1/audit", actor="admin") if each["action"] != "login"]
+    def admin_changes():
+        return [record for record in auditor.items("/v1/audit", actor="admin") if record["action"] != "login"]
 
-    set_up = changes_of_the_administrator()
+    set_up = admin_changes()
 
     # The teams run themselves.
     cli["lea"]("app", "add", "cart", "--team", "shop")
     cli["lea"]("team", "member", "add", "shop", "--group", group("shop-developers"))
     cli["lea"]("team", "grant", "shop", "developer")
     cli["lea"]("team", "rules", "shop", "prod", "--approvals", "2")
-    of_application = cli["lea"].json("key", "add", "cart", "--environment", "prod", "--name", "cart")
+    application_key = cli["lea"].json("key", "add", "cart", "--environment", "prod", "--name", "cart")
     personal = cli["lea"].json("key", "add", "cart", "--environment", "dev", "--role", "publisher", "--name", "laptop")
     cli["tom"]("app", "add", "trips", "--team", "travel")
     cli["tom"]("team", "member", "add", "shop", "tom", expect=1)
-    of_git = cli["pia"].json("key", "add", "--environment", "prod", "--role", "publisher", "--name", "git")
+    git_key = cli["pia"].json("key", "add", "--environment", "prod", "--role", "publisher", "--name", "git")
 
     # One commit changes configs of two teams. Each team sees and approves its part.
     commit(tmp_path / "git", {CART: "pool: 20\n", TRIPS: "pool: 5\n"})
-    pipeline = Command(tmp_path / "pipeline", node, CONFIG_CENTER_TOKEN=of_git["key"])
+    pipeline = Command(tmp_path / "pipeline", node, CONFIG_CENTER_TOKEN=git_key["key"])
     pipeline("apply", tmp_path / "git/prod", "--change-request", "Release 1")
     [request] = cli["tom"].json("change", "list", "--waiting")
     number = request["number"]
-    shown = cli["tom"]("change", "show", number).stdout
-    assert TRIPS in shown and CART not in shown
+    output = cli["tom"]("change", "show", number).stdout
+    assert TRIPS in output and CART not in output
     cli["dora"]("change", "approve", number, "--if-match", request["revision"], expect=1)
     for approver in ("tom", "lea", "sam"):
         pipeline("change", "publish", number, "--yes", expect=1)
         cli[approver]("change", "approve", number, "--if-match", request["revision"])
     pipeline("change", "publish", number, "--yes")
-    application = Client(node, of_application["key"])
+    application = Client(node, application_key["key"])
     assert application.read(CART).text == "pool: 20\n"
 
     # Lea leaves the company.
-    login, laptop = person(node, "lea"), Client(node, personal["key"])
+    login, laptop = log_in_user(node, "lea"), Client(node, personal["key"])
     laptop.publish(CART.replace("prod", "dev"), "pool: 1\n")
     slapd.delete(dns["lea"])
     wait_for_logout(login)
     laptop.get("/v1/whoami", expect=401)
-    attempt(node, "lea", password_of("lea"), expect=401)
+    try_login(node, "lea", user_password("lea"), expect=401)
     application.read(CART)
-    to_replace = {each["id"]: each["replace"] for each in cli["sam"].json("key", "list", "--replace")}
-    assert to_replace[of_application["id"]] == "creator_left"
+    to_replace = {item["id"]: item["replace"] for item in cli["sam"].json("key", "list", "--replace")}
+    assert to_replace[application_key["id"]] == "creator_left"
     successor = cli["sam"].json("key", "add", "cart", "--environment", "prod", "--name", "cart")
-    cli["sam"]("key", "delete", of_application["id"], "--yes")
+    cli["sam"]("key", "delete", application_key["id"], "--yes")
     Client(node, successor["key"]).read(CART)
 
     # The auditor sees who has access and who has approved, and no config.
-    report = {each["name"]: each for each in cli["ada"].json("app", "access", "cart", "--environment", "prod")}
+    report = {item["name"]: item for item in cli["ada"].json("app", "access", "cart", "--environment", "prod")}
     assert {"sam", "dora", "pia"} <= report.keys() and not {"lea", "tom"} & report.keys()
     assert report["sam"]["publish"] == ["prod"] and not report["dora"].get("publish")
-    assert {each["group"] for each in report["dora"]["reasons"]} == {group("shop-developers")}
+    assert {reason["group"] for reason in report["dora"]["reasons"]} == {group("shop-developers")}
     for key, approvers in ((CART, ["lea", "sam"]), (TRIPS, ["tom"])):
         assert sorted(auditor.items("/v1/audit", target=key)[0]["after"]["approved_by"]) == approvers
-    auditor.get(config(CART), expect=403)
-    assert changes_of_the_administrator() == set_up
+    auditor.get(config_path(CART), expect=403)
+    assert admin_changes() == set_up

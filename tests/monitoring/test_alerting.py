@@ -14,9 +14,9 @@ import pytest
 from harness import ROOT
 from harness.command import Command
 from harness.errors import has_reason
-from harness.meanwhile import Meanwhile
+from harness.meanwhile import PeriodicTask
 from harness.monitoring import rules
-from harness.monitoring.stack import Stack, fetch
+from harness.monitoring.stack import MonitoringStack, fetch
 from harness.node import BINARY, wait_until
 from harness.receivers import Endpoint, MailServer
 
@@ -25,8 +25,8 @@ MONITORING = """
   alerts:
     receivers:
       - {{name: operators, type: webhook, config: {{url: '{http}/operators'}}}}
-      - {{name: chat, type: slack, config: {{api_url_file: '{folder}/slack_url', channel: '#operators'}}}}
-      - {{name: on-call, type: pagerduty, config: {{routing_key_file: '{folder}/pagerduty_key', url: '{http}/pagerduty'}}}}
+      - {{name: chat, type: slack, config: {{api_url_file: '{directory}/slack_url', channel: '#operators'}}}}
+      - {{name: on-call, type: pagerduty, config: {{routing_key_file: '{directory}/pagerduty_key', url: '{http}/pagerduty'}}}}
       - {{name: mail, type: email, config: {{to: operators@example.org, from: alerts@example.org, smarthost: '{smtp}',
                                             require_tls: 'false', hello: localhost}}}}
       - {{name: watchdog, type: webhook, config: {{url: '{http}/watchdog'}}}}
@@ -57,18 +57,20 @@ def make_stack(tmp_path, endpoint, mail_server):
     stacks = []
 
     def make(nodes=()):
-        folder = tmp_path / "stack"
-        folder.mkdir()
-        (folder / "slack_url").write_text(f"{endpoint.url}/slack")
-        (folder / "pagerduty_key").write_text("a-routing-key")
+        directory = tmp_path / "stack"
+        directory.mkdir()
+        (directory / "slack_url").write_text(f"{endpoint.url}/slack")
+        (directory / "pagerduty_key").write_text("a-routing-key")
         stacks.append(
-            Stack(folder, MONITORING.format(http=endpoint.url, smtp=mail_server.address, folder=folder), nodes)
+            MonitoringStack(
+                directory, MONITORING.format(http=endpoint.url, smtp=mail_server.address, directory=directory), nodes
+            )
         )
         return stacks[-1]
 
     yield make
-    for each in stacks:
-        each.close()
+    for stack in stacks:
+        stack.close()
 
 
 @pytest.fixture
@@ -78,13 +80,13 @@ def alertmanager(make_stack):
     return stack.start(stack.alertmanager)
 
 
-def is_of(name, status="firing"):
+def alert_matcher(name, status="firing"):
     return lambda body: body["status"] == status and body["commonLabels"]["alertname"] == name
 
 
-def alert_of(name, **labels):
+def make_alert(name, **labels):
     """The alert of a rule, with its own labels."""
-    rule = next(each for each in rules.alerts() if each["alert"] == name)
+    rule = next(alert for alert in rules.alerts() if alert["alert"] == name)
     annotations = {
         key: text.replace("{{ $labels.host }}", labels.get("host", "")) for key, text in rule["annotations"].items()
     }
@@ -94,11 +96,11 @@ def alert_of(name, **labels):
 # --- from a failed node to a notification, and back ---
 
 
-def kill_all_in(folder):
-    for each in pathlib.Path("/proc").glob("[0-9]*"):
+def kill_processes(directory):
+    for path in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            if os.readlink(each / "cwd") == folder:
-                os.kill(int(each.name), signal.SIGKILL)
+            if os.readlink(path / "cwd") == directory:
+                os.kill(int(path.name), signal.SIGKILL)
 
 
 def metrics_port(log):
@@ -109,9 +111,9 @@ def metrics_port(log):
     )
 
 
-def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpoint):
-    cluster = play("--nodes", 3)
-    logs = pathlib.Path(cluster.told["logs"])
+def test_a_node_that_dies_is_told_of_and_that_it_is_back(start_playground, make_stack, endpoint):
+    cluster = start_playground("--nodes", 3)
+    logs = pathlib.Path(cluster.info["logs"])
     stack = make_stack([(f"app{number}", metrics_port(logs / f"node{number}.log")) for number in (1, 2, 3)]).start()
     wait_until(
         lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'),
@@ -122,13 +124,13 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
     assert ["app2", 'up{job="config-center"}', "1"] in [line.split() for line in table.splitlines()]
     assert "no series" in stack.command(*query, "up > 1")
     assert "parse error" in stack.command(*query, "up >", expect=1)
-    endpoint.wait_at("/watchdog", is_of("Watchdog"), "the watchdog alert arrives")
+    endpoint.wait_at("/watchdog", alert_matcher("Watchdog"), "the watchdog alert arrives")
     assert {body["commonLabels"]["alertname"] for body in endpoint.at("/operators")} <= rules.SLOW
 
     # It is started again half a second later, and killed before it serves.
-    with Meanwhile(0.02, lambda: kill_all_in(f"{cluster.folder}/node2")):
-        told = endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown"), "the alert arrives", 30)
-    [alert] = told["alerts"]
+    with PeriodicTask(0.02, lambda: kill_processes(f"{cluster.directory}/node2")):
+        reported = endpoint.wait_at("/operators", alert_matcher("ConfigCenterNodeDown"), "the alert arrives", 30)
+    [alert] = reported["alerts"]
     assert (
         alert["labels"]["host"] == "app2"
         and alert["labels"]["severity"] == "critical"
@@ -139,27 +141,29 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
     copy, anchor = alert["annotations"]["runbook_copy_url"].split("#")
     assert copy.startswith(stack.prometheus.url) and f'<h2 id="{anchor}">ConfigCenterNodeDown' in fetch(copy).decode()
 
-    endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown", "resolved"), "the resolved alert arrives", 60)
-    of_it = [body for body in endpoint.at("/operators") if body["commonLabels"]["alertname"] == "ConfigCenterNodeDown"]
-    assert [body["status"] for body in of_it] == ["firing", "resolved"]
+    endpoint.wait_at("/operators", alert_matcher("ConfigCenterNodeDown", "resolved"), "the resolved alert arrives", 60)
+    matching = [
+        body for body in endpoint.at("/operators") if body["commonLabels"]["alertname"] == "ConfigCenterNodeDown"
+    ]
+    assert [body["status"] for body in matching] == ["firing", "resolved"]
     cluster.stop()
 
 
 def test_many_alerts_with_one_cause_become_one_notification(alertmanager, endpoint):
-    services = [alert_of("ComponentDown", host="db1", job=f"exporter{number}") for number in range(20)]
-    hosts = [alert_of("ConfigCenterNodeDown", host=f"app{number}", job="config-center") for number in range(40)]
-    alertmanager.post_alerts([alert_of("HostDown", host="db1", job="node")])
-    alertmanager.post_alerts([alert_of("PostgresNoPrimary", job="postgres")])
+    services = [make_alert("ComponentDown", host="db1", job=f"exporter{number}") for number in range(20)]
+    hosts = [make_alert("ConfigCenterNodeDown", host=f"app{number}", job="config-center") for number in range(40)]
+    alertmanager.post_alerts([make_alert("HostDown", host="db1", job="node")])
+    alertmanager.post_alerts([make_alert("PostgresNoPrimary", job="postgres")])
     alertmanager.post_alerts(
-        services + hosts + [alert_of("ConfigCenterArchiveDown"), alert_of("ConfigCenterArchiveBehind")]
+        services + hosts + [make_alert("ConfigCenterArchiveDown"), make_alert("ConfigCenterArchiveBehind")]
     )
     # This alert starts later than the others, so they would have been sent before it.
-    endpoint.wait_at("/operators", is_of("HostDown"), "the alert of the dead host arrives")
-    endpoint.wait_at("/operators", is_of("ConfigCenterNodeDown"), "the alert of the nodes arrives")
-    alertmanager.post_alerts([alert_of("ConfigCenterNoLeader", host="app1", job="config-center")])
-    endpoint.wait_at("/operators", is_of("ConfigCenterNoLeader"), "the last alert arrives")
-    told = {body["commonLabels"]["alertname"]: len(body["alerts"]) for body in endpoint.at("/operators")}
-    assert told == {"HostDown": 1, "ConfigCenterNodeDown": 40, "ConfigCenterNoLeader": 1, "PostgresNoPrimary": 1}
+    endpoint.wait_at("/operators", alert_matcher("HostDown"), "the alert of the dead host arrives")
+    endpoint.wait_at("/operators", alert_matcher("ConfigCenterNodeDown"), "the alert of the nodes arrives")
+    alertmanager.post_alerts([make_alert("ConfigCenterNoLeader", host="app1", job="config-center")])
+    endpoint.wait_at("/operators", alert_matcher("ConfigCenterNoLeader"), "the last alert arrives")
+    reported = {body["commonLabels"]["alertname"]: len(body["alerts"]) for body in endpoint.at("/operators")}
+    assert reported == {"HostDown": 1, "ConfigCenterNodeDown": 40, "ConfigCenterNoLeader": 1, "PostgresNoPrimary": 1}
     assert len(endpoint.at("/operators")) == 4
 
 
@@ -168,49 +172,51 @@ def test_many_alerts_with_one_cause_become_one_notification(alertmanager, endpoi
 DISK = ("DiskNearlyFull", "app1")
 
 
-def has_what_a_person_needs(text):
+def assert_actionable(text):
     assert (
         DISK[1] in text and f"/docs/runbooks.html#{DISK[0].lower()}" in text and "warning" in text and DISK[0] in text
     )
 
 
 def test_email_contains_the_necessary_information(alertmanager, mail_server):
-    labels, annotations = alert_of("DiskNearlyFull", host="app1", team="mail")
+    labels, annotations = make_alert("DiskNearlyFull", host="app1", team="mail")
     alertmanager.post_alerts([(labels, annotations)])
     message = mail_server.wait_for(lambda _: True, "the mail arrives")
     assert message["To"] == "operators@example.org" and message["From"] == "alerts@example.org"
     assert message["Subject"] == f"FIRING (warning): {annotations['summary']}"
-    has_what_a_person_needs(message.get_body(("html", "plain")).get_content())
+    assert_actionable(message.get_body(("html", "plain")).get_content())
 
 
 def test_slack_message_contains_the_necessary_information(alertmanager, endpoint):
-    labels, annotations = alert_of("DiskNearlyFull", host="app1", team="chat")
+    labels, annotations = make_alert("DiskNearlyFull", host="app1", team="chat")
     alertmanager.post_alerts([(labels, annotations)])
     body = endpoint.wait_at("/slack", lambda _: True, "Slack gets a message")
-    [shown] = body["attachments"]
+    [displayed] = body["attachments"]
     assert body["channel"] == "#operators"
-    assert shown["title"] == "FIRING (warning): DiskNearlyFull, shop" and annotations["summary"] in shown["text"]
-    has_what_a_person_needs(shown["title"] + shown["text"])
+    assert (
+        displayed["title"] == "FIRING (warning): DiskNearlyFull, shop" and annotations["summary"] in displayed["text"]
+    )
+    assert_actionable(displayed["title"] + displayed["text"])
 
 
 def test_pagerduty_event_contains_the_necessary_information(alertmanager, endpoint):
-    labels, annotations = alert_of("DiskNearlyFull", host="app1", team="on-call")
+    labels, annotations = make_alert("DiskNearlyFull", host="app1", team="on-call")
     alertmanager.post_alerts([(labels, annotations)])
     body = endpoint.wait_at("/pagerduty", lambda _: True, "PagerDuty gets a message")
     assert (body["routing_key"], body["event_action"]) == ("a-routing-key", "trigger")
     assert body["payload"]["summary"] == annotations["summary"] and body["payload"]["severity"] == "warning"
     assert body["payload"]["custom_details"]["runbook"] == annotations["runbook_url"]
-    has_what_a_person_needs(json.dumps(body))
+    assert_actionable(json.dumps(body))
 
 
 # --- the tools ---
 
 
 def test_route_with_continue_passes_the_alert_on(make_stack):
-    told = json.loads(
+    report = json.loads(
         make_stack().command("deploy", "monitoring", "routes", "team=both", "severity=critical", "-o", "json")
     )
-    assert [each["receiver"] for each in told["receivers"]] == ["chat", "on-call"]
+    assert [receiver["receiver"] for receiver in report["receivers"]] == ["chat", "on-call"]
 
 
 @pytest.mark.parametrize(
@@ -230,22 +236,22 @@ def test_route_with_continue_passes_the_alert_on(make_stack):
         ),
     ],
 )
-def test_durations_that_cannot_work_are_refused(tmp_path, monitoring, reason, values):
+def test_durations_that_cannot_work_are_rejected(tmp_path, monitoring, reason, values):
     file = tmp_path / "topology.yaml"
     file.write_text(
         f"name: shop\nhosts: {{a: {{address: 10.0.0.1}}}}\ncomponents: {{app: {{hosts: [a]}}}}\nmonitoring: {monitoring}\n"
     )
-    done = subprocess.run(
+    result = subprocess.run(
         [BINARY, "deploy", "topology", "check", "-t", file], capture_output=True, text=True, timeout=60
     )
-    assert done.returncode == 2 and has_reason(done.stderr, reason, **values)
+    assert result.returncode == 2 and has_reason(result.stderr, reason, **values)
 
 
 @pytest.mark.parametrize(
-    "receiver, way", [("operators", "webhook"), ("chat", "slack"), ("on-call", "pagerduty"), ("mail", "email")]
+    "receiver, method", [("operators", "webhook"), ("chat", "slack"), ("on-call", "pagerduty"), ("mail", "email")]
 )
-def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_server, receiver, way):
-    told = json.loads(
+def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_server, receiver, method):
+    report = json.loads(
         alertmanager.command(
             "deploy",
             "monitoring",
@@ -257,7 +263,7 @@ def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_serve
             "json",
         )
     )
-    assert told["receiver"] == receiver and told["by"] == [way]
+    assert report["receiver"] == receiver and report["by"] == [method]
     paths = {path for path, _ in endpoint.received}
     assert (
         paths == {"operators": {"/operators"}, "chat": {"/slack"}, "on-call": {"/pagerduty"}, "mail": set()}[receiver]
@@ -272,7 +278,7 @@ def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_serve
 
 def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
     endpoint.status = 400
-    said = alertmanager.command(
+    output = alertmanager.command(
         "deploy",
         "monitoring",
         "test-alert",
@@ -283,12 +289,12 @@ def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
         "6s",
         expect=1,
     )
-    assert "sending via webhook failed" in said
-    said = alertmanager.command(
+    assert "sending via webhook failed" in output
+    output = alertmanager.command(
         "deploy", "monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1
     )
     assert has_reason(
-        said,
+        output,
         "alertmanager_receiver_not_found",
         name="opreators",
         names="nobody, operators, chat, on-call, mail, watchdog",
@@ -316,6 +322,6 @@ def test_check_and_routes_agree_with_the_programs(alertmanager):
         (["alertname=ConfigCenterTest", "receiver=chat"], ["chat"]),
         (["alertname=ConfigCenterTest", "receiver=another"], ["nobody"]),
     ):
-        told = json.loads(alertmanager.command("deploy", "monitoring", "routes", *labels, "-o", "json"))
-        assert [each["receiver"] for each in told["receivers"]] == receivers, labels
-        assert told["labels"] == [*labels, "installation=shop"]
+        report = json.loads(alertmanager.command("deploy", "monitoring", "routes", *labels, "-o", "json"))
+        assert [receiver["receiver"] for receiver in report["receivers"]] == receivers, labels
+        assert report["labels"] == [*labels, "installation=shop"]

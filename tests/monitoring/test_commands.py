@@ -9,7 +9,7 @@ import yaml
 
 from harness.command import Command
 from harness.errors import has_reason
-from harness.machine import installed
+from harness.machine import require_program
 from harness.node import free_port
 
 TOPOLOGY = """
@@ -31,7 +31,7 @@ def command(tmp_path):
     return Command(tmp_path)
 
 
-def lacks_programs(command):
+def command_without_programs(command):
     """As on a machine without Prometheus's and Alertmanager's packages."""
     (command.home / "empty").mkdir()
     command.variables["PATH"] = str(command.home / "empty")
@@ -39,22 +39,22 @@ def lacks_programs(command):
 
 
 def test_render_writes_files_for_the_programs(command, tmp_path):
-    said = command("deploy", "topology", "render", "rendered").stdout
-    assert "/etc/prometheus/prometheus.yml" in said and "under rendered" in said
-    place = tmp_path / "rendered/monitor1/etc/prometheus"
-    assert yaml.safe_load((place / "prometheus.yml").read_text())["global"]["external_labels"] == {
+    output = command("deploy", "topology", "render", "rendered").stdout
+    assert "/etc/prometheus/prometheus.yml" in output and "under rendered" in output
+    scope = tmp_path / "rendered/monitor1/etc/prometheus"
+    assert yaml.safe_load((scope / "prometheus.yml").read_text())["global"]["external_labels"] == {
         "installation": "shop"
     }
-    assert {each["name"] for each in yaml.safe_load((place / "alertmanager.yml").read_text())["receivers"]} == {
+    assert {receiver["name"] for receiver in yaml.safe_load((scope / "alertmanager.yml").read_text())["receivers"]} == {
         "nobody",
         "operators",
     }
-    assert json.loads((place / "targets/config-center.json").read_text())[0]["targets"] == ["10.0.0.1:8849"]
-    told = json.loads(command("-o", "json", "deploy", "topology", "render", "again").stdout)
+    assert json.loads((scope / "targets/config-center.json").read_text())[0]["targets"] == ["10.0.0.1:8849"]
+    report = json.loads(command("-o", "json", "deploy", "topology", "render", "again").stdout)
     assert (
-        told["directory"] == "again"
+        report["directory"] == "again"
         and {"host": "monitor1", "file": "/etc/prometheus/prometheus.yml", "mode": "0644", "owner": "root"}
-        in told["files"]
+        in report["files"]
     )
 
 
@@ -64,43 +64,43 @@ def test_render_and_check_report_missing_values(command):
 
 
 def test_check_names_missing_programs_and_their_packages(command):
-    done = lacks_programs(command)("deploy", "monitoring", "check", expect=1)
-    assert "not tested" in done.stdout and has_reason(
-        done.stdout, "monitoring_program_missing", program="promtool", package="prometheus"
+    result = command_without_programs(command)("deploy", "monitoring", "check", expect=1)
+    assert "not tested" in result.stdout and has_reason(
+        result.stdout, "monitoring_program_missing", program="promtool", package="prometheus"
     )
-    assert has_reason(done.stdout, "monitoring_program_missing", program="amtool", package="prometheus-alertmanager")
-    assert has_reason(done.stderr, "monitoring_program_missing", package="prometheus")
+    assert has_reason(result.stdout, "monitoring_program_missing", program="amtool", package="prometheus-alertmanager")
+    assert has_reason(result.stderr, "monitoring_program_missing", package="prometheus")
 
 
 def test_check_finds_errors(command, tmp_path):
-    installed("promtool"), installed("amtool")
+    require_program("promtool"), require_program("amtool")
     file = tmp_path / "topology.yaml"
     file.write_text(
         file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
         "    routes: [{receiver: operators, matchers: ['severity']}]\n"
     )
-    done = command("deploy", "monitoring", "check", expect=1)
-    wrong = {line.split()[1]: line for line in done.stdout.splitlines() if " fail " in line}
-    assert wrong.keys() == {
+    result = command("deploy", "monitoring", "check", expect=1)
+    invalid = {line.split()[1]: line for line in result.stdout.splitlines() if " fail " in line}
+    assert invalid.keys() == {
         "/etc/prometheus/rules/topology.rules.yml",
         "/etc/prometheus/prometheus.yml",
         "/etc/prometheus/alertmanager.yml",
     }
-    assert "unclosed left parenthesis" in wrong["/etc/prometheus/rules/topology.rules.yml"]
+    assert "unclosed left parenthesis" in invalid["/etc/prometheus/rules/topology.rules.yml"]
 
 
 def test_routes_shows_receivers_and_their_types(command, tmp_path):
-    done = command("deploy", "monitoring", "routes", "severity=critical")
-    assert done.stdout.split() == ["RECEIVER", "NOTIFIED", "VIA", "operators", "webhook"]
+    result = command("deploy", "monitoring", "routes", "severity=critical")
+    assert result.stdout.split() == ["RECEIVER", "NOTIFIED", "VIA", "operators", "webhook"]
     (tmp_path / "own.yml").write_text("route: {receiver: me}\nreceivers: [{name: me}]\n")
     assert "me" in command("deploy", "monitoring", "routes", "--settings", "own.yml").stdout
-    done = lacks_programs(command)("deploy", "monitoring", "routes", expect=1)
-    assert "apt-get install prometheus-alertmanager" in done.stderr
+    result = command_without_programs(command)("deploy", "monitoring", "routes", expect=1)
+    assert "apt-get install prometheus-alertmanager" in result.stderr
 
 
 def test_query_names_the_prometheus_that_it_cannot_reach(command):
-    done = command("deploy", "monitoring", "query", "up", "--prometheus", "http://127.0.0.1:1", expect=1)
-    assert "http://127.0.0.1:1" in done.stderr
+    result = command("deploy", "monitoring", "query", "up", "--prometheus", "http://127.0.0.1:1", expect=1)
+    assert "http://127.0.0.1:1" in result.stderr
 
 
 def test_test_alert_needs_an_alertmanager(command):
@@ -113,16 +113,16 @@ def test_test_alert_reports_another_receiver(command):
         "route: {receiver: everybody}\nreceivers: [{name: everybody, webhook_configs: [{url: 'http://a'}]}, "
         "{name: operators, webhook_configs: [{url: 'http://b'}]}]\n"
     )
-    answers = {
+    responses = {
         "/api/v2/status": {"config": {"original": settings}},
         "/api/v2/alerts": [{"receivers": [{"name": "everybody"}]}],
     }
 
-    class Answering(http.server.BaseHTTPRequestHandler):
+    class StubHandler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             self.rfile.read(int(self.headers["Content-Length"] or 0))
             path = self.path.split("?")[0]
-            body = b"" if path == "/metrics" else json.dumps(answers[path]).encode()
+            body = b"" if path == "/metrics" else json.dumps(responses[path]).encode()
             self.send_response(200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
@@ -133,11 +133,11 @@ def test_test_alert_reports_another_receiver(command):
         def log_message(self, *_):
             pass
 
-    with http.server.HTTPServer(("127.0.0.1", 0), Answering) as server:
+    with http.server.HTTPServer(("127.0.0.1", 0), StubHandler) as server:
         thread = threading.Thread(target=server.serve_forever)
         thread.start()
         url = f"http://127.0.0.1:{server.server_address[1]}"
-        done = command("deploy", "monitoring", "test-alert", "operators", "--alertmanager", url, expect=1)
+        result = command("deploy", "monitoring", "test-alert", "operators", "--alertmanager", url, expect=1)
         server.shutdown()
         thread.join()
-    assert 'send the test alert to "everybody"' in done.stderr and 'alertname="ConfigCenterTest"' in done.stderr
+    assert 'send the test alert to "everybody"' in result.stderr and 'alertname="ConfigCenterTest"' in result.stderr

@@ -9,9 +9,9 @@ import yaml
 
 from harness import ROOT
 from harness.monitoring import grafana, rules
-from harness.monitoring.dashboards import DASHBOARDS, PANELS, TARGETS, worked_out
-from harness.monitoring.promql import list_in, named_in, tokens_of
-from harness.monitoring.rule_checks import all_series, complaints_about, promtool
+from harness.monitoring.dashboards import DASHBOARDS, PANELS, TARGETS, expand_variables
+from harness.monitoring.promql import extract_names, parse_label_list, tokenize
+from harness.monitoring.rule_checks import all_series, find_unknown_names, promtool
 
 # With those that a topology adds, of a second host.
 ALL = {
@@ -24,11 +24,11 @@ TEMPLATED = {"type": "prometheus", "uid": "${datasource}"}
 # Some alerts belong to no job or instance.
 WITHOUT_MATCHERS = {"Active alerts"}
 # These use a fixed range, and say so.
-OF_A_DAY = {"Successful and failed backups", "Latest backup succeeded"}
+DAILY = {"Successful and failed backups", "Latest backup succeeded"}
 EVERY = {"alertname", "alertstate", "severity"}  # labels of Prometheus's own ALERTS
 
 
-def name_of(case):
+def case_id(case):
     return ": ".join(part for part in case if isinstance(part, str))
 
 
@@ -38,7 +38,7 @@ def test_every_template_exists():
 
 @pytest.mark.parametrize("dashboard", ALL.values(), ids=ALL.keys())
 def test_grafana_accepts_them(dashboard):
-    assert grafana.mistakes_in(dashboard) == []
+    assert grafana.validate_dashboard(dashboard) == []
     for panel in dashboard["panels"]:
         # The first threshold has no lower limit, and the others are in ascending order.
         first, *steps = [step["value"] for step in panel["fieldConfig"]["defaults"]["thresholds"]["steps"]]
@@ -60,7 +60,7 @@ def test_grafana_accepts_them(dashboard):
     ],
 )
 def test_detects_what_grafana_does_not_accept(member, value):
-    assert grafana.mistakes_in({**DASHBOARDS["nodes"], member: value})
+    assert grafana.validate_dashboard({**DASHBOARDS["nodes"], member: value})
 
 
 def test_includes_each_type_of_panel():
@@ -95,17 +95,17 @@ def test_data_source_job_and_instance_can_be_selected(dashboard):
         "Data source",
         "prometheus",
     )
-    assert [each["name"] for each in choices] == ["job", "instance"]
-    assert [each.get("allValue") for each in choices] == [None, ".+"]  # only the jobs of the dashboard
-    for each in choices:
-        assert each["label"] == each["name"].capitalize() and each["datasource"] == TEMPLATED
-        assert each["multi"] and each["includeAll"] and each["refresh"] == 2
-        asked = re.fullmatch(r"label_values\((.*), (\w+)\)", each["query"]["query"])
-        assert asked[2] == each["name"]
-        assert list(complaints_about(worked_out(asked[1]), all_series())) == []
+    assert [choice["name"] for choice in choices] == ["job", "instance"]
+    assert [choice.get("allValue") for choice in choices] == [None, ".+"]  # only the jobs of the dashboard
+    for choice in choices:
+        assert choice["label"] == choice["name"].capitalize() and choice["datasource"] == TEMPLATED
+        assert choice["multi"] and choice["includeAll"] and choice["refresh"] == 2
+        requested = re.fullmatch(r"label_values\((.*), (\w+)\)", choice["query"]["query"])
+        assert requested[2] == choice["name"]
+        assert list(find_unknown_names(expand_variables(requested[1]), all_series())) == []
 
 
-@pytest.mark.parametrize("name, panel", PANELS, ids=map(name_of, ((name, panel["title"]) for name, panel in PANELS)))
+@pytest.mark.parametrize("name, panel", PANELS, ids=map(case_id, ((name, panel["title"]) for name, panel in PANELS)))
 def test_panels_have_descriptions(name, panel):
     assert panel["title"] and panel["description"]
     assert panel["datasource"] == TEMPLATED and panel["targets"]
@@ -128,46 +128,46 @@ def test_panels_do_not_overlap(dashboard):
     assert len({panel["id"] for panel in dashboard["panels"]}) == len(dashboard["panels"])
 
 
-def selectors_in(expression):
+def parse_selectors(expression):
     """Each metric with its matchers."""
     return re.findall(r"([a-zA-Z_:][\w:]*)\{([^}]*)\}", expression)
 
 
-@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(name_of, TARGETS))
+@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(case_id, TARGETS))
 def test_queries_use_the_selected_job_and_instance(name, title, target):
     assert target["datasource"] == TEMPLATED
     assert "$on" not in target["expr"]
     if title in WITHOUT_MATCHERS or target["expr"].startswith("schedule:"):
         return
-    selectors = selectors_in(target["expr"])
+    selectors = parse_selectors(target["expr"])
     assert len(selectors) >= 1
     for metric, matchers in selectors:
         assert 'job=~"$job"' in matchers and 'instance=~"$instance"' in matchers, metric
     # ... and no metric is used without braces.
-    assert {metric for metric, _ in selectors} == named_in(worked_out(target["expr"])).metrics.keys()
+    assert {metric for metric, _ in selectors} == extract_names(expand_variables(target["expr"])).metrics.keys()
 
 
-@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(name_of, TARGETS))
+@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(case_id, TARGETS))
 def test_counters_are_shown_as_rates_with_a_suitable_range(name, title, target):
     expression, panel = target["expr"], next(panel for _, panel in PANELS if panel["title"] == title)
-    assert set(re.findall(r"\[([^\]]*)\]", expression)) <= ({"1d"} if title in OF_A_DAY else {"$__rate_interval"})
+    assert set(re.findall(r"\[([^\]]*)\]", expression)) <= ({"1d"} if title in DAILY else {"$__rate_interval"})
     if panel["type"] == "table":
         return  # it shows the current value
-    for metric, _ in selectors_in(expression):
+    for metric, _ in parse_selectors(expression):
         if re.search("_(total|seconds_count|seconds_sum|bucket)$", metric):
             assert re.search(rf"(rate|increase)\({metric}\{{", expression), metric
 
 
-@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(name_of, TARGETS))
+@pytest.mark.parametrize("name, title, target", TARGETS, ids=map(case_id, TARGETS))
 def test_queries_use_only_exported_metrics(name, title, target):
     series = {**all_series(), "ALERTS": EVERY}
-    assert list(complaints_about(worked_out(target["expr"]), series)) == []
+    assert list(find_unknown_names(expand_variables(target["expr"]), series)) == []
     legend = set(re.findall(r"\{\{(\w+)\}\}", target["legendFormat"]))
-    there = rules.TARGET.union(*(series[metric] for metric, _ in selectors_in(target["expr"])))
-    assert legend <= there
+    existing = rules.TARGET.union(*(series[metric] for metric, _ in parse_selectors(target["expr"])))
+    assert legend <= existing
     grouped = [
-        list_in(tokens, at + 1, ")")[0]
-        for tokens in [tokens_of(worked_out(target["expr"]))]
+        parse_label_list(tokens, at + 1, ")")[0]
+        for tokens in [tokenize(expand_variables(target["expr"]))]
         for at, (_, word) in enumerate(tokens)
         if word == "by"
     ]
@@ -185,7 +185,7 @@ def test_prometheus_accepts_the_queries(tmp_path):
                     {
                         "name": "queries",
                         "rules": [
-                            {"record": f"query:number:{number}", "expr": worked_out(target["expr"])}
+                            {"record": f"query:number:{number}", "expr": expand_variables(target["expr"])}
                             for number, (_, _, target) in enumerate(TARGETS)
                         ],
                     }

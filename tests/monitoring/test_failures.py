@@ -133,7 +133,7 @@ def promtool_test(name, changes, alerts):
             {
                 "expr": query,
                 "eval_time": "20m",
-                "exp_samples": [{"labels": f"{{{each}}}", "value": 1} for each in expected],
+                "exp_samples": [{"labels": f"{{{item}}}", "value": 1} for item in expected],
             }
         ],
     }

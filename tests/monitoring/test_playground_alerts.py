@@ -22,7 +22,7 @@ import urllib.request
 import pytest
 import yaml
 
-from harness.deploy.playground import KEY
+from harness.deploy.playground import ADDRESS
 from harness.monitoring.dashboards import DASHBOARDS
 from harness.node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 
@@ -60,9 +60,9 @@ class Fault:
     outage: bool = False
 
 
-def down(components, alerts, panels, **more):
-    each = "ConfigCenterNodeDown" if components[0].startswith("node") else "ComponentDown"
-    return Fault(components, [*alerts, *(f"{each} {name}" for name in components)], panels, **more)
+def down(components, alerts, panels, **kwargs):
+    item = "ConfigCenterNodeDown" if components[0].startswith("node") else "ComponentDown"
+    return Fault(components, [*alerts, *(f"{item} {name}" for name in components)], panels, **kwargs)
 
 
 NO_ARCHIVE = ["PostgresNoPrimary", "ConfigCenterArchiveDown"]
@@ -134,59 +134,61 @@ def get_json(url):
 
 
 def query(playground, expression):
-    url = f"{playground.told['prometheus']}/api/v1/query?query={urllib.parse.quote(expression)}"
+    url = f"{playground.info['prometheus']}/api/v1/query?query={urllib.parse.quote(expression)}"
     return get_json(url)["data"]["result"]
 
 
-def pid_of(playground, name):
+def find_pid(playground, name):
     """Finds the current process of a component by its log, because the playground prints only the first one."""
     for child in subprocess.check_output(["pgrep", "-P", str(playground.process.pid)], text=True).split():
         with contextlib.suppress(OSError):
             if os.readlink(f"/proc/{child}/fd/1").endswith(f"/{name}.log"):
                 return int(child)
-    raise AssertionError(f"{name} is not running:\n{playground.said()}")
+    raise AssertionError(f"{name} is not running:\n{playground.read_output()}")
 
 
 @contextlib.contextmanager
-def killed(playground, names):
+def kill_components(playground, names):
     """Suspends the supervisor during the block, so that it restarts the components only afterward."""
-    starts = {name: playground.said().count(f"{name}: ready") for name in names}
+    starts = {name: playground.read_output().count(f"{name}: ready") for name in names}
     playground.process.send_signal(signal.SIGSTOP)
     try:
         for name in names:
-            os.killpg(pid_of(playground, name), signal.SIGKILL)
+            os.killpg(find_pid(playground, name), signal.SIGKILL)
         yield
     finally:
         playground.process.send_signal(signal.SIGCONT)
     wait_until(
-        lambda: all(playground.said().count(f"{name}: ready") > starts[name] for name in names), f"{names} restart", 120
+        lambda: all(playground.read_output().count(f"{name}: ready") > starts[name] for name in names),
+        f"{names} restart",
+        120,
     )
 
 
 @contextlib.contextmanager
-def injected(playground, fault):
+def inject_fault(playground, fault):
     if not fault.settings:
         eventually(playground.command, "cluster", "transfer", fault.leader)
-        with killed(playground, fault.components):
+        with kill_components(playground, fault.components):
             yield
         return
     [node] = fault.components
-    file = pathlib.Path(playground.folder, node, "config.yaml")
+    file = pathlib.Path(playground.directory, node, "config.yaml")
     original = file.read_text()
     settings = yaml.safe_load(original)
     for section, values in fault.settings.items():
         settings[section] |= values
-    with killed(playground, [node]):
+    with kill_components(playground, [node]):
         file.write_text(yaml.safe_dump(settings))
     eventually(playground.command, "cluster", "transfer", fault.leader)
     yield
-    with killed(playground, [node]):
+    with kill_components(playground, [node]):
         file.write_text(original)
 
 
 def shorten_waits(playground):
-    directory = pathlib.Path(playground.folder, "prometheus")
-    with killed(playground, ["prometheus"]):
+    directory = pathlib.Path(playground.directory, "prometheus")
+    with kill_components(playground, ["prometheus"]):
         for file in directory.glob("rules/*"):
             file.write_text(re.sub(r"(?m)^( +for:) [1-9]\w+$", r"\1 3s", file.read_text()))
         file = directory / "prometheus.yml"
@@ -197,23 +199,23 @@ def shorten_waits(playground):
         file.write_text(yaml.safe_dump(settings))
         (directory / "data").rename(directory / "discarded")  # It may already have samples of this machine.
     # An alert that fires earlier is dropped, and sent again only after a minute.
-    url = playground.told["prometheus"] + "/api/v1/alertmanagers"
+    url = playground.info["prometheus"] + "/api/v1/alertmanagers"
     wait_until(lambda: get_json(url)["data"]["activeAlertmanagers"], "Prometheus finds Alertmanager")
 
 
-def names_of(labels):
+def alert_names(labels):
     return {labels["alertname"], f"{labels['alertname']} {labels.get('host')}"}
 
 
 def is_unexpected(labels, expected):
-    return not IGNORED.fullmatch(labels["alertname"]) and names_of(labels).isdisjoint(expected)
+    return not IGNORED.fullmatch(labels["alertname"]) and alert_names(labels).isdisjoint(expected)
 
 
 def assert_alerts(playground, required=(), allowed=()):
     """Alertmanager has the required alerts, and no unexpected one is there, or even pending in Prometheus."""
-    delivered = get_json(playground.told["alertmanager"] + "/api/v2/alerts")
-    active = get_json(playground.told["prometheus"] + "/api/v1/alerts")["data"]["alerts"]
-    missing = set(required).difference(*(names_of(alert["labels"]) for alert in delivered))
+    delivered = get_json(playground.info["alertmanager"] + "/api/v2/alerts")
+    active = get_json(playground.info["prometheus"] + "/api/v1/alerts")["data"]["alerts"]
+    missing = set(required).difference(*(alert_names(alert["labels"]) for alert in delivered))
     unexpected = [
         alert["labels"] for alert in delivered + active if is_unexpected(alert["labels"], [*required, *allowed])
     ]
@@ -223,22 +225,24 @@ def assert_alerts(playground, required=(), allowed=()):
 def assert_no_false_alarm(playground, fault, since):
     """Checks Prometheus' history, which also has the alerts that have resolved since that monotonic time."""
     history = query(playground, f"max_over_time((time() - ALERTS_FOR_STATE)[{time.monotonic() - since:.0f}s:1s])")
-    assert not set(fault.alerts).difference(*(names_of(each["metric"]) for each in history))
-    for each in history:
-        if is_unexpected(each["metric"], [*fault.alerts, *fault.allowed_alerts]):
-            seconds = float(each["value"][1])
-            print(f"  {each['metric']['alertname']} was active for {seconds:.0f} s")
-            assert seconds <= MAX_TRANSIENT_SECONDS, each["metric"]
+    assert not set(fault.alerts).difference(*(alert_names(release["metric"]) for release in history))
+    for release in history:
+        if is_unexpected(release["metric"], [*fault.alerts, *fault.allowed_alerts]):
+            seconds = float(release["value"][1])
+            print(f"  {release['metric']['alertname']} was active for {seconds:.0f} s")
+            assert seconds <= MAX_TRANSIENT_SECONDS, release["metric"]
 
 
 @contextlib.contextmanager
-def reading(balancers, tls, token):
+def continuous_reads(balancers, tls, token):
     """Every read during the block must succeed. It tries the next load balancer only if it gets no response."""
     done = threading.Event()
 
     def read():
         for url in balancers:
-            request = urllib.request.Request(f"{url}/v1/configs/{KEY}", headers={"Authorization": f"Bearer {token}"})
+            request = urllib.request.Request(
+                f"{url}/v1/configs/{ADDRESS}", headers={"Authorization": f"Bearer {token}"}
+            )
             try:
                 with urllib.request.urlopen(request, context=tls, timeout=30) as response:
                     return response.read()
@@ -264,38 +268,38 @@ def reading(balancers, tls, token):
 def start_watcher(playground, balancers, file):
     """The process appends each content that it gets to the file."""
     file.touch()
-    options = ["--server", balancers, "--ca-file", playground.told["ca_file"], "--initial", "--exec", f"cat >>{file}"]
-    return subprocess.Popen([BINARY, "watch", KEY, *options], env=environment(playground.home))
+    options = ["--server", balancers, "--ca-file", playground.info["ca_file"], "--initial", "--exec", f"cat >>{file}"]
+    return subprocess.Popen([BINARY, "watch", ADDRESS, *options], env=environment(playground.home))
 
 
 def looks_healthy(playground, name):
     """Asks Prometheus as Grafana would: a gauge is green, or a lag is shown as less than a second."""
     dashboard, title, *legend = name.split(": ")
-    [panel] = [each for each in DASHBOARDS[dashboard]["panels"] if each["title"] == title]
-    [target] = [each for each in panel["targets"] if legend in ([], [each["legendFormat"]])]
+    [panel] = [item for item in DASHBOARDS[dashboard]["panels"] if item["title"] == title]
+    [target] = [item for item in panel["targets"] if legend in ([], [item["legendFormat"]])]
     expression = target["expr"].replace("$job", ".+").replace("$instance", ".+").replace("$__rate_interval", "1m")
-    shown = [float(each["value"][1]) for each in query(playground, expression)]
+    displayed = [float(item["value"][1]) for item in query(playground, expression)]
     if panel["type"] != "gauge":
-        return any(value < 1 for value in shown)
+        return any(value < 1 for value in displayed)
     steps = panel["fieldConfig"]["defaults"]["thresholds"]["steps"]
     return "green" in [
-        [step["color"] for step in steps if step["value"] is None or step["value"] <= value][-1] for value in shown
+        [step["color"] for step in steps if step["value"] is None or step["value"] <= value][-1] for value in displayed
     ]
 
 
-def test_alerts_fire_and_resolve(play, request, tmp_path):
-    playground = play("--full")
-    balancers = ",".join(playground.told["load_balancers"])
-    tls = ssl.create_default_context(cafile=playground.told["ca_file"])
+def test_alerts_fire_and_resolve(start_playground, request, tmp_path):
+    playground = start_playground("--full")
+    balancers = ",".join(playground.info["load_balancers"])
+    tls = ssl.create_default_context(cafile=playground.info["ca_file"])
 
     def assert_panels(panels, healthy):
         # The panels about requests need traffic, whether it succeeds or not.
         with contextlib.suppress(OSError):
-            urllib.request.urlopen(playground.told["load_balancers"][0] + "/v1/session", context=tls, timeout=5).close()
+            urllib.request.urlopen(playground.info["load_balancers"][0] + "/v1/session", context=tls, timeout=5).close()
         assert [panel for panel in panels if looks_healthy(playground, panel) != healthy] == []
 
     def assert_serves(stopped_copies=()):
-        assert playground.command("get", KEY, server=balancers) == published[-1]
+        assert playground.command("get", ADDRESS, server=balancers) == published[-1]
         assert watched.read_text() == "".join(published)
         for copy in {"archive", "edge"}.difference(stopped_copies):
             status = json.loads(playground.command("cluster", copy, "status", "-o", "json", server=balancers))
@@ -318,9 +322,11 @@ def test_alerts_fire_and_resolve(play, request, tmp_path):
 
     for name, fault in FAULTS.items():
         print(time.strftime("%X"), name, flush=True)
-        began = time.monotonic()
-        reads = contextlib.nullcontext() if fault.outage else reading(playground.told["load_balancers"], tls, key)
-        with reads, injected(playground, fault):
+        started_at = time.monotonic()
+        reads = (
+            contextlib.nullcontext() if fault.outage else continuous_reads(playground.info["load_balancers"], tls, key)
+        )
+        with reads, inject_fault(playground, fault):
             if not fault.outage:
                 published.append(f"fault: {name}\n")
                 eventually(playground.publish, published[-1], balancers)
@@ -331,5 +337,5 @@ def test_alerts_fire_and_resolve(play, request, tmp_path):
             eventually(assert_panels, fault.panels, False, seconds=20)
         eventually(assert_alerts, playground)
         eventually(assert_serves)
-        assert_no_false_alarm(playground, fault, began)
+        assert_no_false_alarm(playground, fault, started_at)
     playground.stop()

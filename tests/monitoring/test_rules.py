@@ -11,14 +11,14 @@ import pytest
 import yaml
 
 from harness import ROOT
-from harness.command import subcommands_in
+from harness.command import parse_subcommands
 from harness.monitoring import rules, runbooks
-from harness.monitoring.promql import named_in
-from harness.monitoring.rule_checks import all_series, complaints_about, promtool
+from harness.monitoring.promql import extract_names
+from harness.monitoring.rule_checks import all_series, find_unknown_names, promtool
 from harness.node import BINARY
 
 TESTS = sorted((rules.DATA.parent / "rules").glob("*_test.yml"))
-BOOKS = ROOT / "docs/runbooks"
+RUNBOOKS = ROOT / "docs/runbooks"
 
 
 @pytest.mark.parametrize("file", rules.files(), ids=lambda file: file.name)
@@ -52,7 +52,7 @@ def test_alerts_contain_the_necessary_information(alert):
     assert alert["annotations"]["runbook_url"] == f"/docs/runbooks.html#{alert['alert'].lower()}"
     assert re.match(r"[A-Z{/]", alert["annotations"]["summary"])
     # Alerts about a host, node or environment must name it.
-    labels = named_in(alert["expr"]).labels
+    labels = extract_names(alert["expr"]).labels
     for label in labels & {"host", "environment"}:
         assert f"$labels.{label}" in alert["annotations"]["summary"] + alert["annotations"]["description"], label
 
@@ -61,12 +61,12 @@ def test_alerts_contain_the_necessary_information(alert):
 
 
 def test_each_alert_has_exactly_one_runbook():
-    assert {path.stem for path in BOOKS.iterdir()} == {alert["alert"] for alert in rules.alerts()}
+    assert {path.stem for path in RUNBOOKS.iterdir()} == {alert["alert"] for alert in rules.alerts()}
 
 
 @pytest.mark.parametrize("alert", rules.alerts(), ids=lambda alert: alert["alert"])
 def test_runbooks_are_complete(alert):
-    text = (BOOKS / f"{alert['alert']}.md").read_text()
+    text = (RUNBOOKS / f"{alert['alert']}.md").read_text()
     assert text.startswith(f"# {alert['alert']}\n")
     assert re.findall(r"^## (.*)$", text, re.M) == ["Confirm", "What to do", "False alarms"]
     assert "```sh\n" in text.partition("## What to do")[0]
@@ -74,20 +74,20 @@ def test_runbooks_are_complete(alert):
 
 
 @functools.cache
-def help_of(*command):
-    done = subprocess.run([BINARY, *command, "--help"], capture_output=True, text=True, timeout=60)
-    assert done.returncode == 0, f"{command}: {done.stderr}"
-    return done.stdout
+def help_text(*command):
+    result = subprocess.run([BINARY, *command, "--help"], capture_output=True, text=True, timeout=60)
+    assert result.returncode == 0, f"{command}: {result.stderr}"
+    return result.stdout
 
 
-def subcommands_of(*command):
-    return subcommands_in(help_of(*command))
+def list_subcommands(*command):
+    return parse_subcommands(help_text(*command))
 
 
 @functools.cache
 def shared_options():
-    done = subprocess.run([BINARY, "help", "options"], capture_output=True, text=True, timeout=60, check=True)
-    return set(re.findall(r"--[a-z][-a-z]*", done.stdout))
+    result = subprocess.run([BINARY, "help", "options"], capture_output=True, text=True, timeout=60, check=True)
+    return set(re.findall(r"--[a-z][-a-z]*", result.stdout))
 
 
 def test_commands_in_runbooks_need_only_the_program():
@@ -107,30 +107,30 @@ def test_queries_in_runbooks_use_only_exported_metrics():
         if pattern := re.match(r'\{__name__=~"(.*?)"', query):
             assert any(re.fullmatch(pattern[1], name) for name in series), query
         else:
-            assert list(complaints_about(query, series)) == []
+            assert list(find_unknown_names(query, series)) == []
 
 
-def commands_in(text):
+def extract_commands(text):
     """The words after config-center, without those for other programs."""
-    for command in runbooks.commands_in(text):
+    for command in runbooks.extract_commands(text):
         for found in re.finditer(r"(?:^|/bin/|&& )config-center (.*?)(?= -- | && | \| | '|$)", command):
             yield found[1]
 
 
-@pytest.mark.parametrize("path", sorted(BOOKS.iterdir()) + sorted(rules.files()), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", sorted(RUNBOOKS.iterdir()) + sorted(rules.files()), ids=lambda path: path.stem)
 def test_commands_in_runbooks_exist(path):
     text = path.read_text()
     if path.suffix == ".yml":
         text = "\n".join(f"`{command}`" for command in re.findall(r"config-center [a-z][^\";:]*", text))
-    for command in set(commands_in(text)) - {"--version"}:
+    for command in set(extract_commands(text)) - {"--version"}:
         words = command.split()
-        path_of_it = []
-        while words and words[0] in subcommands_of(*path_of_it):
-            path_of_it.append(words.pop(0))
-        assert path_of_it, f"there is no command {command!r}"
-        known = set(re.findall(r"(?<![\w-])--?[a-z][-a-z]*", help_of(*path_of_it))) | shared_options() | {"--help"}
+        file_path = []
+        while words and words[0] in list_subcommands(*file_path):
+            file_path.append(words.pop(0))
+        assert file_path, f"there is no command {command!r}"
+        known = set(re.findall(r"(?<![\w-])--?[a-z][-a-z]*", help_text(*file_path))) | shared_options() | {"--help"}
         assert {word for word in words if word.startswith("-")} <= known, command
-        if subcommands_of(*path_of_it):
+        if list_subcommands(*file_path):
             assert "--help" in words or not words, f"there is no command {command!r}"
 
 
@@ -139,11 +139,11 @@ def test_commands_in_runbooks_exist(path):
 
 @pytest.mark.parametrize("rule", rules.all_rules(), ids=lambda rule: rule.get("alert") or rule["record"])
 def test_rules_use_only_exported_metrics(rule):
-    assert list(complaints_about(rule["expr"], all_series())) == []
+    assert list(find_unknown_names(rule["expr"], all_series())) == []
 
 
 @pytest.mark.parametrize(
-    "expression, complaint",
+    "expression, problem",
     [
         ("config_center_typo > 1", "nothing exports config_center_typo"),
         (
@@ -156,17 +156,17 @@ def test_rules_use_only_exported_metrics(rule):
         ("abs(node_timex_offset) > 1", "nothing exports node_timex_offset"),
     ],
 )
-def test_detects_a_wrong_metric_name(expression, complaint):
-    assert list(complaints_about(expression, all_series())) == [complaint]
+def test_detects_a_wrong_metric_name(expression, problem):
+    assert list(find_unknown_names(expression, all_series())) == [problem]
 
 
 @pytest.mark.parametrize("rule", rules.all_rules(), ids=lambda rule: rule.get("alert") or rule["record"])
 def test_annotations_use_only_existing_labels(rule):
     """A label that is left out by aggregation is an empty place in the sentence."""
-    found = named_in(rule["expr"])
-    there = rules.TARGET.union(found.labels, *(all_series().get(metric, set()) for metric in found.metrics))
+    found = extract_names(rule["expr"])
+    existing = rules.TARGET.union(found.labels, *(all_series().get(metric, set()) for metric in found.metrics))
     for text in rule.get("annotations", {}).values():
-        assert set(re.findall(r"\$labels\.(\w+)", text)) <= there
+        assert set(re.findall(r"\$labels\.(\w+)", text)) <= existing
 
 
 def test_queries_name_no_bucket_by_a_whole_number():

@@ -10,8 +10,8 @@ import urllib.request
 import pytest
 
 from harness.monitoring import rules
-from harness.monitoring.dashboards import TARGETS, worked_out
-from harness.monitoring.promql import named_in
+from harness.monitoring.dashboards import TARGETS, expand_variables
+from harness.monitoring.promql import extract_names
 from harness.node import wait_until
 
 # Names without series in a healthy installation, and why.
@@ -50,28 +50,28 @@ class Prometheus:
     def __init__(self, url):
         self.url = url
 
-    def ask(self, path, **arguments):
+    def send_query(self, path, **arguments):
         with urllib.request.urlopen(
             f"{self.url}/api/v1/{path}?{urllib.parse.urlencode(arguments)}", timeout=60
-        ) as answer:
-            return json.load(answer)["data"]
+        ) as response:
+            return json.load(response)["data"]
 
     def query(self, expression):
-        return self.ask("query", query=expression)["result"]
+        return self.send_query("query", query=expression)["result"]
 
     def evaluations(self):
         """When each group of rules was evaluated last."""
-        return [group["lastEvaluation"] for group in self.ask("rules")["groups"]]
+        return [group["lastEvaluation"] for group in self.send_query("rules")["groups"]]
 
     def are_all_up(self):
-        targets = self.ask("targets", state="active")["activeTargets"]
+        targets = self.send_query("targets", state="active")["activeTargets"]
         return len(targets) == 16 and all(target["health"] == "up" for target in targets)
 
 
 @pytest.fixture
-def prometheus(play):
+def prometheus(start_playground):
     """Of an installation that has been used a little, and scraped often enough for rates."""
-    full = play("--full")
+    full = start_playground("--full")
     full.log_in()
     full.command("app", "add", "shop")
     for number in range(3):
@@ -89,7 +89,7 @@ def prometheus(play):
     for _ in range(2):  # the next one may have begun before
         before = found.evaluations()
         wait_until(
-            lambda: all(now != then for now, then in zip(found.evaluations(), before)),
+            lambda: all(now != earlier for now, earlier in zip(found.evaluations(), before)),
             "the rules are evaluated again",
             60,
         )
@@ -98,48 +98,48 @@ def prometheus(play):
 
 
 def test_rules_work_with_the_real_prometheus(prometheus):
-    write_down_what_others_export(prometheus)
+    record_third_party_metrics(prometheus)
 
-    groups = prometheus.ask("rules")["groups"]
-    unwell = [
+    groups = prometheus.send_query("rules")["groups"]
+    unhealthy = [
         (rule["name"], rule.get("lastError")) for group in groups for rule in group["rules"] if rule["health"] != "ok"
     ]
-    assert unwell == []
+    assert unhealthy == []
     assert {rule["name"] for group in groups for rule in group["rules"]} == {
         rule.get("alert") or rule["record"] for rule in rules.all_rules()
     }
 
-    named = {metric for rule in rules.all_rules() for metric in named_in(rule["expr"]).metrics}
+    named = {metric for rule in rules.all_rules() for metric in extract_names(rule["expr"]).metrics}
     empty = {metric for metric in named if not prometheus.query(f"count({metric})")}
     assert empty - UNKNOWN == SILENT.keys() & named, "these return nothing, or are listed as silent and are not"
     nothing = {rule["record"] for rule in rules.recordings() if not prometheus.query(rule["expr"])}
     assert nothing == SILENT_RECORDINGS
 
-    silent = {title for _, title, target in TARGETS if not prometheus.query(worked_out(target["expr"]))}
+    silent = {title for _, title, target in TARGETS if not prometheus.query(expand_variables(target["expr"]))}
     silent.discard("Active alerts")  # some may, of this machine: see below
     assert silent ^ SILENT_PANELS.keys() == set(), "these show nothing, or are listed as silent and are not"
 
     # Only alerts about this machine and the speed of its disk and processors may fire or be pending, and the one that
     # always fires.
-    firing = {alert["labels"]["alertname"] for alert in prometheus.ask("alerts")["alerts"]}
+    firing = {alert["labels"]["alertname"] for alert in prometheus.send_query("alerts")["alerts"]}
     assert firing >= {"Watchdog"}
-    about_the_machine = rules.SLOW | {
+    host_alerts = rules.SLOW | {
         "HostBusy",
         "HostMemoryLow",
         "HostClockNotSynchronised",
         "DiskNearlyFull",
         "DiskFillingUp",
     }
-    assert firing - {"Watchdog"} <= about_the_machine
+    assert firing - {"Watchdog"} <= host_alerts
 
 
-def write_down_what_others_export(prometheus):
+def record_third_party_metrics(prometheus):
     if not os.environ.get("WRITE_OTHERS_METRICS"):
         return
     rules.DATA.mkdir(exist_ok=True)
     for job in OTHERS:
         labels = {}
-        for series in prometheus.ask("series", **{"match[]": f'{{job="{job}"}}'}):
+        for series in prometheus.send_query("series", **{"match[]": f'{{job="{job}"}}'}):
             names = series.keys() - {"__name__"} - rules.TARGET
             labels.setdefault(series["__name__"], set()).update(names)
         lines = [" ".join([name, *sorted(labels[name])]) for name in sorted(labels)]

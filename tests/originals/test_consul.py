@@ -21,7 +21,7 @@ import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.conda_packages import programs_of
+from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
 from harness.node import Node, free_port
 
@@ -44,14 +44,14 @@ class Consul(Daemon):
             "grpc": -1,
         }
         return [
-            *(programs_of("consul") / "consul", "agent", "-dev", "-log-level=err"),
+            *(package_bin_directory("consul") / "consul", "agent", "-dev", "-log-level=err"),
             *("-hcl", "ports {" + ", ".join(f"{name} = {port}" for name, port in ports.items()) + "}"),
             *("-hcl", "disable_update_check = true"),
         ]
 
-    def _ready(self):
+    def _is_ready(self):
         with contextlib.suppress(OSError), contextlib.closing(Connection(self.port)) as connection:
-            return connection.ask("GET", "/v1/kv/?keys").status == 200
+            return connection.fetch("GET", "/v1/kv/?keys").status == 200
         return False
 
 
@@ -80,7 +80,7 @@ class Connection(http.client.HTTPConnection):
         response = self.getresponse()
         return Response(response.status, response.headers, response.read())
 
-    def ask(self, method, target, body=None):
+    def fetch(self, method, target, body=None):
         self.start(method, target, body)
         return self.finish()
 
@@ -107,16 +107,16 @@ class Request(typing.NamedTuple):
     def to(self, side):
         """Method, target and body for "theirs" or "ours"."""
 
-        def resolved(value):
+        def resolve(value):
             if isinstance(value, dict):
-                return {name: resolved(each) for name, each in value.items()}
+                return {name: resolve(entry) for name, entry in value.items()}
             return getattr(value, side) if isinstance(value, Index) else value
 
         query = "&".join(
             name if value is None else f"{name}={urllib.parse.quote(str(value))}"
-            for name, value in resolved(self.query).items()
+            for name, value in resolve(self.query).items()
         )
-        body = json.dumps([resolved(each) for each in self.body]) if isinstance(self.body, list) else self.body
+        body = json.dumps([resolve(item) for item in self.body]) if isinstance(self.body, list) else self.body
         return self.method, self.path + "?" * bool(query) + query, body
 
     def plus(self, **query):
@@ -128,7 +128,7 @@ def kv(method, key, body=None, **query):
 
 
 def txn(*operations):
-    return Request("PUT", "/v1/txn", {}, [{"KV": each} for each in operations])
+    return Request("PUT", "/v1/txn", {}, [{"KV": operation} for operation in operations])
 
 
 class Servers:
@@ -137,7 +137,7 @@ class Servers:
     def __init__(self, theirs, ours):
         self.theirs, self.ours = theirs, ours
         self.indexes = [NONE]  # in the order of time
-        self.ours_of = {0: 0}
+        self.our_indexes = {0: 0}
         self.entries = {}  # by key: the entry of Consul
         self.compared = collections.Counter()  # by method, path and status
         self.woken = 0  # blocking queries that a write has ended
@@ -145,7 +145,7 @@ class Servers:
 
     def send(self, request):
         self.recent.append(request)
-        return self.theirs.ask(*request.to("theirs")), self.ours.ask(*request.to("ours"))
+        return self.theirs.fetch(*request.to("theirs")), self.ours.fetch(*request.to("ours"))
 
     def check(self, request, counted=True):
         return self.compare(request, *self.send(request), counted)
@@ -154,7 +154,7 @@ class Servers:
         try:
             self._compare(request, theirs, ours)
         except AssertionError as error:
-            recent = "\n".join(str(each.to("ours")) for each in self.recent)
+            recent = "\n".join(str(item.to("ours")) for item in self.recent)
             raise AssertionError(
                 f"CC_SEED={SEED}\n{recent}\nConsul: {theirs.status} {theirs.body}\nnode: {ours.status} {ours.body}"
             ) from error
@@ -197,27 +197,27 @@ class Servers:
             assert ours == theirs
 
     def _compare_index(self, theirs, ours):
-        if theirs not in self.ours_of:
+        if theirs not in self.our_indexes:
             assert theirs > self.indexes[-1].theirs and ours > self.indexes[-1].ours
             self.indexes.append(Index(theirs, ours))
-            self.ours_of[theirs] = ours
-        assert ours == self.ours_of[theirs]
+            self.our_indexes[theirs] = ours
+        assert ours == self.our_indexes[theirs]
 
     def compare_stores(self):
         """After each write, all keys are equal."""
         theirs, _ = self.check(kv("GET", "", recurse=None), counted=False)
-        self.entries = {each["Key"]: each for each in theirs.json()} if theirs.body else {}
+        self.entries = {item["Key"]: item for item in theirs.json()} if theirs.body else {}
 
     def write(self, request):
         self.check(request)
         self.compare_stores()
 
-    def index_of(self, key):
+    def find_index(self, key):
         theirs = self.entries[key]["ModifyIndex"] if key in self.entries else 0
-        return Index(theirs, self.ours_of[theirs])
+        return Index(theirs, self.our_indexes[theirs])
 
 
-FOLDERS = ["dev/shop/default/", "dev/shops/default/", "dev/shop/eu/", "dev/a-b/default/", "prod/shop/default/"]
+PREFIXES = ["dev/shop/default/", "dev/shops/default/", "dev/shop/eu/", "dev/a-b/default/", "prod/shop/default/"]
 SEGMENTS = [
     "a",
     "a",
@@ -266,7 +266,9 @@ class Generator:
     def key(self):
         if self.servers.entries and self.chance(0.6):
             return self.random.choice(list(self.servers.entries))
-        return self.random.choice(FOLDERS) + "/".join(self.random.choices(SEGMENTS, k=self.random.choice([1, 1, 2, 3])))
+        return self.random.choice(PREFIXES) + "/".join(
+            self.random.choices(SEGMENTS, k=self.random.choice([1, 1, 2, 3]))
+        )
 
     def prefix(self, shortest=0):
         key = self.key()
@@ -279,7 +281,7 @@ class Generator:
 
     def index(self, key):
         if self.chance(0.6):
-            return self.servers.index_of(key)
+            return self.servers.find_index(key)
         return self.random.choice([NONE, FUTURE, *self.servers.indexes[-5:]])
 
     def value(self):
@@ -322,7 +324,7 @@ class Generator:
             elif written and self.chance(0.3):
                 key = self.random.choice(written)
             # Listed difference: a transaction writes a key twice, or compares its index after the write.
-            again = any(key.startswith(each) or each.startswith(key) for each in written)
+            again = any(key.startswith(item) or item.startswith(key) for item in written)
             if again and verb not in ("get", "get-tree", "check-not-exists"):
                 continue
             written += [key] if verb in (*WRITING, "delete-tree") else []
@@ -374,14 +376,14 @@ def send_invalid(servers, generator):
     servers.write(generator.invalid())
 
 
-def query_with_the_modify_index(servers, generator):
+def query_with_modify_index(servers, generator):
     """Consul decides whether the query waits: it does unless its result has a higher index."""
     request = generator.form()
     theirs, _ = servers.check(request)
     if theirs.status != 200 or not servers.entries:
         return
     index = generator.random.choice(
-        servers.indexes[-20:] + [Index(theirs.index, servers.ours_of.get(theirs.index))] * 20
+        servers.indexes[-20:] + [Index(theirs.index, servers.our_indexes.get(theirs.index))] * 20
     )
     if not index.ours:
         return
@@ -389,11 +391,11 @@ def query_with_the_modify_index(servers, generator):
         servers.check(request.plus(index=index, wait="4m"))
         return
     request = request.plus(index=index, wait=f"{SHORT_WAIT}s")
-    servers.check(request)  # listed difference: another change in the environment ends the first query for a folder
-    theirs = servers.theirs.ask(*request.to("theirs"))
-    began = time.monotonic()
-    ours = servers.ours.ask(*request.to("ours"))
-    assert time.monotonic() - began >= SHORT_WAIT * 0.9, f"CC_SEED={SEED}: {request} does not wait"
+    servers.check(request)  # listed difference: another change in the environment ends the first query for a directory
+    theirs = servers.theirs.fetch(*request.to("theirs"))
+    started_at = time.monotonic()
+    ours = servers.ours.fetch(*request.to("ours"))
+    assert time.monotonic() - started_at >= SHORT_WAIT * 0.9, f"CC_SEED={SEED}: {request} does not wait"
     servers.compare(request, theirs, ours)
 
 
@@ -416,16 +418,16 @@ def query_during_a_write(servers, generator):
             servers.woken += 1
 
 
-STEPS = {read: 40, write: 40, send_invalid: 4, query_with_the_modify_index: 6, query_during_a_write: 6}
+STEPS = {read: 40, write: 40, send_invalid: 4, query_with_modify_index: 6, query_during_a_write: 6}
 
 
 @pytest.fixture(scope="module")
 def connections(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("consul")
+    directory = tmp_path_factory.mktemp("consul")
     with contextlib.ExitStack() as stack:
-        consul = stack.enter_context(contextlib.closing(Consul("consul", folder / "consul"))).start()
+        consul = stack.enter_context(contextlib.closing(Consul("consul", directory / "consul"))).start()
         node = stack.enter_context(
-            contextlib.closing(Node(folder / "node", protocols_consul_allow_empty="true", server_max_wait="5m"))
+            contextlib.closing(Node(directory / "node", protocols_consul_allow_empty="true", server_max_wait="5m"))
         ).start()
         yield consul.port, node.port, log_in(node).token
 
@@ -449,57 +451,57 @@ def test_generated_requests_get_the_responses_of_consul(servers):
     print(dict(sorted(servers.compared.items())))
 
 
-KEY = "dev/shop/default/a"
-SET = {"Verb": "set", "Key": KEY, "Value": "Mg=="}
+ADDRESS = "dev/shop/default/a"
+SET = {"Verb": "set", "Key": ADDRESS, "Value": "Mg=="}
 # The beginning of a row in the page, a request, and the status from Consul and from the node. KEY exists.
 LISTED = [
     ("a key with fewer than four parts", kv("PUT", "config/shop", b"1"), 200, 400),
     ("a key with fewer than four parts", kv("PUT", "nowhere/shop/default/a", b"1"), 200, 400),
     ("a key with an empty part", kv("PUT", "dev/shop/default/a//b", b"1"), 301, 400),
     ("a key with an empty part", kv("DELETE", "dev/shop//default/a"), 301, 400),
-    ("a key with an empty part", kv("GET", "/" + KEY), 301, 200),
-    ("a key with a part `.`", kv("PUT", KEY + "/../b", b"1"), 301, 400),
-    ("a key with a part `.`", kv("PUT", KEY + "e\u0301", b"1"), 200, 400),
-    ("a key with a part `.`", kv("PUT", KEY + "x" * 2000, b"1"), 200, 400),
+    ("a key with an empty part", kv("GET", "/" + ADDRESS), 301, 200),
+    ("a key with a part `.`", kv("PUT", ADDRESS + "/../b", b"1"), 301, 400),
+    ("a key with a part `.`", kv("PUT", ADDRESS + "e\u0301", b"1"), 200, 400),
+    ("a key with a part `.`", kv("PUT", ADDRESS + "x" * 2000, b"1"), 200, 400),
     ("a folder", kv("PUT", "dev/shop/default/dir/", b"1"), 200, 400),
     ("a folder", txn({"Verb": "set", "Key": "dev/shop/default/dir/"}), 200, 409),
-    ("a value that is not UTF-8", kv("PUT", KEY, b"\x1f\x8b"), 200, 400),
-    ("a value that is not UTF-8", kv("PUT", KEY + ".json", b"{"), 200, 400),
-    ("a large value", kv("PUT", KEY, b"x" * 600_000), 413, 200),
-    ("`cas` or `flags` is not a number", kv("PUT", KEY, b"1", cas="x"), 500, 400),
-    ("`cas` or `flags` is not a number", kv("PUT", KEY, b"1", flags=-1), 500, 400),
-    ("an invalid `index` or `wait` in a write", kv("PUT", KEY, b"1", index="x"), 400, 200),
-    ("a duration with a sign", kv("GET", KEY, wait="-1s"), 200, 400),
-    ("`get-or-empty`", txn({"Verb": "get-or-empty", "Key": KEY}), 409, 200),
-    ("`get-or-empty`", txn(*[{"Verb": "get", "Key": KEY}] * 65), 413, 200),
+    ("a value that is not UTF-8", kv("PUT", ADDRESS, b"\x1f\x8b"), 200, 400),
+    ("a value that is not UTF-8", kv("PUT", ADDRESS + ".json", b"{"), 200, 400),
+    ("a large value", kv("PUT", ADDRESS, b"x" * 600_000), 413, 200),
+    ("`cas` or `flags` is not a number", kv("PUT", ADDRESS, b"1", cas="x"), 500, 400),
+    ("`cas` or `flags` is not a number", kv("PUT", ADDRESS, b"1", flags=-1), 500, 400),
+    ("an invalid `index` or `wait` in a write", kv("PUT", ADDRESS, b"1", index="x"), 400, 200),
+    ("a duration with a sign", kv("GET", ADDRESS, wait="-1s"), 200, 400),
+    ("`get-or-empty`", txn({"Verb": "get-or-empty", "Key": ADDRESS}), 409, 200),
+    ("`get-or-empty`", txn(*[{"Verb": "get", "Key": ADDRESS}] * 65), 413, 200),
     ("`get-tree` with an empty key", txn({"Verb": "get-tree", "Key": ""}), 409, 200),
     ("sessions and locks", Request("PUT", "/v1/session/create", {}), 200, 501),
-    ("sessions and locks", kv("PUT", KEY, b"1", acquire="x"), 500, 400),
+    ("sessions and locks", kv("PUT", ADDRESS, b"1", acquire="x"), 500, 400),
     ("services", Request("GET", "/v1/health/service/pay", {}), 200, 501),
     ("services", Request("GET", "/v1/event/list", {}), 200, 501),
-    ("`ns` and `partition`", kv("GET", KEY, partition="eu"), 200, 400),
+    ("`ns` and `partition`", kv("GET", ADDRESS, partition="eu"), 200, 400),
 ]
 
 
-@pytest.mark.parametrize(("row", "sent", "theirs", "ours"), LISTED, ids=[each[0] for each in LISTED])
+@pytest.mark.parametrize(("row", "sent", "theirs", "ours"), LISTED, ids=[item[0] for item in LISTED])
 def test_listed_difference_exists(servers, row, sent, theirs, ours):
     assert f"\n| {row}" in PAGE.read_text()
-    servers.write(kv("PUT", KEY, b"1"))
+    servers.write(kv("PUT", ADDRESS, b"1"))
     assert [response.status for response in servers.send(sent)] == [theirs, ours]
 
 
 def test_transaction_that_writes_a_key_twice_has_only_the_effect_of_the_last_write(servers):
     assert "\n| a transaction that writes a key twice" in PAGE.read_text()
-    servers.write(kv("PUT", KEY, b"2"))
-    before = servers.index_of(KEY)
-    servers.send(txn({"Verb": "delete", "Key": KEY}, SET))
-    theirs, ours = servers.send(kv("GET", KEY))
+    servers.write(kv("PUT", ADDRESS, b"2"))
+    before = servers.find_index(ADDRESS)
+    servers.send(txn({"Verb": "delete", "Key": ADDRESS}, SET))
+    theirs, ours = servers.send(kv("GET", ADDRESS))
     assert theirs.index > before.theirs and ours.index == before.ours
 
 
 def test_transaction_that_writes_the_same_value_returns_the_index_of_the_key(servers):
     assert "\n| a transaction that writes the same value" in PAGE.read_text()
-    servers.write(kv("PUT", KEY, b"2"))
+    servers.write(kv("PUT", ADDRESS, b"2"))
     theirs, ours = (response.json()["Results"][0]["KV"]["ModifyIndex"] for response in servers.send(txn(SET)))
     servers.compare_stores()
-    assert theirs > servers.index_of(KEY).theirs and ours == servers.index_of(KEY).ours
+    assert theirs > servers.find_index(ADDRESS).theirs and ours == servers.find_index(ADDRESS).ours

@@ -2,7 +2,7 @@
 
 CONFIG_CENTER_TEST_REQUESTS sets the number of generated requests, and CC_SEED repeats a run.
 
-The server reads one folder for each label. Its Git backend does the same after a checkout, which only costs time."""
+The server reads one directory for each label. Its Git backend does the same after a checkout, which only costs time."""
 
 import collections
 import concurrent.futures
@@ -37,8 +37,8 @@ def test_generated_requests_get_the_same_responses(servers, pool):
         repository = Repository(random.Random(seed + number))
         servers.load(repository.branches)
         requests = [repository.request() for _ in range(REQUESTS_PER_REPOSITORY)]
-        answers = pool.map(lambda request: servers.ask(*request), requests)
-        for (path, accept), (theirs, ours) in zip(requests, answers, strict=True):
+        responses = pool.map(lambda request: servers.fetch(*request), requests)
+        for (path, accept), (theirs, ours) in zip(requests, responses, strict=True):
             kinds[theirs[0]] += 1
             if theirs != ours:
                 differences.append(f"CC_SEED={seed + number} {path} ({accept})\nSpring: {theirs}\nnode:   {ours}")
@@ -84,7 +84,7 @@ LISTED_DIFFERENCES = {
 def test_listed_difference_exists(servers, row):
     files, path = LISTED_DIFFERENCES[row]
     servers.load({"main": files})
-    theirs, ours = servers.ask(path)
+    theirs, ours = servers.fetch(path)
     print(f"Spring: {theirs}\nnode:   {ours}")
     assert theirs != ours
     assert row in (ROOT / "docs/users/spring.md").read_text().partition("## Differences")[2]

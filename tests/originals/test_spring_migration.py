@@ -1,6 +1,6 @@
 """Imports repositories, and verifies them against Spring Cloud Config Server.
 
-CONFIG_CENTER_TEST_REPOSITORIES names a folder with more repositories, such as clones of public ones."""
+CONFIG_CENTER_TEST_REPOSITORIES names a directory with more repositories, such as clones of public ones."""
 
 import os
 import pathlib
@@ -22,39 +22,39 @@ FILES = {
     "logback-dev.xml": "<level>debug</level>",
     "sql/init.sql": "SELECT 1;\n",
 }
-MORE = os.environ.get("CONFIG_CENTER_TEST_REPOSITORIES")
+EXTRA = os.environ.get("CONFIG_CENTER_TEST_REPOSITORIES")
 
 
 def migrate(servers, home, fill):
     """Returns the command line, and its arguments for the repository that `fill` writes."""
     servers.load({"main": {}})
     servers.admin.put(f"/v1/environments/{servers.environment}-moved", {}, expect=201)
-    fill(servers.folder / "main")
+    fill(servers.directory / "main")
     cli = Command(home, servers.admin.node, CONFIG_CENTER_TOKEN=servers.admin.token)
-    source = servers.folder / "main", "--to", f"{servers.environment}-moved", "--from", "spring", "--label", "main"
+    source = servers.directory / "main", "--to", f"{servers.environment}-moved", "--from", "spring", "--label", "main"
     return cli, (*source, "--source-server", f"http://127.0.0.1:{servers.original.node.port}")
 
 
 def test_import_is_verified_until_the_old_server_changes(servers, tmp_path):
-    def fill(folder):
+    def fill(directory):
         for name, content in FILES.items():
-            (folder / name).parent.mkdir(parents=True, exist_ok=True)
-            (folder / name).write_text(content)
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
+            (directory / name).write_text(content)
 
     cli, source = migrate(servers, tmp_path, fill)
-    asked = {each["request"] for each in cli.json("apply", *source, "--verify")["verification"]["requests"]}
-    assert asked >= {"order/worker", "order-worker/dev", "order/cloud", "order/default/field-mapping.json"}
+    requested = {request["request"] for request in cli.json("apply", *source, "--verify")["verification"]["requests"]}
+    assert requested >= {"order/worker", "order-worker/dev", "order/cloud", "order/default/field-mapping.json"}
 
-    (servers.folder / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
+    (servers.directory / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
     assert cli.json("apply", *source, "--verify-only", expect=1)["differences"] == [
         {"environment": source[2], "request": "order-worker/dev", "kind": "value", "cause": "value", "key": "ratio"}
     ]
     cli("apply", *source, "--verify")
 
 
-if MORE:
+if EXTRA:
 
-    @pytest.mark.parametrize("repository", sorted(pathlib.Path(MORE).iterdir()), ids=lambda path: path.name)
+    @pytest.mark.parametrize("repository", sorted(pathlib.Path(EXTRA).iterdir()), ids=lambda path: path.name)
     def test_repository_needs_no_manual_step(servers, tmp_path, repository):
-        cli, source = migrate(servers, tmp_path, lambda folder: shutil.copytree(repository, folder))
+        cli, source = migrate(servers, tmp_path, lambda directory: shutil.copytree(repository, directory))
         print(*cli("apply", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")

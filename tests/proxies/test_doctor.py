@@ -8,11 +8,11 @@ import re
 
 import pytest
 
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.client import Client
 from harness.command import Command
-from harness.own_address import OwnAddress
-from harness.real_proxies import PAGE, PROXIES, Caddy, HAProxy, Nginx, Traefik, changed, three_nodes
+from harness.own_address import SourceAddressProxy
+from harness.real_proxies import PAGE, PROXIES, Caddy, HAProxy, Nginx, Traefik, replace_setting, three_nodes
 
 CLIENT = "127.0.9.9"  # the machine of doctor; the proxies have 127.0.0.1
 
@@ -25,23 +25,25 @@ def nodes(tmp_path_factory):
 
 
 @pytest.fixture
-def doctor(closing, folders, nodes):
+def doctor(closing, directories, nodes):
     """doctor(kind, settings) → {check: finding} of those that are not ok."""
 
     def run(kind, settings, nodes=nodes, scheme="http", options=()):
-        proxy = closing(kind(next(folders), nodes, settings)).start()
-        closing(OwnAddress(CLIENT, (proxy.port, proxy.port + 1000)))
-        process = Command(next(folders)).start("doctor", f"{scheme}://{CLIENT}:{proxy.port}", "-o", "json", *options)
+        proxy = closing(kind(next(directories), nodes, settings)).start()
+        closing(SourceAddressProxy(CLIENT, (proxy.port, proxy.port + 1000)))
+        process = Command(next(directories)).start(
+            "doctor", f"{scheme}://{CLIENT}:{proxy.port}", "-o", "json", *options
+        )
         output, errors = process.communicate()
         assert output, errors
         report = json.loads(output)
         assert report["proxy"].lower() == kind.__name__.lower()
-        has_failed = any(each["result"] == "failed" for each in report["checks"])
+        has_failed = any(check["result"] == "failed" for check in report["checks"])
         assert (process.returncode, report["passed"]) == ((1, False) if has_failed else (0, True))
-        findings = {each["check"]: each for each in report["checks"] if each["result"] != "ok"}
+        findings = {check["check"]: check for check in report["checks"] if check["result"] != "ok"}
         if kind is Nginx:
             assert findings.pop("health_checks", {"result": "unknown"})["result"] == "unknown"
-        if findings.get("client_address", {}).get("result") == "unknown":  # OwnAddress is a NAT
+        if findings.get("client_address", {}).get("result") == "unknown":  # SourceAddressProxy is a NAT
             assert f"as {CLIENT}." in findings.pop("client_address")["message"]
         if kind is Caddy:
             assert findings.pop("body_size")["result"] == "unknown"
@@ -53,7 +55,7 @@ def doctor(closing, folders, nodes):
 
 @pytest.mark.parametrize("kind", PROXIES)
 def test_settings_of_the_page_pass(doctor, kind):
-    assert doctor(kind, kind.of_page()) == {}
+    assert doctor(kind, kind.documented_config()) == {}
 
 
 @pytest.mark.parametrize(
@@ -65,15 +67,15 @@ def test_settings_of_the_page_pass(doctor, kind):
         (HAProxy, {"client_address", "health_checks", "nacos_grpc"}),
     ],
 )
-def test_defaults_of_proxy_and_nodes(doctor, closing, folders, kind, checks):
-    nodes = closing(three_nodes(next(folders), server_max_wait="2s"))
+def test_defaults_of_proxy_and_nodes(doctor, closing, directories, kind, checks):
+    nodes = closing(three_nodes(next(directories), server_max_wait="2s"))
     findings = doctor(kind, kind.defaults, nodes)
     assert set(findings) == checks
     assert "server.trusted_proxies" in str(findings["client_address"])
 
 
 # The proxy, a setting of the page, what takes its place, the check, and its result.
-MISTAKES = [
+MISCONFIGURATIONS = [
     (Nginx, "proxy_set_header Host $http_host;", "", "outer_url", "failed"),
     (Nginx, "proxy_set_header Host $http_host;", "proxy_set_header Host $host;", "outer_url", "failed"),
     (Nginx, "proxy_set_header X-Forwarded-For $remote_addr;", "", "client_address", "failed"),
@@ -95,10 +97,10 @@ MISTAKES = [
 ]
 
 
-@pytest.mark.parametrize(("kind", "right", "wrong", "check", "result"), MISTAKES)
-def test_setting_that_is_missing_is_named(doctor, kind, right, wrong, check, result):
-    findings = doctor(kind, changed(kind.of_page(), right, wrong))
-    assert {name: (each["result"], each["proxy_setting"]) for name, each in findings.items()} == {
+@pytest.mark.parametrize(("kind", "right", "invalid", "check", "result"), MISCONFIGURATIONS)
+def test_setting_that_is_missing_is_named(doctor, kind, right, invalid, check, result):
+    findings = doctor(kind, replace_setting(kind.documented_config(), right, invalid))
+    assert {name: (value["result"], value["proxy_setting"]) for name, value in findings.items()} == {
         check: (result, right)
     }
 
@@ -138,11 +140,11 @@ HARMFUL = [
 
 @pytest.mark.parametrize(("kind", "changes", "check"), HARMFUL)
 def test_setting_that_does_harm_is_found(doctor, kind, changes, check):
-    settings = kind.of_page()
+    settings = kind.documented_config()
     for old, new in changes.items():
-        settings = changed(settings, old, new)
+        settings = replace_setting(settings, old, new)
     findings = doctor(kind, settings)
-    assert {name: each["result"] for name, each in findings.items()} == {check: "failed"}
+    assert {name: value["result"] for name, value in findings.items()} == {check: "failed"}
     if check == "long_poll":
         assert findings[check]["node_setting"] == "server.max_wait: 1s" and "60s" in findings[check]["proxy_setting"]
 
@@ -150,87 +152,95 @@ def test_setting_that_does_harm_is_found(doctor, kind, changes, check):
 @pytest.mark.parametrize(
     ("kind", "pattern"), [(Traefik, r"healthCheck.*"), (Caddy, r"health_.*"), (HAProxy, r"option httpchk.*")]
 )
-def test_missing_health_check_is_found(doctor, closing, folders, kind, pattern):
-    nodes = closing(three_nodes(next(folders), server_trusted_proxies="127.0.0.1", server_max_wait="1s"))
-    [finding] = doctor(kind, re.sub(pattern, "", kind.of_page()), nodes).values()
+def test_missing_health_check_is_found(doctor, closing, directories, kind, pattern):
+    nodes = closing(three_nodes(next(directories), server_trusted_proxies="127.0.0.1", server_max_wait="1s"))
+    [finding] = doctor(kind, re.sub(pattern, "", kind.documented_config()), nodes).values()
     assert (finding["check"], finding["result"]) == ("health_checks", "failed")
     assert finding["proxy_setting"] in PAGE
 
 
-def test_login_of_a_gateway_is_named(closing, folders, nodes):
+def test_login_of_a_gateway_is_named(closing, directories, nodes):
     gateway = "if ($uri != /openapi.json) { return 302 https://login.example.com/?next=a; }"
     proxy = closing(
-        Nginx(next(folders), nodes, changed(Nginx.of_page(), "location / {", f"location / {{ {gateway}"))
+        Nginx(
+            next(directories),
+            nodes,
+            replace_setting(Nginx.documented_config(), "location / {", f"location / {{ {gateway}"),
+        )
     ).start()
-    assert "302 to https://login.example.com/ " in Command(next(folders))("doctor", proxy.url, expect=1).stderr
+    assert "302 to https://login.example.com/ " in Command(next(directories))("doctor", proxy.url, expect=1).stderr
 
 
-def test_node_with_other_settings_is_found(doctor, closing, folders):
-    nodes = closing(three_nodes(next(folders), server_trusted_proxies="127.0.0.1", server_max_wait="1s"))
+def test_node_with_other_settings_is_found(doctor, closing, directories):
+    nodes = closing(three_nodes(next(directories), server_trusted_proxies="127.0.0.1", server_max_wait="1s"))
     nodes[2].restart(server_trusted_proxies="")
-    assert "server.trusted_proxies" in doctor(Nginx, Nginx.of_page(), nodes)["same_settings"]["message"]
+    assert "server.trusted_proxies" in doctor(Nginx, Nginx.documented_config(), nodes)["same_settings"]["message"]
 
 
-def test_settings_have_the_numbers_of_the_installation(doctor, closing, folders):
+def test_settings_have_the_numbers_of_the_installation(doctor, closing, directories):
     settings = {"server_trusted_proxies": "127.0.0.1", "server_max_wait": "1s", "server_url": "http://127.0.0.1:1"}
-    findings = doctor(Nginx, Nginx.of_page(), closing(three_nodes(next(folders), server_max_body="16MiB", **settings)))
+    findings = doctor(
+        Nginx, Nginx.documented_config(), closing(three_nodes(next(directories), server_max_body="16MiB", **settings))
+    )
     assert findings["body_size"]["proxy_setting"] == "client_max_body_size 16m;"
     assert findings["outer_url"]["result"] == "failed", "nothing answers at server.url"
 
 
 @pytest.mark.parametrize("passes_on", [True, False])
-def test_two_proxies_in_a_row(closing, folders, passes_on):
+def test_two_proxies_in_a_row(closing, directories, passes_on):
     """Each has an address of its own."""
-    nodes = closing(three_nodes(next(folders), server_trusted_proxies="127.0.0.5,127.0.0.6", server_max_wait="1s"))
-    settings = changed(Nginx.of_page(), "location / {", "location / { proxy_bind 127.0.0.5;")
+    nodes = closing(three_nodes(next(directories), server_trusted_proxies="127.0.0.5,127.0.0.6", server_max_wait="1s"))
+    settings = replace_setting(Nginx.documented_config(), "location / {", "location / { proxy_bind 127.0.0.5;")
     if passes_on:
-        settings = changed(settings, "$remote_addr", "$proxy_add_x_forwarded_for")
-    inner = closing(Nginx(next(folders), nodes, settings)).start()
-    settings = changed(Nginx.of_page(), "location / {", "location / { proxy_bind 127.0.0.6;")
-    outer = closing(Nginx(next(folders), [inner] * 3, settings.split("stream {")[0])).start()
-    checks = Command(next(folders)).json("doctor", outer.url)["checks"]
-    [finding] = [each for each in checks if each["check"] == "client_address"]
+        settings = replace_setting(settings, "$remote_addr", "$proxy_add_x_forwarded_for")
+    inner = closing(Nginx(next(directories), nodes, settings)).start()
+    settings = replace_setting(Nginx.documented_config(), "location / {", "location / { proxy_bind 127.0.0.6;")
+    outer = closing(Nginx(next(directories), [inner] * 3, settings.split("stream {")[0])).start()
+    checks = Command(next(directories)).json("doctor", outer.url)["checks"]
+    [finding] = [check for check in checks if check["check"] == "client_address"]
     assert finding["result"] == "ok" if passes_on else "as 127.0.0.6." in finding["message"]
 
 
-def test_cache_of_nginx_keeps_no_config(closing, folders, nodes):
-    settings = changed(Nginx.of_page(), "location / {", f"location / {{ {CACHE}")
-    proxy = closing(Nginx(next(folders), nodes, changed(settings, *next(iter(WITH_CACHE.items()))))).start()
-    key = "dev/cached/default/application.properties"
-    nodes.client(1).publish(key, "a=1")
-    for path in (f"/v1/configs/{key}", f"/v1/kv/{key}", "/spring/dev/cached/default", "/v1/users"):
-        Client(proxy, nodes.token, checked=False).get(path, expect=200)
-        Client(proxy, checked=False).get(path, expect=(401, 403))
+def test_cache_of_nginx_keeps_no_config(closing, directories, nodes):
+    settings = replace_setting(Nginx.documented_config(), "location / {", f"location / {{ {CACHE}")
+    proxy = closing(Nginx(next(directories), nodes, replace_setting(settings, *next(iter(WITH_CACHE.items()))))).start()
+    address = "dev/cached/default/application.properties"
+    nodes.client(1).publish(address, "a=1")
+    for path in (f"/v1/configs/{address}", f"/v1/kv/{address}", "/spring/dev/cached/default", "/v1/users"):
+        Client(proxy, nodes.token, validate=False).get(path, expect=200)
+        Client(proxy, validate=False).get(path, expect=(401, 403))
 
 
-def test_proxy_protocol_of_a_proxy_that_is_not_trusted(doctor, closing, folders):
-    nodes = closing(three_nodes(next(folders), server_max_wait="1s"))
-    findings = doctor(Nginx, Nginx.of_page(), nodes)
+def test_proxy_protocol_of_a_proxy_that_is_not_trusted(doctor, closing, directories):
+    nodes = closing(three_nodes(next(directories), server_max_wait="1s"))
+    findings = doctor(Nginx, Nginx.documented_config(), nodes)
     assert set(findings) == {"client_address", "nacos_grpc"}
     assert "server.trusted_proxies" in findings["nacos_grpc"]["advice"]
 
 
 @pytest.mark.parametrize("scheme_is_sent", [True, False])
-def test_tls_at_the_proxy(doctor, folders, scheme_is_sent):
-    authority = Authority(next(folders))
+def test_tls_at_the_proxy(doctor, directories, scheme_is_sent):
+    authority = CertificateAuthority(next(directories))
     certificate, key = authority.issue("proxy", names=f"IP:{CLIENT}")
-    settings = changed(
-        Nginx.of_page(), "listen 8848;", f"listen 8848 ssl; ssl_certificate {certificate}; ssl_certificate_key {key};"
+    settings = replace_setting(
+        Nginx.documented_config(),
+        "listen 8848;",
+        f"listen 8848 ssl; ssl_certificate {certificate}; ssl_certificate_key {key};",
     )
     line = "proxy_set_header X-Forwarded-Proto $scheme;"
     findings = doctor(
         Nginx,
-        settings if scheme_is_sent else changed(settings, line),
+        settings if scheme_is_sent else replace_setting(settings, line),
         scheme="https",
         options=["--ca-file", authority.certificate],
     )
     expected = {} if scheme_is_sent else {"outer_url": line, "scheme": line}
-    assert {name: each["proxy_setting"] for name, each in findings.items()} == expected
+    assert {name: value["proxy_setting"] for name, value in findings.items()} == expected
 
 
-def test_large_import_behind_the_default_of_nginx_says_why_and_goes_in_parts(closing, folders, nodes):
-    proxy = closing(Nginx(next(folders), nodes, Nginx.defaults)).start()
-    command = Command(next(folders), proxy, CONFIG_CENTER_TOKEN=nodes.token)
+def test_large_import_behind_the_default_of_nginx_reports_why_and_goes_in_parts(closing, directories, nodes):
+    proxy = closing(Nginx(next(directories), nodes, Nginx.defaults)).start()
+    command = Command(next(directories), proxy, CONFIG_CENTER_TOKEN=nodes.token)
     command("app", "add", "large")
     (files := command.home / "files/default").mkdir(parents=True)
     for number in range(4):

@@ -11,7 +11,7 @@ import tomli
 import yaml
 
 
-def typed(value):
+def to_tagged_json(value):
     match value:
         case bool() | None | str():
             return value
@@ -21,11 +21,11 @@ def typed(value):
             return {"$float": repr(value)}
         case dict():
             return {
-                key if isinstance(key, str) else f"!{type(key).__name__} {key}": typed(each)
-                for key, each in value.items()
+                key if isinstance(key, str) else f"!{type(key).__name__} {key}": to_tagged_json(entry)
+                for key, entry in value.items()
             }
         case list() | tuple():
-            return [typed(each) for each in value]
+            return [to_tagged_json(item) for item in value]
         case set():
             return {"$set": sorted(map(str, value))}
         case datetime.datetime() | datetime.date() | datetime.time():
@@ -33,7 +33,7 @@ def typed(value):
     return {f"${type(value).__name__}": str(value)}
 
 
-READERS = {
+PARSERS = {
     "yaml": {
         "PyYAML": yaml.safe_load,
         "ruamel.yaml": lambda content: ruamel.yaml.YAML(typ="safe", pure=True).load(content),
@@ -47,9 +47,9 @@ READERS = {
 
 for line in sys.stdin:
     name, format_, content = line.rstrip("\n").split("\t")
-    for reader, read in READERS.get(format_, {}).items():
+    for reader, read in PARSERS.get(format_, {}).items():
         try:
-            result = typed(read(base64.b64decode(content)))
+            result = to_tagged_json(read(base64.b64decode(content)))
         except Exception as error:
             result = {"refuses": f"{type(error).__name__}: {error}"}
         print(json.dumps([reader, name, result]))

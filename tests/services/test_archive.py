@@ -7,18 +7,18 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import yaml
 
-from harness.archive import FORGETFUL, KEY, archived, publish, wait_until_forgotten
-from harness.client import config, log_in, releases
+from harness.archive import ADDRESS, SHORT_RETENTION, publish, wait_until_archived, wait_until_purged
+from harness.client import config_path, log_in, releases_path
 from harness.command import Command
-from harness.encryption import retired
+from harness.encryption import wait_until_keys_retired
 from harness.errors import has_reason
-from harness.migrations import day, history_of, migrate
+from harness.migrations import day, make_history, migrate
 from harness.node import wait_until
 
 OTHER = "dev/shop/default/other.yaml"
 
 
-def verified(admin, tmp_path):
+def verify_archive(admin, tmp_path):
     """The result of `cluster archive verify` and the status; None while the archive is being rebuilt."""
     command = Command(tmp_path / "home", admin.node, CONFIG_CENTER_TOKEN=admin.token)
     process = command.start("cluster", "archive", "verify", "-o", "json")
@@ -41,15 +41,15 @@ def assert_all_once(postgres, admin):
         assert numbers == list(range(1, len(numbers) + 1)), table
     # The rows first: the record of a login or a rebuild is written later, and may come in between.
     rows = postgres.rows("SELECT id, actor, action, target, outcome, revision FROM config_center.audit ORDER BY id")
-    told = {record["id"]: record for record in admin.items("/v1/audit", limit=1000)}
-    assert {row["id"] for row in rows} <= told.keys()
+    reported = {record["id"]: record for record in admin.items("/v1/audit", limit=1000)}
+    assert {row["id"] for row in rows} <= reported.keys()
     for row in rows:
-        assert {name: told[row["id"]][name] for name in row} == row
+        assert {name: reported[row["id"]][name] for name in row} == row
 
 
 @pytest.fixture
-def place(make_postgres, make_node):
-    """place(replicas=…, settings) → a database, a node with it, and its administrator."""
+def make_archiving_node(make_postgres, make_node):
+    """make_archiving_node(replicas=…, settings) → a database, a node with it, and its administrator."""
 
     def make(replicas=0, proxied=False, **settings):
         postgres = make_postgres(replicas=replicas, proxied=proxied)
@@ -59,96 +59,96 @@ def place(make_postgres, make_node):
     return make
 
 
-def test_imported_history_is_archived_forgotten_and_encrypted_again(place, tmp_path):
-    _, _, admin = place(**FORGETFUL)
-    migrate(admin, {KEY: history_of("a: 1", "a: 2", "a: 3", "a: 4", secret=True)})
-    wait_until_forgotten(admin, 2)
+def test_imported_history_is_archived_purged_and_encrypted_again(make_archiving_node, tmp_path):
+    _, _, admin = make_archiving_node(**SHORT_RETENTION)
+    migrate(admin, {ADDRESS: make_history("a: 1", "a: 2", "a: 3", "a: 4", secret=True)})
+    wait_until_purged(admin, 2)
     admin.post("/v1/encryption/rotate", expect=200)
-    retired(admin)
-    assert [each["time"] for each in admin.items(releases(KEY))] == [day(4), day(3), day(2), day(1)]
-    assert admin.read(KEY, release=1).text == "a: 1"
-    assert verified(admin, tmp_path)["equal"]
+    wait_until_keys_retired(admin)
+    assert [item["time"] for item in admin.items(releases_path(ADDRESS))] == [day(4), day(3), day(2), day(1)]
+    assert admin.read(ADDRESS, release=1).text == "a: 1"
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_does_not_serve_a_config_that_the_nodes_have_forgotten(place, tmp_path):
-    postgres, _, admin = place(history_age="1s")
+def test_does_not_serve_a_config_that_the_nodes_have_purged(make_archiving_node, tmp_path):
+    postgres, _, admin = make_archiving_node(history_age="1s")
     publish(admin, "first", "second")
-    admin.publish(KEY, "a: second\n", secret="true")
-    admin.delete(config(KEY), expect=200)
-    publish(admin, 1, key=KEY + ".other")
-    wait_until(lambda: admin.get(releases(KEY)).status == 404, "the config is forgotten")
-    admin.get(config(KEY), query={"release": 2}, expect=404)
+    admin.publish(ADDRESS, "a: second\n", secret="true")
+    admin.delete(config_path(ADDRESS), expect=200)
+    publish(admin, 1, key=ADDRESS + ".other")
+    wait_until(lambda: admin.get(releases_path(ADDRESS)).status == 404, "the config is forgotten")
+    admin.get(config_path(ADDRESS), query={"release": 2}, expect=404)
 
     publish(admin, "new")
-    admin.get(config(KEY), query={"release": 2}, expect=404)
+    admin.get(config_path(ADDRESS), query={"release": 2}, expect=404)
     publish(admin, "newer")
-    wait_until_forgotten(admin, 1)
-    assert admin.read(KEY, release=1).text == "a: new\n"
-    assert [each["release"] for each in admin.items(releases(KEY))] == [2, 1]
+    wait_until_purged(admin, 1)
+    assert admin.read(ADDRESS, release=1).text == "a: new\n"
+    assert [item["release"] for item in admin.items(releases_path(ADDRESS))] == [2, 1]
     assert ids(postgres, "release") == [1, 2, 3, 4, 5, 6, 7]
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
-    _, _, admin = place(**FORGETFUL)
+def test_rotation_encrypts_what_only_the_archive_has(make_archiving_node, tmp_path):
+    _, _, admin = make_archiving_node(**SHORT_RETENTION)
     value = admin.post("/v1/encrypt/dev/shop", b"correct-horse", expect=200).json()["encrypted"]
-    admin.publish(KEY, f"a: {value}\n")
-    admin.publish(KEY, "a: secret\n", secret="true", force="true")
-    admin.put("/v1/gray/" + KEY, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
-    admin.delete("/v1/gray/" + KEY, query={"gray": "canary"}, expect=200)
+    admin.publish(ADDRESS, f"a: {value}\n")
+    admin.publish(ADDRESS, "a: secret\n", secret="true", force="true")
+    admin.put("/v1/gray/" + ADDRESS, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
+    admin.delete("/v1/gray/" + ADDRESS, query={"gray": "canary"}, expect=200)
     publish(admin, 3, 4)
-    wait_until_forgotten(admin, 2)
+    wait_until_purged(admin, 2)
     admin.post("/v1/encryption/rotate", expect=200)
-    (use,) = retired(admin)["uses"]
+    (use,) = wait_until_keys_retired(admin)["uses"]
     assert use["archived"] == 5
-    renewed = admin.read(KEY, release=1).text.split()[1]
+    renewed = admin.read(ADDRESS, release=1).text.split()[1]
     assert admin.post("/v1/decrypt/dev/shop", {"encrypted": renewed}, expect=200).json()["value"] == "correct-horse"
-    assert admin.read(KEY, release=2).text == "a: secret\n"
-    assert verified(admin, tmp_path)["equal"]
+    assert admin.read(ADDRESS, release=2).text == "a: secret\n"
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_keeps_how_a_release_was_published(place, tmp_path):
+def test_keeps_how_a_release_was_published(make_archiving_node, tmp_path):
     """The history and ?release=N are the same from the node's memory, its disk and the archive."""
-    postgres, node, admin = place(**FORGETFUL)
+    postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     admin.put("/v1/users/lilei", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/lilei/grants", {"role": "developer"}, expect=200)
-    proposed = {"title": "mode", "configs": [{"address": KEY, "content": "mode: 0644\n"}]}
+    proposed = {"title": "mode", "configs": [{"address": ADDRESS, "content": "mode: 0644\n"}]}
     number = log_in(node, "lilei", "a good password").post("/v1/change-requests", proposed, expect=201).json()["number"]
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
     admin.post(f"/v1/change-requests/{number}/publish", {}, headers={"X-Config-Emergency": "shop is down"}, expect=200)
     admin.put("/v1/environments/dev", {"approvals": 0}, expect=200)
 
     def first():
-        return admin.get(releases(KEY), query={"release": 1}, expect=200).json()
+        return admin.get(releases_path(ADDRESS), query={"release": 1}, expect=200).json()
 
     whole = first()
     entry = {name: value for name, value in whole.items() if name != "content"}
     assert (entry["emergency"], entry["draft_author"], entry["change_request"]) == ("shop is down", "lilei", number)
     assert [warning["line"] for warning in entry["warnings"]] == [1]
-    assert admin.items(releases(KEY)) == [entry]
+    assert admin.items(releases_path(ADDRESS)) == [entry]
     publish(admin, 2)
     assert first() == whole
-    archived(admin)
-    assert verified(admin, tmp_path)["equal"]
+    wait_until_archived(admin)
+    assert verify_archive(admin, tmp_path)["equal"]
     publish(admin, 3, 4)
-    wait_until_forgotten(admin, 1)
+    wait_until_purged(admin, 1)
     assert first() == whole
-    assert admin.items(releases(KEY))[-1] == entry
+    assert admin.items(releases_path(ADDRESS))[-1] == entry
 
 
-def test_contains_all_releases_and_audit_records(place, tmp_path):
-    postgres, node, admin = place()
+def test_contains_all_releases_and_audit_records(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node()
     publish(admin, 1, 2, 3)
     publish(admin, 'it\'s \\ "quoted"\n\t{} é 配置', key="prod/shop/default/odd name.txt")
     publish(admin, 1, key=OTHER)
-    admin.delete(config(OTHER), expect=200)
-    admin.post(releases(KEY), query={"rollback": 1, "comment": "back 'again'"}, expect=200)
+    admin.delete(config_path(OTHER), expect=200)
+    admin.post(releases_path(ADDRESS), query={"rollback": 1, "comment": "back 'again'"}, expect=200)
     admin.put("/v1/teams/sales", {}, expect=201)
     admin.put("/v1/applications/shop", {"description": "sells", "team": "sales"}, expect=200)
     admin.put("/v1/environments/gone", {}, expect=201)
-    archived(admin)
+    wait_until_archived(admin)
     admin.delete("/v1/environments/gone", expect=200)
-    archived(admin)
+    wait_until_archived(admin)
 
     assert_all_once(postgres, admin)
     rows = postgres.rows(
@@ -156,19 +156,19 @@ def test_contains_all_releases_and_audit_records(place, tmp_path):
         "FROM config_center.release ORDER BY id"
     )
     assert [(row["key"], row["version"], row["deleted"]) for row in rows] == [
-        (KEY, 1, False),
-        (KEY, 2, False),
-        (KEY, 3, False),
+        (ADDRESS, 1, False),
+        (ADDRESS, 2, False),
+        (ADDRESS, 3, False),
         ("prod/shop/default/odd name.txt", 1, False),
         (OTHER, 1, False),
         (OTHER, 1, True),
-        (KEY, 4, False),
+        (ADDRESS, 4, False),
     ]
     assert rows[3]["content"] == 'a: it\'s \\ "quoted"\n\t{} é 配置\n'
     assert (rows[6]["comment"], rows[6]["rolled_back_from"], rows[6]["content"]) == ("back 'again'", 1, "a: 1\n")
-    newest = postgres.rows("SELECT key, version, deleted, release FROM config_center.config ORDER BY key")
-    assert [tuple(row.values()) for row in newest] == [
-        (KEY, 4, False, 7),
+    latest = postgres.rows("SELECT key, version, deleted, release FROM config_center.config ORDER BY key")
+    assert [tuple(row.values()) for row in latest] == [
+        (ADDRESS, 4, False, 7),
         (OTHER, 1, True, 6),
         ("prod/shop/default/odd name.txt", 1, False, 4),
     ]
@@ -182,69 +182,69 @@ def test_contains_all_releases_and_audit_records(place, tmp_path):
         ("dev", "shop", "default"),
         ("prod", "shop", "default"),
     ]
-    report = verified(admin, tmp_path)
+    report = verify_archive(admin, tmp_path)
     assert report["equal"] and report["releases"] == 7
 
 
-def test_first_query_after_a_restart_of_the_database_succeeds(place, tmp_path):
+def test_first_query_after_a_restart_of_the_database_succeeds(make_archiving_node, tmp_path):
     """The pooled connections belong to the old server."""
-    postgres, node, admin = place(database_pool_size=8)
+    postgres, node, admin = make_archiving_node(database_pool_size=8)
     publish(admin, *range(1, 4))
-    archived(admin)
+    wait_until_archived(admin)
 
-    def several_are_kept():
+    def retains_several():
         """On a busy machine, the queries can run one after the other and share a connection."""
         with ThreadPoolExecutor(8) as several:
-            list(several.map(lambda _: verified(admin, tmp_path), range(8)))
+            list(several.map(lambda _: verify_archive(admin, tmp_path), range(8)))
         return admin.get("/v1/archive", expect=200).json()["connections"]["open"] > 1
 
-    wait_until(several_are_kept, "several connections were needed at once")
+    wait_until(retains_several, "several connections were needed at once")
     postgres.primary.stop()
     postgres.primary.start()
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_returns_history_that_the_node_has_deleted(place):
-    postgres, node, admin = place(**FORGETFUL)
+def test_returns_history_that_the_node_has_deleted(make_archiving_node):
+    postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     publish(admin, 1)
     gray = {"query": {"gray": "canary"}, "expect": (200, 201)}
     grays = [
-        admin.put("/v1/gray/" + KEY, {"content": f"a: {number}\n", "percent": 100}, **gray).json()["revision"]
+        admin.put("/v1/gray/" + ADDRESS, {"content": f"a: {number}\n", "percent": 100}, **gray).json()["revision"]
         for number in range(10, 15)
     ]
-    admin.delete("/v1/gray/" + KEY, **gray)
+    admin.delete("/v1/gray/" + ADDRESS, **gray)
     publish(admin, *range(2, 8))
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
-    archived(admin)
-    wait_until_forgotten(admin, 5)
+    wait_until_archived(admin)
+    wait_until_purged(admin, 5)
     wait_until(
         lambda: admin.get("/v1/cluster").json()["counts"]["audit_records"] <= 3, "the node has forgotten who did what"
     )
 
-    answer = admin.get(releases(KEY), expect=200)
-    assert [item["release"] for item in answer.json()["items"]] == [7, 6, 5, 4, 3, 2, 1]
-    assert answer.headers["X-Config-Source"] == "primary"
-    assert [item["release"] for item in admin.items(releases(KEY), limit=1)] == [7, 6, 5, 4, 3, 2, 1]
-    assert [item["release"] for item in admin.items(releases(KEY), limit=2)] == [7, 6, 5, 4, 3, 2, 1]
-    old = admin.get(config(KEY), query={"release": 3}, expect=200)
+    response = admin.get(releases_path(ADDRESS), expect=200)
+    assert [item["release"] for item in response.json()["items"]] == [7, 6, 5, 4, 3, 2, 1]
+    assert response.headers["X-Config-Source"] == "primary"
+    assert [item["release"] for item in admin.items(releases_path(ADDRESS), limit=1)] == [7, 6, 5, 4, 3, 2, 1]
+    assert [item["release"] for item in admin.items(releases_path(ADDRESS), limit=2)] == [7, 6, 5, 4, 3, 2, 1]
+    old = admin.get(config_path(ADDRESS), query={"release": 3}, expect=200)
     assert old.body == b"a: 3\n" and old.headers["X-Config-Source"] == "primary"
-    assert admin.get(config(KEY), query={"release": 7}, expect=200).headers["X-Config-Source"] == "node"
-    admin.get(config(KEY), query={"release": 8}, expect=404)
-    assert b"-a: 1\n+a: 2" in admin.get(releases(KEY), query={"diff": "1..2"}, expect=200).body
-    back = admin.post(releases(KEY), query={"rollback": 2}, expect=200).json()
-    assert (back["release"], admin.read(KEY).body) == (8, b"a: 2\n")
+    assert admin.get(config_path(ADDRESS), query={"release": 7}, expect=200).headers["X-Config-Source"] == "node"
+    admin.get(config_path(ADDRESS), query={"release": 8}, expect=404)
+    assert b"-a: 1\n+a: 2" in admin.get(releases_path(ADDRESS), query={"diff": "1..2"}, expect=200).body
+    back = admin.post(releases_path(ADDRESS), query={"rollback": 2}, expect=200).json()
+    assert (back["release"], admin.read(ADDRESS).body) == (8, b"a: 2\n")
 
-    assert admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=200).body == b"a: 10\n"
-    listed = admin.items(releases(KEY), limit=2)[-1]["gray_contents"]
-    assert [each["revision"] for each in listed] == grays[::-1]
-    assert [each["status"] for each in listed] == ["abandoned"] + 4 * ["replaced"]
+    assert admin.get(config_path(ADDRESS), query={"gray": f"@{grays[0]}"}, expect=200).body == b"a: 10\n"
+    listed = admin.items(releases_path(ADDRESS), limit=2)[-1]["gray_contents"]
+    assert [item["revision"] for item in listed] == grays[::-1]
+    assert [item["status"] for item in listed] == ["abandoned"] + 4 * ["replaced"]
     postgres.sql("UPDATE config_center.gray_content SET content = 'else'")
-    admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=500)
+    admin.get(config_path(ADDRESS), query={"gray": f"@{grays[0]}"}, expect=500)
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
-    assert has_reason(admin.get(config(KEY), query={"release": 3}, expect=500), "archive_content_differs")
+    assert has_reason(admin.get(config_path(ADDRESS), query={"release": 3}, expect=500), "archive_content_differs")
 
-    archived(admin)
+    wait_until_archived(admin)
     records = admin.items("/v1/audit", limit=3)
     assert [record["id"] for record in records] == list(range(len(records), 0, -1))
     assert [record["target"] for record in admin.items("/v1/audit", action="user.create")] == ["zhang"]
@@ -257,10 +257,10 @@ def test_returns_history_that_the_node_has_deleted(place):
     ][::1]
 
 
-def test_uses_another_server_if_one_is_down(place):
-    postgres, node, admin = place(replicas=2)
+def test_uses_another_server_if_one_is_down(make_archiving_node):
+    postgres, node, admin = make_archiving_node(replicas=2)
     publish(admin, 1, 2)
-    archived(admin)
+    wait_until_archived(admin)
 
     def roles():
         return sorted(endpoint["role"] for endpoint in admin.get("/v1/archive").json()["endpoints"])
@@ -273,9 +273,9 @@ def test_uses_another_server_if_one_is_down(place):
     )
 
     def source():
-        answer = admin.get(releases(KEY), expect=200)
-        assert [item["release"] for item in answer.json()["items"]] == [2, 1]
-        return answer.headers["X-Config-Source"]
+        response = admin.get(releases_path(ADDRESS), expect=200)
+        assert [item["release"] for item in response.json()["items"]] == [2, 1]
+        return response.headers["X-Config-Source"]
 
     wait_until(lambda: source() == "replica", "a replica answers")
     for replica in postgres.replicas:
@@ -294,14 +294,14 @@ def test_uses_another_server_if_one_is_down(place):
     )
     publish(admin, 3)
     postgres.primary.start()
-    archived(admin)
+    wait_until_archived(admin)
     assert admin.get("/healthz", expect=200).json()["status"] == "ok"
 
 
-def test_writes_missing_data_when_the_database_returns(place, tmp_path):
-    postgres, node, admin = place(proxied=True)
+def test_writes_missing_data_when_the_database_returns(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node(proxied=True)
     publish(admin, 1)
-    archived(admin)
+    wait_until_archived(admin)
     for number, (away, back) in enumerate(
         [
             (postgres.primary.kill, postgres.primary.start),
@@ -313,17 +313,17 @@ def test_writes_missing_data_when_the_database_returns(place, tmp_path):
         publish(admin, *range(10 * number, 10 * number + 10))
         wait_until(lambda: "error" in admin.get("/v1/archive").json(), "the trouble is seen", 60)
         back()
-        archived(admin)
+        wait_until_archived(admin)
     assert_all_once(postgres, admin)
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_measures_the_lag_while_the_database_is_unreachable(place):
+def test_measures_the_lag_while_the_database_is_unreachable(make_archiving_node):
     """From the last known position, which the state has for a restart."""
-    postgres, node, admin = place(**FORGETFUL)
+    postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     publish(admin, 1, 2, 3)
-    revision = archived(admin)["revision"]
-    wait_until_forgotten(admin, 1)  # the state has recorded the position
+    revision = wait_until_archived(admin)["revision"]
+    wait_until_purged(admin, 1)  # the state has recorded the position
     postgres.primary.kill()
     publish(admin, 4)
     for restart in (False, True):
@@ -337,7 +337,7 @@ def test_measures_the_lag_while_the_database_is_unreachable(place):
         assert metrics["config_center_archive_lag_revisions"] == 1
 
 
-def test_says_which_privilege_is_missing(make_postgres, make_node):
+def test_reports_which_privilege_is_missing(make_postgres, make_node):
     postgres = make_postgres()
     postgres.sql("ALTER DATABASE config_center OWNER TO postgres")
     admin = log_in(make_node(**postgres.settings()))
@@ -346,52 +346,52 @@ def test_says_which_privilege_is_missing(make_postgres, make_node):
         "it says so",
     )
     postgres.prepare_schema()
-    archived(admin)
+    wait_until_archived(admin)
 
 
-def test_finds_a_promoted_replica_without_a_restart(place, tmp_path):
-    postgres, node, admin = place(replicas=1)
+def test_finds_a_promoted_replica_without_a_restart(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node(replicas=1)
     publish(admin, 1)
-    archived(admin)
+    wait_until_archived(admin)
     postgres.wait_replicas()
     postgres.primary.kill()
     publish(admin, 2)
     postgres.promote(postgres.replicas[0])
     publish(admin, 3)
-    archived(admin)
+    wait_until_archived(admin)
     assert_all_once(postgres, admin)
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_writes_data_again_that_a_primary_has_lost(place, tmp_path):
-    postgres, node, admin = place()
+def test_writes_data_again_that_a_primary_has_lost(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node()
     publish(admin, 1, 2)
-    archived(admin)
+    wait_until_archived(admin)
     postgres.primary.stop()
     postgres.primary.save()
     postgres.primary.start()
     publish(admin, 3, 4)
-    archived(admin)
+    wait_until_archived(admin)
     postgres.primary.stop()
     postgres.primary.restore()
     postgres.primary.start()
     publish(admin, 5)
-    status = archived(admin)
+    status = wait_until_archived(admin)
     assert status["rewinds"] == 1
     assert "the archive is older than before" in node.log()
     assert_all_once(postgres, admin)
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
-def test_continues_after_a_restart(place, tmp_path):
-    postgres, node, admin = place()
+def test_continues_after_a_restart(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node()
     publish(admin, 1, 2)
     node.kill()
     node.start()
     publish(admin, 3)
-    archived(admin)
+    wait_until_archived(admin)
     assert_all_once(postgres, admin)
-    assert verified(admin, tmp_path)["equal"]
+    assert verify_archive(admin, tmp_path)["equal"]
 
 
 def test_waits_for_a_slow_migration(make_postgres, make_node):
@@ -401,28 +401,31 @@ def test_waits_for_a_slow_migration(make_postgres, make_node):
     postgres.sql("CREATE EVENT TRIGGER slow ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA') EXECUTE FUNCTION slow()")
     admin = log_in(make_node(**postgres.settings()))
     publish(admin, 1)
-    archived(admin)
+    wait_until_archived(admin)
     assert ids(postgres, "release") == [1]
 
 
-def test_keeps_versions_secret_that_only_the_archive_has(place):
-    postgres, node, admin = place(**FORGETFUL)
-    admin.publish(KEY, "a: 1\n", secret="true")
-    admin.publish(KEY, "a: 2\n", secret="false")
+def test_keeps_versions_secret_that_only_the_archive_has(make_archiving_node):
+    postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
+    admin.publish(ADDRESS, "a: 1\n", secret="true")
+    admin.publish(ADDRESS, "a: 2\n", secret="false")
     publish(admin, *range(3, 8))
-    archived(admin)
-    wait_until_forgotten(admin, 5)
-    assert [item["secret"] for item in admin.items(releases(KEY))] == [False] * 6 + [True]
+    wait_until_archived(admin)
+    wait_until_purged(admin, 5)
+    assert [item["secret"] for item in admin.items(releases_path(ADDRESS))] == [False] * 6 + [True]
     assert postgres.sql("SELECT version FROM config_center.release WHERE secret") == [("1",)]
-    admin.post(releases(KEY), query={"rollback": 1}, expect=200)
-    assert admin.read(KEY).body == b"a: 1\n" and admin.get(config(KEY), expect=200).headers["X-Config-Secret"] == "true"
+    admin.post(releases_path(ADDRESS), query={"rollback": 1}, expect=200)
+    assert (
+        admin.read(ADDRESS).body == b"a: 1\n"
+        and admin.get(config_path(ADDRESS), expect=200).headers["X-Config-Secret"] == "true"
+    )
 
 
-def test_reports_each_difference_and_repairs_it_in_a_rebuild(place, tmp_path):
-    postgres, node, admin = place()
+def test_reports_each_difference_and_repairs_it_in_a_rebuild(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node()
     publish(admin, 1, 2, 3)
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
-    archived(admin)
+    wait_until_archived(admin)
     for statement in (
         "UPDATE config_center.release SET content = 'x' WHERE id = 2",
         "DELETE FROM config_center.release WHERE id = 1",
@@ -432,33 +435,33 @@ def test_reports_each_difference_and_repairs_it_in_a_rebuild(place, tmp_path):
         "outcome, message, before, after, revision, count, node FROM config_center.audit WHERE id = 4",
     ):
         postgres.sql(statement)
-    report = verified(admin, tmp_path)
+    report = verify_archive(admin, tmp_path)
     assert len(report["differences"]) == 5, report
-    assert f"row 1 ({KEY} release 1) is not in the archive" in report["differences"][0]
-    assert report["differences"][1].startswith(f"row 2 ({KEY} release 2): content's sha256 is")
-    assert report["differences"][2].startswith(f"row 3 ({KEY} release 3): secret is")
+    assert f"row 1 ({ADDRESS} release 1) is not in the archive" in report["differences"][0]
+    assert report["differences"][1].startswith(f"row 2 ({ADDRESS} release 2): content's sha256 is")
+    assert report["differences"][2].startswith(f"row 3 ({ADDRESS} release 3): secret is")
     assert any("actor is" in difference and 'in the archive "li"' in difference for difference in report["differences"])
     assert any("more than once" in difference for difference in report["differences"])
 
     admin.post("/v1/archive/rebuild", {}, expect=202)
-    assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
+    assert wait_until(lambda: verify_archive(admin, tmp_path), "rebuilding the archive")["equal"]
     assert_all_once(postgres, admin)
     # The response does not wait for the end of the rebuild.
     done = wait_until(lambda: admin.items("/v1/audit", action="archive.rebuild"), "the record of it is written")
     assert [record["actor"] for record in done] == ["admin"]
 
 
-def test_rebuild_keeps_what_only_the_archive_has(place, tmp_path):
-    postgres, node, admin = place(**FORGETFUL)
+def test_rebuild_keeps_what_only_the_archive_has(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     publish(admin, *range(1, 8))
-    archived(admin)
-    wait_until_forgotten(admin, 5)
+    wait_until_archived(admin)
+    wait_until_purged(admin, 5)
     admin.post("/v1/archive/rebuild", {}, expect=202)
     publish(admin, 8)
-    assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
-    archived(admin)
+    assert wait_until(lambda: verify_archive(admin, tmp_path), "rebuilding the archive")["equal"]
+    wait_until_archived(admin)
     assert_all_once(postgres, admin)
-    assert [item["release"] for item in admin.items(releases(KEY))] == [8, 7, 6, 5, 4, 3, 2, 1]
+    assert [item["release"] for item in admin.items(releases_path(ADDRESS))] == [8, 7, 6, 5, 4, 3, 2, 1]
 
 
 def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
@@ -466,7 +469,7 @@ def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
     first = make_node(**postgres.settings())
     admin = log_in(first)
     publish(admin, 1)
-    archived(admin)
+    wait_until_archived(admin)
     before = postgres.rows("SELECT * FROM config_center.position")
     second = make_node(**postgres.settings())
     other = log_in(second)
@@ -476,7 +479,7 @@ def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
     )
     assert ids(postgres, "release") == [1]
     assert other.get("/v1/archive").json()["revision"] == 0
-    assert other.get(releases(KEY), expect=200).headers["X-Config-Source"] == "node"
+    assert other.get(releases_path(ADDRESS), expect=200).headers["X-Config-Source"] == "node"
     first.stop()
     assert postgres.rows("SELECT * FROM config_center.position")[0]["cluster_id"] == before[0]["cluster_id"]
 
@@ -511,15 +514,15 @@ def test_works_with_one_connection_and_never_opens_more(make_postgres, make_node
 
     for number in range(5):
         publish(admin, number)
-        assert len(admin.items(releases(KEY))) == number + 1
+        assert len(admin.items(releases_path(ADDRESS))) == number + 1
         wait_until(lambda: connections() <= 1, "only one is open")  # PostgreSQL lists a closed one a little longer
-    archived(admin)
+    wait_until_archived(admin)
 
 
-def test_postgres_ends_queries_that_the_node_has_given_up(place):
+def test_postgres_ends_queries_that_the_node_has_given_up(make_archiving_node):
     """They wait for a lock. The node connects again and again, so they would use all connections."""
-    postgres, _, admin = place()
-    archived(admin)
+    postgres, _, admin = make_archiving_node()
+    wait_until_archived(admin)
     waiting = "SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center' AND wait_event_type = 'Lock'"
     with ThreadPoolExecutor(1) as other:
         other.submit(postgres.sql, "BEGIN; LOCK TABLE config_center.position; SELECT pg_sleep(300)", timeout=300)
@@ -528,58 +531,58 @@ def test_postgres_ends_queries_that_the_node_has_given_up(place):
             wait_until(lambda: first not in postgres.sql(waiting), "the query has ended")
         finally:
             postgres.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'BEGIN; LOCK%'")
-    archived(admin)
+    wait_until_archived(admin)
 
 
-def test_the_archived_records_of_an_application_include_its_change_requests(place):
-    _, _, admin = place()
+def test_the_archived_records_of_an_application_include_its_change_requests(make_archiving_node):
+    _, _, admin = make_archiving_node()
     for names in (["mail", "shop"], ["mail", "shop2"]):
         configs = [{"address": f"dev/{name}/default/a.yaml", "content": "a: 1\n"} for name in names]
         admin.post("/v1/change-requests", {"title": "shop", "configs": configs}, expect=201)
-    archived(admin)
+    wait_until_archived(admin)
     assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop")] == ["dev/1"]
 
 
-def test_readers_of_the_audit_log_do_not_delay_a_new_month(place):
+def test_readers_of_the_audit_log_do_not_delay_a_new_month(make_archiving_node):
     """Such as a backup, which reads for a long time. Nor does the new partition delay other readers."""
-    postgres, _, admin = place()
-    archived(admin)
+    postgres, _, admin = make_archiving_node()
+    wait_until_archived(admin)
     for (partition,) in postgres.sql(
         "SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 'config_center.audit'::regclass"
     ):
         postgres.sql(f"DROP TABLE {partition}")
-    with postgres.primary.holding("LOCK TABLE config_center.audit IN ACCESS SHARE MODE"):
+    with postgres.primary.hold_locks("LOCK TABLE config_center.audit IN ACCESS SHARE MODE"):
         publish(admin, 1)
-        archived(admin)
+        wait_until_archived(admin)
         assert postgres.sql("SELECT count(*) FROM config_center.audit") != [("0",)]
 
 
-def test_replaces_connections_after_their_lifetime(place):
-    postgres, node, admin = place(database_max_lifetime="1s")
-    archived(admin)
-    begun = {
+def test_replaces_connections_after_their_lifetime(make_archiving_node):
+    postgres, node, admin = make_archiving_node(database_max_lifetime="1s")
+    wait_until_archived(admin)
+    started = {
         pid for (pid,) in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'")
     }
 
-    def renewed():
+    def is_renewed():
         publish(admin, 1)
-        return begun.isdisjoint(
+        return started.isdisjoint(
             pid for (pid,) in postgres.sql("SELECT pid FROM pg_stat_activity WHERE application_name = 'config-center'")
         )
 
-    wait_until(renewed, "all connections are new ones")
+    wait_until(is_renewed, "all connections are new ones")
 
 
-def test_commands(place, tmp_path):
-    postgres, node, admin = place(replicas=1)
+def test_commands(make_archiving_node, tmp_path):
+    postgres, node, admin = make_archiving_node(replicas=1)
     publish(admin, 1, 2)
-    archived(admin)
+    wait_until_archived(admin)
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     wait_until(lambda: "replica" in command("cluster", "archive", "status").stdout, "the replica is seen")
-    shown = command("cluster", "archive", "status").stdout
-    assert f"revision  {admin.get('/v1/cluster').json()['revision']}, which is the latest" in shown
-    assert "written   by this node, the leader" in shown
-    assert [line.split()[:2] for line in shown.splitlines()[-2:]] == [
+    output = command("cluster", "archive", "status").stdout
+    assert f"revision  {admin.get('/v1/cluster').json()['revision']}, which is the latest" in output
+    assert "written   by this node, the leader" in output
+    assert [line.split()[:2] for line in output.splitlines()[-2:]] == [
         [server.address, server.role()] for server in postgres.servers
     ]
     assert command.json("cluster", "archive", "status")["endpoints"][0]["role"] == "primary"
@@ -592,7 +595,7 @@ def test_commands(place, tmp_path):
         in command("cluster", "archive", "verify", expect=1).stdout
     )
     command("cluster", "archive", "rebuild", "--yes")
-    assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
+    assert wait_until(lambda: verify_archive(admin, tmp_path), "rebuilding the archive")["equal"]
 
 
 def test_node_reports_that_it_has_no_archive(node, admin):
@@ -612,7 +615,7 @@ def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
     admin = log_in(make_node(**postgres.settings()))
     for content in (b"correct-horse-1", b"correct-horse-2"):
         admin.publish("dev/shop/default/password.txt", content, secret="true")
-    archived(admin)
+    wait_until_archived(admin)
     assert postgres.sql("SELECT count(*) FROM config_center.release") == [("2",)]
     assert not postgres.rows(
         "SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0"
@@ -626,5 +629,5 @@ def test_connect_tests_the_login_at_postgresql(command, make_postgres, tmp_path)
     settings.write_text(yaml.safe_dump({"database": database}))
     command("node", "settings", "connect", settings)
     settings.write_text(yaml.safe_dump({"database": {**database, "password": "wrong"}}))
-    refused = command("node", "settings", "connect", settings, expect=1)
-    assert "password" in refused.stdout + refused.stderr
+    rejected = command("node", "settings", "connect", settings, expect=1)
+    assert "password" in rejected.stdout + rejected.stderr

@@ -8,14 +8,14 @@ import pytest
 from redis.exceptions import ResponseError
 
 from harness import ROOT
-from harness.client import config, log_in
+from harness.client import config_path, log_in
 from harness.command import Command
-from harness.edge_copy import PREFIX, Copy, next_message
+from harness.edge_copy import PREFIX, EdgeCopy, next_message
 from harness.errors import has_reason
-from harness.migrations import history_of, migrate
-from harness.node import DIES_WITH_THE_TEST, wait_until
+from harness.migrations import make_history, migrate
+from harness.node import KILL_WITH_PARENT, wait_until
 
-KEY = "dev/shop/default/application.yaml"
+ADDRESS = "dev/shop/default/application.yaml"
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def admin(node):
 @pytest.fixture
 def copy(redis, admin):
     """The copy, which is whole already."""
-    copy = Copy(redis)
+    copy = EdgeCopy(redis)
     wait_until(copy.position, "there is a copy")
     return copy
 
@@ -56,11 +56,11 @@ def edge(admin):
     return admin.get("/v1/edge", expect=200).json()
 
 
-def wait_for_edge(admin, true, what):
-    return wait_until(lambda: true(status := edge(admin)) and status, what)
+def wait_for_edge(admin, predicate, description):
+    return wait_until(lambda: predicate(status := edge(admin)) and status, description)
 
 
-def health_of_edge(admin):
+def edge_health(admin):
     health = admin.get("/healthz", expect=200).json()
     return health["status"], {check["name"]: check for check in health["checks"]}["edge"]
 
@@ -69,92 +69,97 @@ def health_of_edge(admin):
 
 
 def test_copies_content_and_metadata_of_published_configs(admin, copy):
-    published = admin.publish(KEY, "greeting: hello\n", comment="the first")
-    copy.wait_for(KEY, "greeting: hello\n")
-    meta = copy.meta(KEY)
+    published = admin.publish(ADDRESS, "greeting: hello\n", comment="the first")
+    copy.wait_for(ADDRESS, "greeting: hello\n")
+    meta = copy.meta(ADDRESS)
     assert meta["version"] == "1" and meta["revision"] == str(published["revision"]) and meta["format"] == "yaml"
     assert meta["author"] == "admin" and meta["comment"] == "the first" and meta["size"] == "16"
-    assert copy.is_what_is_published(admin)
+    assert copy.matches_published(admin)
 
 
-def test_copy_that_has_missed_a_forgotten_deletion_is_filled_again(node, admin, copy, cache):
-    admin.publish(KEY, "a: 1\n")
-    copy.wait_for(KEY, "a: 1\n")
+def test_copy_that_has_missed_a_purged_deletion_is_filled_again(node, admin, copy, cache):
+    admin.publish(ADDRESS, "a: 1\n")
+    copy.wait_for(ADDRESS, "a: 1\n")
     away = log_in(node.restart(cache_host="", history_age="1s"))
-    away.delete(f"/v1/configs/{KEY}", expect=200)
-    away.publish(KEY + ".other", "a: 1\n")
-    wait_until(lambda: away.get(f"/v1/releases/{KEY}").status == 404, "the config is forgotten")
+    away.delete(f"/v1/configs/{ADDRESS}", expect=200)
+    away.publish(ADDRESS + ".other", "a: 1\n")
+    wait_until(lambda: away.get(f"/v1/releases/{ADDRESS}").status == 404, "the config is forgotten")
     back = log_in(node.restart(**cache.settings()))
-    wait_until(lambda: copy.is_what_is_published(back), "the copy lacks the config")
+    wait_until(lambda: copy.matches_published(back), "the copy lacks the config")
 
 
 def test_copies_any_bytes_unchanged(admin, copy):
     content = "价: ¥\r\n\t\u00a0"
     admin.publish("dev/shop/default/a.txt", content)
     copy.wait_for("dev/shop/default/a.txt", content)
-    assert copy.is_what_is_published(admin)
+    assert copy.matches_published(admin)
 
 
 def test_imported_history_never_reaches_redis(admin, copy):
-    admin.publish(f"{KEY}.first", "a: 1\n")
-    copy.wait_for(f"{KEY}.first", "a: 1\n")
+    admin.publish(f"{ADDRESS}.first", "a: 1\n")
+    copy.wait_for(f"{ADDRESS}.first", "a: 1\n")
     subscription = copy.subscribe()
-    migrate(admin, {KEY: history_of("a: 1", "a: 2", "a: 3")})
+    migrate(admin, {ADDRESS: make_history("a: 1", "a: 2", "a: 3")})
     assert next_message(subscription)["version"] == 3
 
 
 def test_secret_content_never_reaches_redis(admin, copy, redis):
-    admin.publish(KEY, "password: before\n")
-    copy.wait_for(KEY, "password: before\n")
+    admin.publish(ADDRESS, "password: before\n")
+    copy.wait_for(ADDRESS, "password: before\n")
     subscription = copy.subscribe()
     with redis.monitor() as commands:
-        admin.publish(KEY, "password: hidden\n", secret="true")
+        admin.publish(ADDRESS, "password: hidden\n", secret="true")
         assert next_message(subscription)["secret"] is True
-        admin.publish(KEY, "password: hidden too\n")
+        admin.publish(ADDRESS, "password: hidden too\n")
         next_message(subscription)
         redis.echo("all of it")
         sent = []
         while not sent or "all of it" not in sent[-1]:
             sent.append(commands.next_command()["command"])
-    assert any(KEY in command for command in sent) and not [command for command in sent if "hidden" in command]
-    assert copy.content(KEY) is None and copy.meta(KEY)["version"] == "3" and copy.is_what_is_published(admin)
-    assert admin.read(KEY).text == "password: hidden too\n"
-    admin.publish(KEY, "password: none\n", secret="false")
-    copy.wait_for(KEY, "password: none\n")
-    assert copy.is_what_is_published(admin)
+    assert any(ADDRESS in command for command in sent) and not [command for command in sent if "hidden" in command]
+    assert copy.content(ADDRESS) is None and copy.meta(ADDRESS)["version"] == "3" and copy.matches_published(admin)
+    assert admin.read(ADDRESS).text == "password: hidden too\n"
+    admin.publish(ADDRESS, "password: none\n", secret="false")
+    copy.wait_for(ADDRESS, "password: none\n")
+    assert copy.matches_published(admin)
 
 
 def test_deletion_removes_both_keys(admin, copy):
-    admin.publish(KEY, "a: 1\n")
-    copy.wait_for(KEY, "a: 1\n")
-    admin.delete(config(KEY), expect=200)
-    wait_until(lambda: copy.content(KEY) is None, "it is gone")
-    assert copy.meta(KEY) == {}
+    admin.publish(ADDRESS, "a: 1\n")
+    copy.wait_for(ADDRESS, "a: 1\n")
+    admin.delete(config_path(ADDRESS), expect=200)
+    wait_until(lambda: copy.content(ADDRESS) is None, "it is gone")
+    assert copy.meta(ADDRESS) == {}
 
 
 def test_sends_a_message_for_each_change_in_order_with_its_revision(admin, copy):
     subscription = copy.subscribe()
     expected = []
     for i in range(50):
-        answer = admin.publish(KEY if i % 2 else "dev/shop/default/other.yaml", f"a: {i}\n")
+        response = admin.publish(ADDRESS if i % 2 else "dev/shop/default/other.yaml", f"a: {i}\n")
         expected.append(
-            {"key": answer["address"], "revision": answer["revision"], "version": answer["release"], "deleted": False}
+            {
+                "key": response["address"],
+                "revision": response["revision"],
+                "version": response["release"],
+                "deleted": False,
+            }
         )
-    gone = admin.delete(config(KEY), expect=200).json()
-    expected.append({"key": KEY, "revision": gone["revision"], "version": 25, "deleted": True})
+    gone = admin.delete(config_path(ADDRESS), expect=200).json()
+    expected.append({"key": ADDRESS, "revision": gone["revision"], "version": 25, "deleted": True})
     assert [next_message(subscription) for _ in expected] == expected
 
 
 def test_reader_finds_the_content_of_each_message(admin, copy):
     subscription = copy.subscribe()
     for i in range(20):
-        admin.publish(KEY, f"a: {i}\n")
+        admin.publish(ADDRESS, f"a: {i}\n")
         message = next_message(subscription)
-        assert int(copy.meta(KEY)["revision"]) >= message["revision"]
+        assert int(copy.meta(ADDRESS)["revision"]) >= message["revision"]
 
 
 def test_position_is_the_revision_of_the_node(admin, copy):
-    revision = admin.publish(KEY, "a: 1\n")["revision"]
+    revision = admin.publish(ADDRESS, "a: 1\n")["revision"]
     wait_until(lambda: copy.position()["revision"] == str(revision), "it is there")
     admin.put("/v1/users/lin", {"password": "a good password"}, expect=201)  # changes no config
     wait_until(lambda: int(copy.position()["revision"]) > revision, "nothing is missing there")
@@ -163,16 +168,16 @@ def test_position_is_the_revision_of_the_node(admin, copy):
 # --- faults of Redis ---
 
 
-def publish_until(done, admin, key=KEY):
+def publish_until(done, admin, address=ADDRESS):
     """Publishes continuously on a separate thread. join() returns the number of publishes, or raises the error."""
 
-    class Publishing(threading.Thread):
+    class Publisher(threading.Thread):
         published, wrong = 0, None
 
         def run(self):
             try:
                 while not done.is_set():
-                    admin.publish(key, f"n: {self.published}\n")
+                    admin.publish(address, f"n: {self.published}\n")
                     self.published += 1
             except BaseException as e:  # raised again by the thread that joins
                 self.wrong = e
@@ -183,7 +188,7 @@ def publish_until(done, admin, key=KEY):
                 raise self.wrong
             return self.published
 
-    publishing = Publishing()
+    publishing = Publisher()
     publishing.start()
     return publishing
 
@@ -191,15 +196,15 @@ def publish_until(done, admin, key=KEY):
 def test_fills_an_empty_redis_again(admin, copy, redis):
     for i in range(30):
         admin.publish(f"dev/shop/default/{i}.yaml", f"a: {i}\n")
-    wait_until(lambda: copy.is_what_is_published(admin), "all is there")
+    wait_until(lambda: copy.matches_published(admin), "all is there")
     subscription = copy.subscribe()
     redis.flushall()
     wait_until(copy.position, "it is filled again")
-    assert copy.is_what_is_published(admin)
+    assert copy.matches_published(admin)
     message = next_message(subscription)
     assert (message["key"], message["version"]) == ("", 0), "whoever has something from before reads again"
-    admin.publish(KEY, "a: 1\n")
-    copy.wait_for(KEY, "a: 1\n")
+    admin.publish(ADDRESS, "a: 1\n")
+    copy.wait_for(ADDRESS, "a: 1\n")
 
 
 def test_keeps_foreign_keys_and_removes_unpublished_configs(admin, copy, redis):
@@ -217,9 +222,9 @@ def test_keeps_foreign_keys_and_removes_unpublished_configs(admin, copy, redis):
 def test_publishes_continue_without_redis_and_are_copied_later(admin, copy, server):
     done = threading.Event()
     publishing = publish_until(done, admin)
-    wait_until(lambda: copy.content(KEY), "what is published is copied")
+    wait_until(lambda: copy.content(ADDRESS), "what is published is copied")
     server.kill()
-    server.forget()
+    server.remove()
     status = wait_for_edge(admin, lambda edge: edge.get("error"), "the trouble is told")
     assert str(server.port) in status["error"]
     while_gone = publishing.published
@@ -228,7 +233,7 @@ def test_publishes_continue_without_redis_and_are_copied_later(admin, copy, serv
     wait_until(copy.position, "it is filled again")
     done.set()
     assert publishing.join() > 100
-    wait_until(lambda: copy.is_what_is_published(admin), "all is there")
+    wait_until(lambda: copy.matches_published(admin), "all is there")
     wait_for_edge(admin, lambda edge: "error" not in edge and edge["lag_revisions"] == 0, "the trouble is over")
 
 
@@ -236,37 +241,38 @@ def test_paused_redis_delays_no_request(admin, copy, server):
     server.pause()  # connections stay open, but nothing answers
     try:
         for i in range(20):
-            admin.publish(KEY, f"a: {i}\n")
-        assert admin.read(KEY).text == "a: 19\n"
+            admin.publish(ADDRESS, f"a: {i}\n")
+        assert admin.read(ADDRESS).text == "a: 19\n"
         wait_for_edge(admin, lambda edge: has_reason(edge.get("error", ""), "redis_timed_out"), "the trouble is told")
     finally:
         server.resume()
-    copy.wait_for(KEY, "a: 19\n")
-    assert copy.is_what_is_published(admin)
+    copy.wait_for(ADDRESS, "a: 19\n")
+    assert copy.matches_published(admin)
 
 
 def test_follows_a_failover_and_writes_missing_changes_again(make_node, make_redis):
     cache = make_redis(replica=True, sentinels=True)
     primary, replica = cache.servers
     admin = log_in(make_node(**cache.settings()))
-    old, new = Copy(primary.client()), Copy(replica.client())
-    admin.publish(KEY, "a: 1\n")
-    new.wait_for(KEY, "a: 1\n")
+    old, new = EdgeCopy(primary.client()), EdgeCopy(replica.client())
+    admin.publish(ADDRESS, "a: 1\n")
+    new.wait_for(ADDRESS, "a: 1\n")
     # The replica gets nothing from here on: later writes are lost with the primary.
     replica.client().replicaof("127.0.0.1", 1)
-    admin.publish(KEY, "a: 2\n")
+    admin.publish(ADDRESS, "a: 2\n")
     admin.publish("dev/shop/default/other.yaml", "b: 1\n")
     old.wait_for("dev/shop/default/other.yaml", "b: 1\n")
     primary.kill()
-    new.wait_for(KEY, "a: 2\n")
-    wait_until(lambda: new.is_what_is_published(admin), "all is there")
+    new.wait_for(ADDRESS, "a: 2\n")
+    wait_until(lambda: new.matches_published(admin), "all is there")
     status = wait_for_edge(admin, lambda edge: edge["rewinds"] == 1 and edge["lag_revisions"] == 0, "it is told")
     # The endpoints are those of the last check, which can be from before the failover.
     wait_for_edge(
         admin,
         lambda edge: (
             "error" not in edge
-            and [(each["address"], each["role"]) for each in edge["endpoints"]][:1] == [(replica.address, "primary")]
+            and [(endpoint["address"], endpoint["role"]) for endpoint in edge["endpoints"]][:1]
+            == [(replica.address, "primary")]
         ),
         "it goes on",
     )
@@ -285,12 +291,12 @@ def test_does_not_write_to_a_replica(make_node, make_redis):
 
 def test_keeps_the_copy_of_another_cluster(make_node, cache, redis):
     first = log_in(make_node(**cache.settings()))
-    first.publish(KEY, "a: of the first\n")
-    copy = Copy(redis)
-    copy.wait_for(KEY, "a: of the first\n")
+    first.publish(ADDRESS, "a: of the first\n")
+    copy = EdgeCopy(redis)
+    copy.wait_for(ADDRESS, "a: of the first\n")
     node = make_node(**cache.settings())
     second = log_in(node)
-    second.publish(KEY, "a: of the second\n")
+    second.publish(ADDRESS, "a: of the second\n")
     status = wait_for_edge(
         second, lambda edge: has_reason(edge.get("error", ""), "edge_copy_of_other_cluster"), "it is refused"
     )
@@ -300,34 +306,34 @@ def test_keeps_the_copy_of_another_cluster(make_node, cache, redis):
         "the log says so, too",
     )
     assert levels == ["error"]
-    assert copy.is_what_is_published(first)
+    assert copy.matches_published(first)
     node.restart(cache_key_prefix="second:")
-    Copy(redis, "second:").wait_for(KEY, "a: of the second\n")
-    assert copy.content(KEY) == "a: of the first\n"
+    EdgeCopy(redis, "second:").wait_for(ADDRESS, "a: of the second\n")
+    assert copy.content(ADDRESS) == "a: of the first\n"
 
 
 @pytest.mark.parametrize("forged", [{"release": "1000000"}, {"revision": "1000000"}, {"release_revision": "1"}])
 def test_fills_the_copy_again_after_a_restore(node, admin, copy, redis, forged):
     """After a restore from a backup, the positions are higher or belong to other changes."""
-    admin.publish(KEY, "a: 1\n")
-    copy.wait_for(KEY, "a: 1\n")
+    admin.publish(ADDRESS, "a: 1\n")
+    copy.wait_for(ADDRESS, "a: 1\n")
     node.stop()
-    redis.set(f"{PREFIX}content:{KEY}", "a: of another history\n")
+    redis.set(f"{PREFIX}content:{ADDRESS}", "a: of another history\n")
     redis.set(f"{PREFIX}content:dev/shop/default/gone.yaml", "of another history")
     redis.hset(f"{PREFIX}position", mapping=forged)
     node.start()
-    copy.wait_for(KEY, "a: 1\n")
-    wait_until(lambda: copy.is_what_is_published(log_in(node)), "all is right")
+    copy.wait_for(ADDRESS, "a: 1\n")
+    wait_until(lambda: copy.matches_published(log_in(node)), "all is right")
     assert "does not match the history of this cluster" in node.log()
 
 
 def test_continues_at_its_position_after_a_restart(node, admin, copy):
-    admin.publish(KEY, "a: 1\n")
-    copy.wait_for(KEY, "a: 1\n")
+    admin.publish(ADDRESS, "a: 1\n")
+    copy.wait_for(ADDRESS, "a: 1\n")
     subscription = copy.subscribe()
     node.restart()
-    answer = log_in(node).publish(KEY, "a: 2\n")
-    assert next_message(subscription)["revision"] == answer["revision"], "nothing was written twice"
+    response = log_in(node).publish(ADDRESS, "a: 2\n")
+    assert next_message(subscription)["revision"] == response["revision"], "nothing was written twice"
 
 
 # --- status ---
@@ -341,7 +347,7 @@ def test_node_without_redis_reports_that(make_node):
 
 
 def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, tmp_path):
-    revision = admin.publish(KEY, "a: 1\n")["revision"]
+    revision = admin.publish(ADDRESS, "a: 1\n")["revision"]
     status = wait_for_edge(admin, lambda edge: edge["revision"] >= revision and edge["batches"] >= 1, "all is there")
     assert status["writing"] and status["lag_revisions"] == 0 and status["lag_seconds"] == 0
     wait_for_edge(
@@ -353,7 +359,7 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
         ),
         "where it is",
     )
-    assert health_of_edge(admin)[1]["status"] == "ok"
+    assert edge_health(admin)[1]["status"] == "ok"
     metrics = node.metrics()
     assert metrics["config_center_edge_up"] == 1 and metrics["config_center_edge_batches_total"] >= 1
     assert metrics["config_center_edge_lag_revisions"] == 0
@@ -363,9 +369,9 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
     assert command.json("cluster", "edge", "status")["writing"] is True
 
     server.kill()
-    admin.publish(KEY, "a: 2\n")
+    admin.publish(ADDRESS, "a: 2\n")
     wait_for_edge(admin, lambda edge: edge.get("error") and edge["lag_revisions"] >= 1, "it is told")
-    state, check = health_of_edge(admin)
+    state, check = edge_health(admin)
     assert state == "degraded" and check["status"] == "failing" and str(server.port) not in check["message"]
     assert node.probe("/readyz") == 200
     wait_until(lambda: node.metrics()["config_center_edge_errors_total"] >= 1, "the writer has noticed it, too")
@@ -379,7 +385,7 @@ def test_authenticates_and_reports_a_wrong_password(make_node, make_redis):
     status = wait_for_edge(log_in(node), lambda edge: edge.get("error"), "it is told")
     assert "cache.password" in status["error"] and "another" not in node.log()
     node.restart(cache_password=cache.password)
-    wait_until(Copy(cache.client()).position, "there is a copy")
+    wait_until(EdgeCopy(cache.client()).position, "there is a copy")
 
 
 # --- examples of docs/users/edge.md ---
@@ -396,14 +402,14 @@ def example(language, server):
 
 
 def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, server):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
+    copy.wait_for(admin.publish(ADDRESS, "a: 1\n")["address"], "a: 1\n")
     program = subprocess.Popen(
-        [*DIES_WITH_THE_TEST, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True
+        [*KILL_WITH_PARENT, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True
     )
     try:
         assert program.stdout.readline().split(maxsplit=1)[1] == "a: 1\n"
         program.stdout.readline()  # the end of the content
-        revision = admin.publish(KEY, "a: 2\n")["revision"]
+        revision = admin.publish(ADDRESS, "a: 2\n")["revision"]
         assert program.stdout.readline() == f"{revision} a: 2\n"
     finally:
         program.kill()
@@ -411,23 +417,23 @@ def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, s
 
 
 def test_shell_example_of_the_documentation_reads(admin, copy, server):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
+    copy.wait_for(admin.publish(ADDRESS, "a: 1\n")["address"], "a: 1\n")
     reading = "".join(line for line in example("sh", server).splitlines(True) if "SUBSCRIBE" not in line)
     reading = reading.replace("redis-cli", f"redis-cli -p {server.port}")
-    done = subprocess.run(["sh", "-ec", reading], capture_output=True, text=True, check=True, timeout=60)
-    assert done.stdout.startswith("a: 1\n") and "revision" in done.stdout
+    result = subprocess.run(["sh", "-ec", reading], capture_output=True, text=True, check=True, timeout=60)
+    assert result.stdout.startswith("a: 1\n") and "revision" in result.stdout
 
 
 def test_reader_account_of_the_documentation_can_only_read_and_subscribe(admin, copy, server, redis):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
+    copy.wait_for(admin.publish(ADDRESS, "a: 1\n")["address"], "a: 1\n")
     redis.execute_command(re.search(r"`(ACL SETUSER .*?)`", PAGE).group(1))
     reader = server.client(username="reader", password="PASSWORD")
-    both = reader.pipeline().get(f"{PREFIX}content:{KEY}").hgetall(f"{PREFIX}meta:{KEY}").execute()
+    both = reader.pipeline().get(f"{PREFIX}content:{ADDRESS}").hgetall(f"{PREFIX}meta:{ADDRESS}").execute()
     assert both[0] == "a: 1\n" and both[1]["version"] == "1"
     subscription = reader.pubsub()
     subscription.subscribe(f"{PREFIX}changes")
     assert wait_until(subscription.get_message, "an answer")["type"] == "subscribe"
     with pytest.raises(ResponseError):
-        reader.delete(f"{PREFIX}content:{KEY}")
+        reader.delete(f"{PREFIX}content:{ADDRESS}")
     with pytest.raises(ResponseError):
         reader.publish(f"{PREFIX}changes", "{}")

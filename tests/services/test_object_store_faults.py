@@ -6,120 +6,123 @@ import pytest
 
 from harness.errors import has_reason
 from harness.faulty_proxy import FaultyProxy
-from harness.kept_backups import data, keep, stores
+from harness.kept_backups import data, make_storage, stores
 from harness.node import TIMEOUT_FACTOR
 
 pytestmark = pytest.mark.long
 
-__all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
+__all__ = ["data", "make_storage", "stores"]  # fixtures: pytest finds them by their names
 
 PARTS = {"s3": "partNumber=", "azure": "blockid=", "gcs": "upload_id="}  # in the path of a request that puts a part
 
 
 @pytest.mark.parametrize("kind", FaultyProxy.KINDS)
 @pytest.mark.parametrize("name", PARTS)
-def test_retries_temporary_network_and_server_errors(keep, name, kind):
+def test_retries_temporary_network_and_server_errors(make_storage, name, kind):
     """While parts are put, and while they are read again."""
-    kept = keep(name, **({"timeout": "1s"} if kind == "slow" else {}))
+    storage = make_storage(name, **({"timeout": "1s"} if kind == "slow" else {}))
     times = 1 if kind == "slow" else 2
-    kept.proxy.fault(kind, times, method="PUT", path=PARTS[name])
-    made = kept.cli.json("backup", "create")
-    assert kept.proxy.clear() == 0, "it was met"
+    storage.proxy.fault(kind, times, method="PUT", path=PARTS[name])
+    created = storage.cli.json("backup", "create")
+    assert storage.proxy.clear() == 0, "it was met"
     if kind not in ("changed", "other sum"):
-        kept.proxy.fault(kind, times, method="GET", path=f"{made['name']}.ccbackup")
-    kept.cli("backup", "verify", made["name"])
-    assert kept.proxy.clear() == 0
-    listed = kept.list()
-    assert [each["file"] for each in listed] == [made["file"]] and listed[0]["verified"]
+        storage.proxy.fault(kind, times, method="GET", path=f"{created['name']}.ccbackup")
+    storage.cli("backup", "verify", created["name"])
+    assert storage.proxy.clear() == 0
+    listed = storage.list()
+    assert [item["file"] for item in listed] == [created["file"]] and listed[0]["verified"]
     assert (
-        sorted(kept.names()) == [f"{made['name']}.ccbackup", f"{made['name']}.ccbackup.verified"] and not kept.uploads()
+        sorted(storage.names()) == [f"{created['name']}.ccbackup", f"{created['name']}.ccbackup.verified"]
+        and not storage.uploads()
     )
 
 
 @pytest.mark.parametrize("kind", ("lost", "503", "other sum"))
 @pytest.mark.parametrize("name, last", (("s3", "?uploadId="), ("azure", "comp=blocklist")))
-def test_retries_the_last_request_of_a_multipart_upload(keep, name, last, kind):
+def test_retries_the_last_request_of_a_multipart_upload(make_storage, name, last, kind):
     """Also when it was done, and only its answer was lost."""
-    kept = keep(name)
-    kept.proxy.fault(kind, 1, path=last)
-    made = kept.cli.json("backup", "create")
-    assert kept.proxy.clear() == 0 and kept.names() == [f"{made['name']}.ccbackup"] and not kept.uploads()
+    storage = make_storage(name)
+    storage.proxy.fault(kind, 1, path=last)
+    created = storage.cli.json("backup", "create")
+    assert storage.proxy.clear() == 0 and storage.names() == [f"{created['name']}.ccbackup"] and not storage.uploads()
 
 
 @pytest.mark.parametrize("name", PARTS)
-def test_failed_upload_leaves_nothing(keep, name):
-    kept = keep(name)
-    kept.proxy.fault("other sum", 100, path=PARTS[name])
+def test_failed_upload_leaves_nothing(make_storage, name):
+    storage = make_storage(name)
+    storage.proxy.fault("other sum", 100, path=PARTS[name])
     reason = "upload_checksum_wrong" if name == "gcs" else "upload_checksum_stays_wrong"
-    assert has_reason(kept.cli("backup", "create", expect=1).stderr, reason)
-    kept.proxy.clear()
-    assert kept.list() == [] and kept.names() == [] and not kept.uploads()
-    assert not list((kept.data / "tmp").glob("config-center-backup-*"))
+    assert has_reason(storage.cli("backup", "create", expect=1).stderr, reason)
+    storage.proxy.clear()
+    assert storage.list() == [] and storage.names() == [] and not storage.uploads()
+    assert not list((storage.data / "tmp").glob("config-center-backup-*"))
 
 
-def test_detects_a_changed_response(keep):
+def test_detects_a_changed_response(make_storage):
     """The stored backup is correct: the damaged response is not used, and the next one is."""
-    kept = keep("s3")
-    made = kept.cli.json("backup", "create")
-    kept.proxy.fault("forged", method="GET", path=f"{made['name']}.ccbackup")
-    assert has_reason(kept.cli("backup", "verify", made["name"], expect=1).stderr, "backup_damaged")
-    assert kept.proxy.clear() == 0 and not kept.list()[0]["verified"]
-    kept.cli("backup", "verify", made["name"])
+    storage = make_storage("s3")
+    created = storage.cli.json("backup", "create")
+    storage.proxy.fault("forged", method="GET", path=f"{created['name']}.ccbackup")
+    assert has_reason(storage.cli("backup", "verify", created["name"], expect=1).stderr, "backup_damaged")
+    assert storage.proxy.clear() == 0 and not storage.list()[0]["verified"]
+    storage.cli("backup", "verify", created["name"])
 
 
-def test_killed_upload_leaves_no_backup(keep):
+def test_killed_upload_leaves_no_backup(make_storage):
     """The incomplete backup is not listed. Its parts in the store are deleted after a while, and its local files with
     the next backup."""
-    kept = keep("s3")
-    kept.proxy.fault("slow", path="partNumber=2")
-    process = kept.cli.start("backup", "create")
-    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
+    storage = make_storage("s3")
+    storage.proxy.fault("slow", path="partNumber=2")
+    process = storage.cli.start("backup", "create")
+    assert storage.proxy.held.wait(60 * TIMEOUT_FACTOR)
     process.kill()
     process.communicate()
-    kept.proxy.release.set()
+    storage.proxy.release.set()
     assert (
-        kept.list() == []
-        and len(kept.uploads()) == 1
-        and len(list((kept.data / "tmp").glob("config-center-backup-*"))) == 1
+        storage.list() == []
+        and len(storage.uploads()) == 1
+        and len(list((storage.data / "tmp").glob("config-center-backup-*"))) == 1
     )
-    kept.cli("backup", "prune", "--yes")
-    assert len(kept.uploads()) == 1, "it might still go on"
-    kept.proxy.fault("old", path="uploads=")
-    kept.cli("backup", "prune", "--yes")
-    assert not kept.uploads()
-    made = kept.cli.json("backup", "create")
-    assert kept.names() == [f"{made['name']}.ccbackup"] and not list((kept.data / "tmp").glob("config-center-backup-*"))
+    storage.cli("backup", "prune", "--yes")
+    assert len(storage.uploads()) == 1, "it might still go on"
+    storage.proxy.fault("old", path="uploads=")
+    storage.cli("backup", "prune", "--yes")
+    assert not storage.uploads()
+    created = storage.cli.json("backup", "create")
+    assert storage.names() == [f"{created['name']}.ccbackup"] and not list(
+        (storage.data / "tmp").glob("config-center-backup-*")
+    )
 
 
-def test_replaces_a_revoked_token(keep):
-    kept = keep("gcs")
-    kept.proxy.fault("held", path="upload_id=")
-    process = kept.cli.start("backup", "create")
-    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
-    kept.store.valid.clear()
-    given = kept.store.given
-    kept.proxy.release.set()
+def test_replaces_a_revoked_token(make_storage):
+    storage = make_storage("gcs")
+    storage.proxy.fault("held", path="upload_id=")
+    process = storage.cli.start("backup", "create")
+    assert storage.proxy.held.wait(60 * TIMEOUT_FACTOR)
+    storage.store.valid.clear()
+    provided = storage.store.issued_tokens
+    storage.proxy.release.set()
     output, errors = process.communicate(timeout=60 * TIMEOUT_FACTOR)
     assert process.returncode == 0, errors
-    kept.cli("backup", "verify", kept.list()[0]["name"])
-    assert kept.store.given > given
+    storage.cli("backup", "verify", storage.list()[0]["name"])
+    assert storage.store.issued_tokens > provided
 
 
-def test_killed_pruning_continues_later(keep):
+def test_killed_pruning_continues_later(make_storage):
     """The note of a deleted backup is deleted later, and the latest backup stays."""
-    kept = keep("s3")
+    storage = make_storage("s3")
     old, new = (
-        kept.cli.json("backup", "create")["name"] for _ in range(2) if not time.sleep(1.1)
+        storage.cli.json("backup", "create")["name"] for _ in range(2) if not time.sleep(1.1)
     )  # named by the second
     for name in (old, new):
-        kept.cli("backup", "verify", name)
-    kept.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"
-    kept.proxy.fault("slow", method="DELETE", path=".verified")
-    process = kept.cli.start("backup", "prune", "--yes")
-    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
+        storage.cli("backup", "verify", name)
+    storage.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"
+    storage.proxy.fault("slow", method="DELETE", path=".verified")
+    process = storage.cli.start("backup", "prune", "--yes")
+    assert storage.proxy.held.wait(60 * TIMEOUT_FACTOR)
     process.kill()
     process.communicate()
-    kept.proxy.release.set()
-    assert kept.names() == [f"{old}.ccbackup.verified", f"{new}.ccbackup", f"{new}.ccbackup.verified"]
-    kept.cli("backup", "prune", "--yes")
-    assert kept.names() == [f"{new}.ccbackup", f"{new}.ccbackup.verified"] and kept.list()[0]["verified"]
+    storage.proxy.release.set()
+    assert storage.names() == [f"{old}.ccbackup.verified", f"{new}.ccbackup", f"{new}.ccbackup.verified"]
+    storage.cli("backup", "prune", "--yes")
+    assert storage.names() == [f"{new}.ccbackup", f"{new}.ccbackup.verified"] and storage.list()[0]["verified"]

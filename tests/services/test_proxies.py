@@ -10,11 +10,11 @@ import socket
 
 import pytest
 
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.client import log_in
 from harness.daemon import Daemon
-from harness.machine import installed
-from harness.node import TIMEOUT_FACTOR, StartFailed, wait_until
+from harness.machine import require_program
+from harness.node import TIMEOUT_FACTOR, StartError, wait_until
 
 ANN, BOB = "127.0.0.7", "127.0.0.8"
 
@@ -39,11 +39,11 @@ backend nodes
 
 
 class HAProxy(Daemon):
-    def __init__(self, folder, node, mode="http", option="", server=""):
-        super().__init__("HAProxy", folder)
-        self._program = installed("haproxy")
+    def __init__(self, directory, node, mode="http", option="", server=""):
+        super().__init__("HAProxy", directory)
+        self._program = require_program("haproxy")
         self._stats = self._ports.take()
-        (folder / "haproxy.cfg").write_text(
+        (directory / "haproxy.cfg").write_text(
             CONFIGURATION.format(
                 stats=self._stats, mode=mode, port=self.port, node=node.port, option=option, server=server
             )
@@ -52,7 +52,7 @@ class HAProxy(Daemon):
     def _command(self):
         return [self._program, "-db", "-f", "haproxy.cfg"]
 
-    def _ready(self):
+    def _is_ready(self):
         return self.check() is not None
 
     def check(self):
@@ -69,18 +69,18 @@ class HAProxy(Daemon):
 @pytest.fixture
 def proxy(tmp_path):
     """proxy(node, …) → a running HAProxy before it."""
-    made = []
+    created = []
 
     def make(node, **settings):
-        made.append(HAProxy(tmp_path / f"haproxy{len(made)}", node, **settings))
-        return made[-1].start()
+        created.append(HAProxy(tmp_path / f"haproxy{len(created)}", node, **settings))
+        return created[-1].start()
 
     yield make
-    for each in made:
-        each.close()
+    for item in created:
+        item.close()
 
 
-def ask(proxy, source, path, body=None, **headers):
+def fetch(proxy, source, path, body=None, **headers):
     """(status, body) for a client with this address."""
     connection = http.client.HTTPConnection(
         "127.0.0.1", proxy.port, source_address=(source, 0), timeout=60 * TIMEOUT_FACTOR
@@ -90,28 +90,28 @@ def ask(proxy, source, path, body=None, **headers):
         headers["Content-Type"] = "application/json"
     connection.request("POST" if body else "GET", path, json.dumps(body) if body else None, headers)
     response = connection.getresponse()
-    answer = response.status, response.read()
+    reply = response.status, response.read()
     connection.close()
-    return answer
+    return reply
 
 
 def log_in_as(proxy, source, password, **headers):
-    return ask(proxy, source, "/v1/login", {"username": "lin", "password": password}, **headers)[0]
+    return fetch(proxy, source, "/v1/login", {"username": "lin", "password": password}, **headers)[0]
 
 
 @pytest.fixture
 def make_proxied(make_node, tmp_path):
     def make(tls=False, trusted="127.0.0.1"):
-        more = {}
+        extra = {}
         if tls:
-            certificate, key = Authority(tmp_path / "authority").issue("node")
-            more = {"server_tls_certificate_file": certificate, "server_tls_key_file": key}
-        return make_node(server_trusted_proxies=trusted, security_login_failures=2, security_login_lock="24h", **more)
+            certificate, key = CertificateAuthority(tmp_path / "authority").issue("node")
+            extra = {"server_tls_certificate_file": certificate, "server_tls_key_file": key}
+        return make_node(server_trusted_proxies=trusted, security_login_failures=2, security_login_lock="24h", **extra)
 
     return make
 
 
-WAYS = {
+METHODS = {
     "PROXY protocol": {"server": "send-proxy-v2"},
     "PROXY protocol, for TCP": {"mode": "tcp", "server": "send-proxy-v2"},
     "PROXY protocol, version 1": {"server": "send-proxy"},
@@ -120,22 +120,22 @@ WAYS = {
 }
 
 
-@pytest.mark.parametrize("way", WAYS)
-def test_limits_access_keys_and_audit_records_use_the_address_of_the_client(make_proxied, proxy, tmp_path, way):
-    tls = "ssl" in WAYS[way].get("server", "")
+@pytest.mark.parametrize("method", METHODS)
+def test_limits_access_keys_and_audit_records_use_the_address_of_the_client(make_proxied, proxy, tmp_path, method):
+    tls = "ssl" in METHODS[method].get("server", "")
     node = make_proxied(tls)
-    admin = log_in(node, checked=not tls) if not tls else None
-    before = proxy(node, **WAYS[way])
+    admin = log_in(node, validate=not tls) if not tls else None
+    before = proxy(node, **METHODS[method])
     assert before.check() == "L7OK", "health checks of the proxy are its own"
     if admin is None:
-        admin = log_in(before, checked=False)
+        admin = log_in(before, validate=False)
     admin.put("/v1/users/lin", {"password": "password of lin"}, expect=201)
     key = admin.post("/v1/keys", {"application": "shop", "addresses": [ANN]}, expect=201).json()["key"]
 
-    assert ask(before, ANN, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 200
-    assert ask(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 401
+    assert fetch(before, ANN, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 200
+    assert fetch(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}")[0] == 401
     forged = {"X_Forwarded_For": ANN}
-    assert ask(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}", **forged)[0] == 401, (
+    assert fetch(before, BOB, "/v1/whoami", Authorization=f"Bearer {key}", **forged)[0] == 401, (
         "a client cannot say who it is"
     )
 
@@ -171,6 +171,6 @@ def test_ignores_fields_from_untrusted_addresses(make_proxied, proxy):
 
 
 def test_rejects_invalid_ranges(make_node):
-    with pytest.raises(StartFailed) as failed:
+    with pytest.raises(StartError) as failed:
         make_node(server_trusted_proxies="10.0.0.0/8,lb1")
     assert "server.trusted_proxies" in failed.value.output and "lb1" in failed.value.output

@@ -8,17 +8,17 @@ import pytest
 import redis
 
 from harness import TESTS
-from harness.daemon import lives
+from harness.daemon import is_alive
 from harness.node import wait_until
-from harness.postgres import PASSWORD, Refused
+from harness.postgres import PASSWORD, SqlError
 
 
 def rows(server):
     return [int(row) for (row,) in server.sql("SELECT n FROM t ORDER BY n")]
 
 
-def insert(server, number, **more):
-    server.sql(f"INSERT INTO t VALUES ({number})", **more)
+def insert(server, number, **kwargs):
+    server.sql(f"INSERT INTO t VALUES ({number})", **kwargs)
 
 
 @pytest.fixture
@@ -45,7 +45,7 @@ def test_clients_authenticate_with_their_password(make_postgres):
     ]
     assert postgres.sql("SELECT WHERE false") == []
     assert postgres.settings()["database_password"] == PASSWORD
-    with pytest.raises(Refused, match="no such table|does not exist"):
+    with pytest.raises(SqlError, match="no such table|does not exist"):
         postgres.sql("SELECT * FROM nothing")
 
 
@@ -56,7 +56,7 @@ def test_replicas_stream_and_one_becomes_the_primary(make_postgres, table):
     postgres.wait_replicas()
     assert [rows(server) for server in postgres.servers] == [[1]] * 3
     assert [server.role() for server in postgres.servers] == ["primary", "replica", "replica"]
-    with pytest.raises(Refused, match="read-only"):
+    with pytest.raises(SqlError, match="read-only"):
         insert(first, 2)
 
     old.kill()
@@ -77,7 +77,7 @@ def test_database_restarts_with_its_data_after_a_kill_and_a_stop(make_postgres, 
     processes = server.processes()
     assert len(processes) > 3
     server.kill()
-    assert not any(map(lives, processes))
+    assert not any(map(is_alive, processes))
     server.start()
     insert(server, 2)
     server.stop()
@@ -91,15 +91,15 @@ def test_database_restarts_with_its_data_after_a_kill_and_a_stop(make_postgres, 
     assert rows(server) == [1, 2]
 
 
-def assert_waits(what):
+def assert_waits(description):
     with pytest.raises(subprocess.TimeoutExpired):
-        what(timeout=0.5)
+        description(timeout=0.5)
 
 
 def test_database_hangs_while_paused(make_postgres):
     server = make_postgres().primary
     server.pause()
-    assert_waits(lambda **more: server.sql("SELECT 1", **more))
+    assert_waits(lambda **kwargs: server.sql("SELECT 1", **kwargs))
     server.resume()
     assert server.sql("SELECT 1") == [("1",)]
 
@@ -107,12 +107,12 @@ def test_database_hangs_while_paused(make_postgres):
 def test_network_of_the_database_is_cut_closed_and_restored(make_postgres, table):
     server = table(make_postgres(proxied=True)).primary
     server.cut()
-    assert_waits(lambda **more: server.sql("SELECT 1", as_client=True, **more))
+    assert_waits(lambda **kwargs: server.sql("SELECT 1", as_client=True, **kwargs))
     insert(server, 1)  # not by the network
     server.heal()
     assert server.sql("SELECT n FROM t", as_client=True) == [("1",)]
     server.refuse()
-    with pytest.raises(Refused, match="Connection refused"):
+    with pytest.raises(SqlError, match="Connection refused"):
         server.sql("SELECT 1", as_client=True)
     server.heal()
     insert(server, 2, as_client=True)
@@ -124,9 +124,9 @@ def test_disk_of_the_database_is_full_and_has_space_again(make_postgres, table):
     server = table(make_postgres(disk="96m")).primary
     insert(server, 1)
     server.fill_disk()
-    with pytest.raises(Refused, match="No space left"):
+    with pytest.raises(SqlError, match="No space left"):
         server.sql("INSERT INTO t SELECT generate_series(10, 1000000)")
-    with pytest.raises(Refused, match="server closed the connection"):  # its log has no room either: it ends
+    with pytest.raises(SqlError, match="server closed the connection"):  # its log has no room either: it ends
         server.sql("SELECT pg_logical_emit_message(false, '', repeat('x', 1000000)) FROM generate_series(1, 300)")
     server.free_disk()
     insert(server, 2)
@@ -136,9 +136,9 @@ def test_disk_of_the_database_is_full_and_has_space_again(make_postgres, table):
 @pytest.mark.root
 def test_write_ahead_log_has_its_own_disk(make_postgres, table):
     """It runs until its next checkpoint, and rejects changes that need space."""
-    server = table(make_postgres(disk="96m", log_apart=True)).primary
+    server = table(make_postgres(disk="96m", separate_wal=True)).primary
     server.fill_disk()
-    with pytest.raises(Refused, match="No space left"):
+    with pytest.raises(SqlError, match="No space left"):
         server.sql("INSERT INTO t SELECT generate_series(10, 1000000)")
     server.sql("DELETE FROM t")
     server.free_disk()
@@ -215,7 +215,7 @@ from harness.postgres import Postgres
 from harness.redis_servers import Redis
 postgres, redis = Postgres(proxied=True).start(), Redis(proxied=True).start()
 postgres.primary.pause()
-print(postgres.primary.folder, redis.primary.folder, *postgres.primary.processes(), *redis.primary.processes(), flush=True)
+print(postgres.primary.directory, redis.primary.directory, *postgres.primary.processes(), *redis.primary.processes(), flush=True)
 time.sleep(1000)
 """
 
@@ -226,4 +226,4 @@ def test_killed_test_leaves_nothing():
         postgres, redis, *processes = test.stdout.readline().split()
         test.kill()
     wait_until(lambda: not os.path.exists(postgres) and not os.path.exists(redis), "the folders are gone")
-    wait_until(lambda: not any(map(lives, processes)), "the processes have ended")
+    wait_until(lambda: not any(map(is_alive, processes)), "the processes have ended")

@@ -11,19 +11,19 @@ import time
 from harness import ROOT, pasted
 from harness.client import Client
 from harness.load_balancer import LoadBalancer
-from harness.machine import installed, needs_namespaces
+from harness.machine import needs_namespaces, require_program
 
 
-def run(script, folder):
-    status, output = pasted.run(folder, script, at=ROOT, path="/usr/sbin:")
-    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(folder.rglob("*.log")))
+def run(script, directory):
+    status, output = pasted.run(directory, script, at=ROOT, path="/usr/sbin:")
+    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(directory.rglob("*.log")))
     assert status == 0, f"it ends with status {status}:\n{output[-6000:]}\n{logs}"
     return output
 
 
 @needs_namespaces
 def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(tmp_path):
-    installed("haproxy")
+    require_program("haproxy")
     start, publish = pasted.blocks("docs/operators/three-nodes.md", "tour")[:2]
     output = run(
         start
@@ -75,7 +75,7 @@ cat writes reads
 
 def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_path):
     """The nodes stop before they answer, so the change may already have taken effect."""
-    asked = []
+    requested = []
 
     class Node(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
@@ -84,8 +84,8 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
             self.end_headers()
 
         def do_PUT(self):
-            asked.append((self.headers["Idempotency-Key"], self.rfile.read(int(self.headers["Content-Length"]))))
-            if len(asked) > 1:
+            requested.append((self.headers["Idempotency-Key"], self.rfile.read(int(self.headers["Content-Length"]))))
+            if len(requested) > 1:
                 self.do_GET()
             self.close_connection = True
 
@@ -99,7 +99,7 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
             closing.callback(node.shutdown)
         balancer = LoadBalancer(tmp_path / "balancer", [node.server_port for node in nodes])
         closing.callback(balancer.close)
-        client = Client(balancer.start(), checked=False)
+        client = Client(balancer.start(), validate=False)
         # Sends the header first, like many clients: the load balancer must not forward it before the body arrives.
         head = http.client.HTTPConnection("127.0.0.1", balancer.port)
         head.putrequest("PUT", "/v1/configs/dev/shop/default/a")
@@ -109,5 +109,5 @@ def test_change_repeated_by_the_load_balancer_has_the_same_idempotency_key(tmp_p
         head.send(b"1")
         assert head.getresponse().status == 200
         client.put("/v1/configs/dev/shop/default/a", b"2", headers={"Idempotency-Key": "mine"}, expect=200)
-    (key, _), again, own = asked
+    (key, _), again, own = requested
     assert key and again == (key, b"1") and own == ("mine", b"2")

@@ -23,29 +23,29 @@ from harness.nacos_follower import NacosFollower
 from harness.nacos_grpc import NacosGrpc
 from harness.node import BINARY, wait_until
 from harness.ports import Ports
-from harness.public_clients import go, hears_a_change, python
+from harness.public_clients import assert_receives_change, go, python
 
 NODES = {"app1": "127.0.0.21", "app2": "127.0.0.22", "app3": "127.0.0.23"}
 ANN, BOB = "127.0.0.7", "127.0.0.8"
 
 
 class Server(Daemon):
-    def __init__(self, name, folder, command, ready):
-        super().__init__(name, folder)
-        self._command, self._ready = lambda: command, ready
+    def __init__(self, name, directory, command, ready):
+        super().__init__(name, directory)
+        self._command, self._is_ready = lambda: command, ready
 
 
 class Site:
-    def __init__(self, folder, closing, tls):
-        self.folder, self.tls, self._ports = folder, tls, closing(Ports())
-        self.port, self.node_port = self._ports.take(beside=1000), self._ports.take(beside=1000)
+    def __init__(self, directory, closing, tls):
+        self.directory, self.tls, self._ports = directory, tls, closing(Ports())
+        self.port, self.node_port = self._ports.take(paired_offset=1000), self._ports.take(paired_offset=1000)
         self.apollo_port, self.spring_port, self.stats_port = (self._ports.take() for _ in range(3))
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
-        (folder / "topology.yaml").write_text(yaml.safe_dump(self._topology()))
-        self.command = Command(folder)
-        self.command("deploy", "topology", "render", folder / "hosts", "-t", folder / "topology.yaml")
-        self.ca_file = folder / "secrets/tls/ca.pem"
-        self.password = (folder / "secrets/admin").read_text().strip()
+        (directory / "topology.yaml").write_text(yaml.safe_dump(self._topology()))
+        self.command = Command(directory)
+        self.command("deploy", "topology", "render", directory / "hosts", "-t", directory / "topology.yaml")
+        self.ca_file = directory / "secrets/tls/ca.pem"
+        self.password = (directory / "secrets/admin").read_text().strip()
         self.nodes = [closing(self._node(name)).start(wait=False) for name in NODES]
         for node in self.nodes:
             node.wait_ready()
@@ -81,8 +81,8 @@ class Site:
         }
 
     def file(self, host, path):
-        """The rendered file, changed to use the folder of its host as the root."""
-        root = self.folder / "hosts" / host
+        """The rendered file, changed to use the directory of its host as the root."""
+        root = self.directory / "hosts" / host
         text = re.sub(r"(?<= )/(etc|var)/", rf"{root}/\1/", (root / path).read_text())
         text = re.sub(r"(?m)^    (user|group|stats socket) .*\n", "", text).replace("log /dev/log", "log stdout")
         file = root / os.path.basename(path)
@@ -92,14 +92,14 @@ class Site:
     def _node(self, name):
         settings = self.file(name, "etc/config-center/config.yaml")
         command = ["env", f"CONFIG_CENTER_ADMIN_PASSWORD={self.password}", BINARY, "serve", "--config", settings]
-        return Server(name, self.folder / name, command, lambda: self._get(NODES[name], self.node_port, "/readyz"))
+        return Server(name, self.directory / name, command, lambda: self._get(NODES[name], self.node_port, "/readyz"))
 
     def _haproxy(self):
         program = shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin")
         file = self.file("lb1", "etc/haproxy/haproxy.cfg")
         # The limit for a stop is shortened, so that a reload ends the connections of the old process.
         file.write_text(file.read_text().replace("hard-stop-after 6m", "hard-stop-after 1s\n    maxconn 500"))
-        return Server("HAProxy", self.folder / "lb1", [program, "-W", "-db", "-dW", "-f", file], self.sees_all_nodes)
+        return Server("HAProxy", self.directory / "lb1", [program, "-W", "-db", "-dW", "-f", file], self.sees_all_nodes)
 
     @staticmethod
     def _get(address, port, path):
@@ -146,7 +146,7 @@ def site(request, tmp_path_factory):
     with contextlib.ExitStack() as stack:
         yield Site(
             tmp_path_factory.mktemp("site"),
-            lambda each: stack.enter_context(contextlib.closing(each)),
+            lambda item: stack.enter_context(contextlib.closing(item)),
             request.param == "tls",
         )
 
@@ -180,7 +180,7 @@ def test_other_nacos_clients_still_listen_after_all_nodes_have_restarted(site, t
         site.restart_nodes()
         site.request("PUT", config, "greeting: bye\n")
 
-    hears_a_change([*command, language, "admin", site.password], tmp_path, change)
+    assert_receives_change([*command, language, "admin", site.password], tmp_path, change)
 
 
 def test_nacos_connections_have_the_addresses_of_their_clients(site):
@@ -192,11 +192,13 @@ def test_nacos_connections_have_the_addresses_of_their_clients(site):
         assert client.request("ConfigPublishRequest", config)["resultCode"] == 200
         client.close()
 
-    def audited():
+    def audit_records():
         records = site.items("/v1/audit?action=config.publish")
-        return {each["target"].split("/")[-1]: each["address"] for each in records if "/audited/" in each["target"]}
+        return {
+            record["target"].split("/")[-1]: record["address"] for record in records if "/audited/" in record["target"]
+        }
 
-    wait_until(lambda: audited() == {ANN: ANN, BOB: BOB}, "the audit log has both addresses")
+    wait_until(lambda: audit_records() == {ANN: ANN, BOB: BOB}, "the audit log has both addresses")
 
 
 def test_client_cannot_send_its_own_proxy_header(site):
@@ -208,10 +210,10 @@ def test_client_cannot_send_its_own_proxy_header(site):
 
 
 def test_gray_release_by_address_reaches_that_client_in_each_protocol(site):
-    key = "dev/gray/default/application.properties"
-    site.request("PUT", f"/v1/configs/{key}", "color=plain")
+    address = "dev/gray/default/application.properties"
+    site.request("PUT", f"/v1/configs/{address}", "color=plain")
     gray = {"content": "color=special", "addresses": [ANN]}
-    site.request("PUT", f"/v1/gray/{key}?gray=ann", json.dumps(gray))
+    site.request("PUT", f"/v1/gray/{address}?gray=ann", json.dumps(gray))
     token = json.loads(site.request("POST", "/v1/keys", json.dumps({"application": "gray", "environment": "dev"})))[
         "key"
     ]
@@ -228,10 +230,10 @@ def test_gray_release_by_address_reaches_that_client_in_each_protocol(site):
             return client.request("ConfigQueryRequest", config)["content"]
 
     for name, read in {
-        "native": by_http(f"/v1/configs/{key}"),
+        "native": by_http(f"/v1/configs/{address}"),
         "Apollo": by_http("/configs/gray/default/application", site.apollo_port),
         "Spring": by_http("/gray/default", site.spring_port, basic),
-        "Consul": by_http(f"/v1/kv/{key}?raw"),
+        "Consul": by_http(f"/v1/kv/{address}?raw"),
         "Nacos 1": by_http(
             f"/nacos/v1/cs/configs?tenant=dev&group=gray&dataId=application.properties&accessToken={token}"
         ),
@@ -245,5 +247,5 @@ def test_probe_passes_through_the_load_balancer_and_each_node(site):
     scheme = site.url.partition(":")[0]
     servers = [site.url, *(f"{scheme}://{address}:{site.node_port}" for address in NODES.values())]
     trust = ["--ca-file", site.ca_file] if site.tls else []
-    settings = site.folder / "hosts/app1/config.yaml"
+    settings = site.directory / "hosts/app1/config.yaml"
     assert site.command.json("cluster", "probe", "--config", settings, "--server", ",".join(servers), *trust)["passed"]

@@ -14,14 +14,14 @@ def test_stores_verifies_and_restores_a_backup_in_several_parts(closing, data, t
     store = closing(kind()).start()
     cli = Command(tmp_path / "home", DATA_DIR=str(data), **store.variables())
     cli("backup", "prune", "--yes")  # before the first upload
-    made = cli.json("backup", "create")
-    assert made["bytes"] > 8 << 20
-    cli("backup", "verify", made["name"], "--level", "restored")
+    created = cli.json("backup", "create")
+    assert created["bytes"] > 8 << 20
+    cli("backup", "verify", created["name"], "--level", "restored")
     [listed] = cli.json("backup", "list")
-    assert listed["size"] == made["bytes"] and listed["verified"] and listed["restored"]
-    cli("backup", "download", made["name"], tmp_path / "here.ccbackup")
-    there = store.client.get_object(Bucket=BUCKET, Key=f"shop/{made['name']}.ccbackup")["Body"].read()
-    assert (tmp_path / "here.ccbackup").read_bytes() == there
+    assert listed["size"] == created["bytes"] and listed["verified"] and listed["restored"]
+    cli("backup", "download", created["name"], tmp_path / "here.ccbackup")
+    existing = store.client.get_object(Bucket=BUCKET, Key=f"shop/{created['name']}.ccbackup")["Body"].read()
+    assert (tmp_path / "here.ccbackup").read_bytes() == existing
 
 
 def test_deletes_old_uploads_that_seaweedfs_lists_without_a_time(closing, data, tmp_path):

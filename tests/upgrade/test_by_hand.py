@@ -7,22 +7,22 @@ import contextlib
 import pytest
 
 from harness.accounts import make_key
-from harness.client import Client, config
-from harness.real_clients import KEY
+from harness.client import Client, config_path
+from harness.real_clients import ADDRESS
 from harness.upgrade.next_release import TEST_VERSION, assert_gate_is_closed, command_versions, wait_until_gate_opens
-from harness.upgrade.processes import OBSERVER, Processes
+from harness.upgrade.processes import OBSERVER, ManualCluster
 from harness.upgrade.shop import Shop
 
 
 @pytest.fixture
 def cluster(tmp_path):
-    with contextlib.closing(Processes(tmp_path)) as cluster:
+    with contextlib.closing(ManualCluster(tmp_path)) as cluster:
         yield cluster.start()
 
 
 @pytest.fixture
 def shop(cluster, tmp_path):
-    with contextlib.closing(Shop(cluster.group, cluster.balancer, tmp_path / "clients")) as shop:
+    with contextlib.closing(Shop(cluster.cluster, cluster.balancer, tmp_path / "clients")) as shop:
         yield shop.start()
 
 
@@ -40,7 +40,7 @@ def stage(cluster, shop):
 
 
 def test_one_upgraded_node_goes_back_by_fetching_the_state_again(cluster, stage):
-    leader = cluster.group.wait_leader()
+    leader = cluster.cluster.wait_leader()
     with stage("new-leader"):
         cluster.upgrade(leader)
         cluster.transfer_leadership(leader)
@@ -63,22 +63,22 @@ def test_all_nodes_are_upgraded_one_by_one_and_go_back_by_the_backup(cluster, sh
         cluster.transfer_leadership(1)
     with stage("three-voters"):
         cluster.upgrade(3)
-    assert_gate_is_closed(cluster.group.client(1))
+    assert_gate_is_closed(cluster.cluster.client(1))
     with stage("all-nodes"):
         cluster.upgrade(OBSERVER)
-        wait_until_gate_opens(cluster.group.client(1))
+        wait_until_gate_opens(cluster.cluster.client(1))
         shop.admin.delete(f"/v1/keys/{key['id']}", expect=200)
-    assert command_versions(cluster.group) == {TEST_VERSION}
+    assert command_versions(cluster.cluster) == {TEST_VERSION}
 
-    revision = cluster.group.newest()
+    revision = cluster.cluster.latest_revision()
     listed = cluster.roll_back_cluster(backup)
     assert shop.expect_restore(value_in_backup) <= listed
-    assert TEST_VERSION not in command_versions(cluster.group)
-    assert shop.admin.read(KEY).revision > revision
-    Client(cluster.balancer, key["key"], checked=False).get(config(KEY), expect=401)
+    assert TEST_VERSION not in command_versions(cluster.cluster)
+    assert shop.admin.read(ADDRESS).revision > revision
+    Client(cluster.balancer, key["key"], validate=False).get(config_path(ADDRESS), expect=401)
     cluster.check_same_data()
 
     with stage("second-attempt"):
         cluster.upgrade(1)
-    found = cluster.group.client(1).items("/v1/configs", q="value=second-attempt", **{"in": "content"})
-    assert [each["address"] for each in found] == [KEY]
+    found = cluster.cluster.client(1).items("/v1/configs", q="value=second-attempt", **{"in": "content"})
+    assert [item["address"] for item in found] == [ADDRESS]

@@ -14,7 +14,7 @@ def vault(tmp_path):
     """Set up as docs/operators/vault.md says."""
     with contextlib.closing(Vault(tmp_path / "vault")) as vault:
         vault.start().initialize()
-        vault.follow_page("setup")
+        vault.run_doc_block("setup")
         yield vault
 
 

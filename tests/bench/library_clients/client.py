@@ -9,7 +9,7 @@ READS = 500_000
 library, server, key = sys.argv[1:]
 
 
-def got(value):
+def print_value(value):
     print(value, time.time(), flush=True)
 
 
@@ -21,7 +21,7 @@ if library == "ours":
         greeting: str = ""
 
     client = config_center.open("prod/shop", Shop, servers=server, token=key)
-    client.on_change(lambda shop: got(shop.greeting))
+    client.on_change(lambda shop: print_value(shop.greeting))
     read = "client.value.greeting"
 else:
     from apollo.apollo_client import ApolloClient
@@ -33,9 +33,9 @@ else:
         secret=key,
         enable_long_pool_updates=True,
         auto_update_enabled=True,
-        value_change_listeners=[lambda change: got(change["value"])],
+        value_change_listeners=[lambda change: print_value(change["value"])],
     )
-    got(client.get_value("greeting"))
+    print_value(client.get_value("greeting"))
     read = "client.get_value('greeting')"
 
 for _ in sys.stdin:

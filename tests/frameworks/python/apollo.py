@@ -6,9 +6,9 @@ import time
 
 from pyapollo.client import ApolloClient
 
-meta, key, folder = sys.argv[1:]
+meta, key, directory = sys.argv[1:]
 client = ApolloClient(
-    meta_server_address=meta, app_id="shop", app_secret=key, ip="10.0.0.7", cycle_time=1, cache_file_dir_path=folder
+    meta_server_address=meta, app_id="shop", app_secret=key, ip="10.0.0.7", cycle_time=1, cache_file_dir_path=directory
 )
 while True:
     print("value", json.dumps(client.get_value("greeting")), flush=True)

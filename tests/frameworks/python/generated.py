@@ -13,12 +13,12 @@ url, token, command, name = sys.argv[1:]
 client = AuthenticatedClient(url, token)
 
 
-def given():
+def read_stdin():
     return File(io.BytesIO(sys.stdin.buffer.read()))
 
 
 if command == "publish":
-    result = publish_config.sync("prod", "shop", "default", name, client=client, body=given()).sha256
+    result = publish_config.sync("prod", "shop", "default", name, client=client, body=read_stdin()).sha256
 elif command == "read":
     read = read_config.sync("prod", "shop", "default", name, client=client)
     result = read.error.code.value if isinstance(read, models.Error) else read
@@ -26,7 +26,7 @@ elif command == "watch":
     request = models.WatchRequest.from_dict({"wait": "2m", "items": [{"address": f"prod/shop/default/{name}"}]})
     result = watch.sync(client=client, body=request).changes[0].sha256
 elif command == "import":
-    result = str(len(import_application.sync("prod", name, client=client, body=given()).published))
+    result = str(len(import_application.sync("prod", name, client=client, body=read_stdin()).published))
 else:
     result = export_application.sync("prod", name, client=client).payload.read()
 sys.stdout.buffer.write(result.encode() if isinstance(result, str) else result)

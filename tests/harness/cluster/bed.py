@@ -10,16 +10,16 @@ import os
 import re
 import subprocess
 
-from harness.machine import LOOPBACK_UP, installed
+from harness.machine import LOOPBACK_UP, require_program
 from harness.ports import Ports
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
 
 
-class Loopback:
+class LoopbackNetwork:
     """The same interface without partitions. Needs no privileges."""
 
-    cuttable = False
+    supports_partitions = False
 
     def __init__(self):
         self._ports = Ports()
@@ -33,18 +33,18 @@ class Loopback:
     def host(self, node):
         return "127.0.0.1"
 
-    def port(self, node, what):
-        return self._ports.take(beside=1000 if what == "http" else 0)  # the default port of Nacos' gRPC
+    def port(self, node, service):
+        return self._ports.take(paired_offset=1000 if service == "http" else 0)  # the default port of Nacos' gRPC
 
-    def inside(self, node):
+    def exec_prefix(self, node):
         return []
 
 
-class Bed:
+class NamespaceNetwork:
     """Node i has the address 10.213.0.i. Until the end, the calling thread and what it starts (threads, processes) can reach
     these nodes, but not the machine's own network."""
 
-    cuttable = True
+    supports_partitions = True
     PORTS = {"http": 8848, "raft": 7848, "raft_behind": 7948}
     _numbers = itertools.count()
 
@@ -54,14 +54,14 @@ class Bed:
         self._name = f"{PREFIX}{os.getpid()}-{next(self._numbers)}"
 
     def __enter__(self):
-        installed("ip"), installed("nft")
-        remove_left_behind()
+        require_program("ip"), require_program("nft")
+        remove_stale_namespaces()
         self._before = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
         try:
-            call("unshare", CLONE_NEWNET)
+            call_libc("unshare", CLONE_NEWNET)
             run("/usr/bin/python3", "-c", LOOPBACK_UP)
             run("ip", "link", "add", "bridge", "type", "bridge")
-            run("ip", "addr", "add", f"{self.host_outside}/24", "dev", "bridge")
+            run("ip", "addr", "add", f"{self.gateway_ip}/24", "dev", "bridge")
             run("ip", "link", "set", "bridge", "up")
         except BaseException:
             self.close()
@@ -72,7 +72,7 @@ class Bed:
         self.close()
 
     def close(self):
-        call("setns", self._before, CLONE_NEWNET)
+        call_libc("setns", self._before, CLONE_NEWNET)
         os.close(self._before)
         for node in self._nodes:
             run("ip", "netns", "del", self._namespace(node), check=False)
@@ -83,12 +83,12 @@ class Bed:
         return f"10.213.0.{node}"
 
     # The test itself, which cannot be partitioned.
-    host_outside = "10.213.0.254"
+    gateway_ip = "10.213.0.254"
 
-    def port(self, node, what):
-        return self.PORTS[what]
+    def port(self, node, service):
+        return self.PORTS[service]
 
-    def inside(self, node):
+    def exec_prefix(self, node):
         """The beginning of a command that runs in the node's namespace."""
         self.host(node)
         return ["nsenter", f"--net=/run/netns/{self._namespace(node)}", "--"]
@@ -108,7 +108,7 @@ class Bed:
 
     # --- packet loss between nodes; never between a node and its clients ---
 
-    def lose(self, senders, receivers, percent=100):
+    def drop_packets(self, senders, receivers, percent=100):
         """Packets from each of `senders` to each of `receivers`."""
         for sender in senders:
             for receiver in receivers:
@@ -119,13 +119,13 @@ class Bed:
     def isolate(self, nodes):
         """Drops all packets between these nodes and the others."""
         others = self._nodes - set(nodes)
-        self.lose(nodes, others)
-        self.lose(others, nodes)
+        self.drop_packets(nodes, others)
+        self.drop_packets(others, nodes)
 
     def packets_lost(self):
         """The number of packets that the current rules have dropped."""
         tables = [
-            run(*self.inside(receiver), "nft", "list", "table", "inet", "lost").stdout
+            run(*self.exec_prefix(receiver), "nft", "list", "table", "inet", "lost").stdout
             for receiver in {to for _, to in self._lost}
         ]
         return sum(int(count) for table in tables for count in re.findall(r"counter packets (\d+)", table))
@@ -148,27 +148,27 @@ class Bed:
                 table += "\n".join(
                     ["table inet lost {", "chain in {", "type filter hook input priority 0;", *rules, "}", "}", ""]
                 )
-            run(*self.inside(receiver), "nft", "-f", "-", input=table)
+            run(*self.exec_prefix(receiver), "nft", "-f", "-", input=table)
 
 
 PREFIX = "config-center-test-"  # then the process of the test, the number of the bed, and the node
 
 
-def run(*command, check=True, **more):
-    done = subprocess.run(command, capture_output=True, text=True, **more)
-    if check and done.returncode != 0:
-        raise AssertionError(f"{' '.join(command)}: {done.stderr}")
-    return done
+def run(*command, check=True, **kwargs):
+    result = subprocess.run(command, capture_output=True, text=True, **kwargs)
+    if check and result.returncode != 0:
+        raise AssertionError(f"{' '.join(command)}: {result.stderr}")
+    return result
 
 
-def call(function, *arguments):
+def call_libc(function, *arguments):
     """A function of libc that Python has since 3.12."""
     libc = ctypes.CDLL(None, use_errno=True)
     if getattr(libc, function)(*arguments) != 0:
         raise OSError(ctypes.get_errno(), f"{function}: {os.strerror(ctypes.get_errno())}")
 
 
-def remove_left_behind():
+def remove_stale_namespaces():
     """Removes the networks of tests that were killed."""
     for line in run("ip", "netns", "list", check=False).stdout.splitlines():
         name = line.split()[0]

@@ -17,42 +17,42 @@ from harness.cluster.history import FAILED, OK, UNKNOWN, Release
 from harness.cluster.linearize import linearize
 
 
-def check(operations, final, skipped_versions=0):
-    """After a restore, the versions of a new config begin above `skipped_versions`."""
-    if skipped_versions:
-        operations, final = _renumbered(operations, final, skipped_versions)
-    problems, resolved = [], list(_resolved(operations, final))
-    problems += _final_is_what_was_done(operations, final)
-    problems += _final_histories_are_whole(final)
-    problems += _revisions_are_unique(operations, final)
-    problems += _revisions_follow_time(resolved)
-    problems += _nodes_never_go_back(operations, final)
-    problems += _reads_are_of(operations, final)
-    problems += _watches_are_whole(operations, final)
-    problems += _is_linearizable(resolved)
+def check(operations, final, skipped_releases=0):
+    """After a restore, the versions of a new config begin above `skipped_releases`."""
+    if skipped_releases:
+        operations, final = _renumber(operations, final, skipped_releases)
+    problems, resolved = [], list(_resolve_unknown(operations, final))
+    problems += _check_durability(operations, final)
+    problems += _check_final_histories(final)
+    problems += _check_unique_revisions(operations, final)
+    problems += _check_real_time_order(resolved)
+    problems += _check_monotonic_reads(operations, final)
+    problems += _check_reads(operations, final)
+    problems += _check_watches(operations, final)
+    problems += _check_linearizability(resolved)
     return problems
 
 
-def _renumbered(operations, final, skipped):
-    def lower(each, **more):
-        return dataclasses.replace(each, version=each.version and each.version - skipped, **more)
+def _renumber(operations, final, skipped):
+    def lower(item, **kwargs):
+        return dataclasses.replace(item, release_number=item.release_number and item.release_number - skipped, **kwargs)
 
     operations = [lower(op, changes=[*map(lower, op.changes)]) for op in operations]
-    return operations, {key: [*map(lower, releases)] for key, releases in final.items()}
+    return operations, {address: [*map(lower, releases)] for address, releases in final.items()}
 
 
-def _is_linearizable(operations):
+def _check_linearizability(operations):
     """Checks each config separately: if each is linearizable, all of them are together."""
-    by_key = collections.defaultdict(list)
+    by_address = collections.defaultdict(list)
     for op in operations:
         if op.mutates or op.kind == "read" and op.outcome == OK:
-            by_key[op.key].append(op)
-    for _, ops in sorted(by_key.items()):
+            by_address[op.address].append(op)
+    for _, ops in sorted(by_address.items()):
         if stuck := linearize(ops):
             yield str(stuck)
 
 
-def _resolved(operations, final):
+def _resolve_unknown(operations, final):
     """Resolves unanswered operations with the final history: either they took effect as one of its releases, or never.
     That leaves few possibilities for the search."""
     effects = {release.operation: release for releases in final.values() for release in releases}
@@ -60,10 +60,10 @@ def _resolved(operations, final):
         if not op.mutates or op.outcome != UNKNOWN:
             yield op
         elif release := effects.get(op.id):
-            yield dataclasses.replace(op, version=release.version, revision=release.revision)
+            yield dataclasses.replace(op, release_number=release.release_number, revision=release.revision)
 
 
-def _seen(operations, final):
+def _observed_releases(operations, final):
     """(release, source) of everything that any client received."""
     for releases in final.values():
         for release in releases:
@@ -75,40 +75,40 @@ def _seen(operations, final):
             yield from ((change, op) for change in op.changes)
         elif op.revision:
             content = None if op.kind == "delete" else op.content
-            yield Release(op.key, op.version, op.revision, content), op
+            yield Release(op.address, op.release_number, op.revision, content), op
 
 
-def _revisions_are_unique(operations, final):
+def _check_unique_revisions(operations, final):
     """A revision belongs to one release of one config. A version has one revision, and another one if it was deleted."""
-    by_revision, by_version = {}, {}
-    for release, source in _seen(operations, final):
-        what = (release.key, release.content)
-        first, its_source = by_revision.setdefault(release.revision, (what, source))
-        if first != what:
-            yield f"revision {release.revision} is two things:\n    {its_source}\n    {source}"
-        if release.version is None:
+    by_revision, by_release_number = {}, {}
+    for release, source in _observed_releases(operations, final):
+        identity = (release.address, release.content)
+        first, first_source = by_revision.setdefault(release.revision, (identity, source))
+        if first != identity:
+            yield f"revision {release.revision} is two things:\n    {first_source}\n    {source}"
+        if release.release_number is None:
             continue
-        first, its_source = by_version.setdefault(
-            (release.key, release.version, release.content is None), (release.revision, source)
+        first, first_source = by_release_number.setdefault(
+            (release.address, release.release_number, release.content is None), (release.revision, source)
         )
         if first != release.revision:
-            yield f"{release.key} version {release.version} has two revisions:\n    {its_source}\n    {source}"
+            yield f"{release.address} version {release.release_number} has two revisions:\n    {first_source}\n    {source}"
 
 
-def _final_histories_are_whole(final):
+def _check_final_histories(final):
     """Versions count from 1 without gaps. A deletion has the version that it deletes. Revisions increase."""
-    for key, releases in final.items():
-        version = 0
+    for address, releases in final.items():
+        release_number = 0
         for release in releases:
-            if release.version != version + (release.content is not None):
-                yield f"in the final history of {key} this comes after version {version}: {release}"
-            version = release.version
+            if release.release_number != release_number + (release.content is not None):
+                yield f"in the final history of {address} this comes after version {release_number}: {release}"
+            release_number = release.release_number
         for before, after in zip(releases, releases[1:]):
             if before.revision >= after.revision:
-                yield f"the final history of {key} goes back: {before}, {after}"
+                yield f"the final history of {address} goes back: {before}, {after}"
 
 
-def _final_is_what_was_done(operations, final):
+def _check_durability(operations, final):
     """Acknowledged changes are there unchanged, failed ones are not, and nothing is there twice."""
     by_operation = collections.defaultdict(list)
     for releases in final.values():
@@ -128,59 +128,59 @@ def _final_is_what_was_done(operations, final):
             yield f"was refused and took effect as {releases[0]}: {op}"
         for release in releases:
             content = op.content if op.kind == "publish" else None
-            if (release.key, release.content) != (op.key, content):
+            if (release.address, release.content) != (op.address, content):
                 yield f"took effect as something else, {release}: {op}"
-            elif op.outcome == OK and (release.version, release.revision) != (op.version, op.revision):
+            elif op.outcome == OK and (release.release_number, release.revision) != (op.release_number, op.revision):
                 yield f"was acknowledged as another version than the final history has, {release}: {op}"
     for releases in by_operation.values():
         yield from (f"no client has done this: {release}" for release in releases)
 
 
-def _revisions_follow_time(operations):
+def _check_real_time_order(operations):
     """After a client has seen a revision, all later changes of any config have a higher one, even if only the final history
     contains them. A revision that was not returned to its client does not count as seen."""
-    told = [op for op in operations if op.outcome == OK]
-    ends = sorted(((op.end, seen, op) for op in told if (seen := _newest_seen(op))), key=lambda each: each[0])
-    newest, its_op, place = 0, None, 0
+    reported = [op for op in operations if op.outcome == OK]
+    ends = sorted(((op.end, seen, op) for op in reported if (seen := _max_seen_revision(op))), key=lambda item: item[0])
+    latest, source_op, position = 0, None, 0
     for op in sorted((op for op in operations if op.mutates and op.revision is not None), key=lambda op: op.start):
-        while place < len(ends) and ends[place][0] < op.start:
-            if ends[place][1] > newest:
-                _, newest, its_op = ends[place]
-            place += 1
-        if op.revision <= newest:
-            yield f"revision {newest} was there before this began:\n    {its_op}\n    {op}"
+        while position < len(ends) and ends[position][0] < op.start:
+            if ends[position][1] > latest:
+                _, latest, source_op = ends[position]
+            position += 1
+        if op.revision <= latest:
+            yield f"revision {latest} was there before this began:\n    {source_op}\n    {op}"
 
 
-def _nodes_never_go_back(operations, final):
+def _check_monotonic_reads(operations, final):
     """A node never returns older data than before in the same run. A watcher may be ahead of the node."""
-    histories = {key: _History(releases) for key, releases in final.items()}
+    histories = {address: _History(releases) for address, releases in final.items()}
     runs = collections.defaultdict(list)
     for op in operations:
         if op.outcome == OK and op.run is not None:
             runs[op.node, op.run].append(op)
     for ops in runs.values():
         ends = sorted(ops, key=lambda op: op.end)
-        newest, its_op, place = 0, None, 0
+        latest, source_op, position = 0, None, 0
         for op in sorted(ops, key=lambda op: op.start):
-            while ends[place].end < op.start:
-                if _newest_had(ends[place]) > newest:
-                    newest, its_op = _newest_had(ends[place]), ends[place]
-                place += 1
-            if op.kind == "watch" and op.until is not None and op.until < newest:
-                yield f"the node had revision {newest} before this began:\n    {its_op}\n    {op}"
-            if op.kind in ("read", "read_at") and (there := histories.get(op.key, _History([])).at(newest)):
-                if there.revision > (op.revision or 0):
-                    yield f"the node had {there} before this began:\n    {its_op}\n    {op}"
+            while ends[position].end < op.start:
+                if _min_node_revision(ends[position]) > latest:
+                    latest, source_op = _min_node_revision(ends[position]), ends[position]
+                position += 1
+            if op.kind == "watch" and op.until is not None and op.until < latest:
+                yield f"the node had revision {latest} before this began:\n    {source_op}\n    {op}"
+            if op.kind in ("read", "read_at") and (existing := histories.get(op.address, _History([])).at(latest)):
+                if existing.revision > (op.revision or 0):
+                    yield f"the node had {existing} before this began:\n    {source_op}\n    {op}"
 
 
-def _newest_had(op):
+def _min_node_revision(op):
     """The revision that a node must have had to return this result. A response may also repeat the revision of a
     watcher that is ahead of the node."""
     until = op.until if op.until is not None and op.until > op.after else 0
     return max([op.revision or 0, until, *(change.revision for change in op.changes)])
 
 
-def _newest_seen(op):
+def _max_seen_revision(op):
     return max([op.revision or 0, op.until or 0, *(change.revision for change in op.changes)])
 
 
@@ -192,65 +192,68 @@ class _History:
         self._revisions = [release.revision for release in releases]
 
     def at(self, revision):
-        """The release that is the newest at a revision."""
-        place = bisect.bisect_right(self._revisions, revision)
-        return self._releases[place - 1] if place else None
+        """The release that is the latest at a revision."""
+        position = bisect.bisect_right(self._revisions, revision)
+        return self._releases[position - 1] if position else None
 
     def has(self, release):
-        place = bisect.bisect_left(self._revisions, release.revision)
-        if place == len(self._revisions):
+        position = bisect.bisect_left(self._revisions, release.revision)
+        if position == len(self._revisions):
             return False
-        there = self._releases[place]
-        return (there.revision, there.content) == (release.revision, release.content) and release.version in (
+        existing = self._releases[position]
+        return (existing.revision, existing.content) == (
+            release.revision,
+            release.content,
+        ) and release.release_number in (
             None,
-            there.version,
+            existing.release_number,
         )
 
 
-def _reads_are_of(operations, final):
+def _check_reads(operations, final):
     """Every read, strong or not, returns an existing release that is not older than the requested revision."""
-    histories = {key: _History(releases) for key, releases in final.items()}
+    histories = {address: _History(releases) for address, releases in final.items()}
     for op in operations:
         if op.kind not in ("read", "read_at") or op.outcome != OK:
             continue
-        history = histories.get(op.key, _History([]))
-        if op.revision and not history.has(Release(op.key, op.version, op.revision, op.content)):
+        history = histories.get(op.address, _History([]))
+        if op.revision and not history.has(Release(op.address, op.release_number, op.revision, op.content)):
             yield f"read what was never there: {op}"
-        newest = history.at(op.after)
-        if newest and newest.revision > (op.revision or 0):
-            yield f"is older than revision {op.after}, at which there was {newest}: {op}"
+        latest = history.at(op.after)
+        if latest and latest.revision > (op.revision or 0):
+            yield f"is older than revision {op.after}, at which there was {latest}: {op}"
 
 
-def _watches_are_whole(operations, final):
+def _check_watches(operations, final):
     """A watcher gets existing releases, newer than what it has (no repetition), in order (no reversal), including
     everything that is the latest at the revision up to which it was notified (no gap). Replaced releases may be
     skipped."""
-    histories = {key: _History(releases) for key, releases in final.items()}
+    histories = {address: _History(releases) for address, releases in final.items()}
     for op in operations:
         if op.kind != "watch" or op.outcome != OK:
             continue
         before = op.after
-        told = {}
+        reported = {}
         for change in op.changes:
-            history = histories.get(change.key, _History([]))
-            if not _watches(op, change.key):
-                yield f"told of {change.key}, which it does not watch: {op}"
+            history = histories.get(change.address, _History([]))
+            if not _watches(op, change.address):
+                yield f"told of {change.address}, which it does not watch: {op}"
             if not history.has(change):
                 yield f"told of what was never there, {change}: {op}"
             if change.revision <= op.after:
                 yield f"told again of revision {change.revision}: {op}"
             elif change.revision <= before:
                 yield f"told of revision {change.revision} after {before}: {op}"
-            before = told[change.key] = change.revision
+            before = reported[change.address] = change.revision
         if op.until is None:
             continue
         if before > op.until:
             yield f"told of revision {before}, beyond {op.until}: {op}"
-        for key in histories:
-            newest = histories[key].at(op.until) if _watches(op, key) else None
-            if newest and newest.revision > op.after and told.get(key, 0) < newest.revision:
-                yield f"not told of {newest}: {op}"
+        for address in histories:
+            latest = histories[address].at(op.until) if _watches(op, address) else None
+            if latest and latest.revision > op.after and reported.get(address, 0) < latest.revision:
+                yield f"not told of {latest}: {op}"
 
 
-def _watches(op, key):
-    return key == op.key or op.key.endswith("/") and key.startswith(op.key)
+def _watches(op, address):
+    return address == op.address or op.address.endswith("/") and address.startswith(op.address)

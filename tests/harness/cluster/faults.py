@@ -5,24 +5,26 @@ import signal
 
 from harness.cluster.group import ELECTION_TIMEOUT
 from harness.cluster.log_tail import last_batch
-from harness.machine import fill
-from harness.node import SLOWNESS, wait_until
+from harness.machine import fill_disk
+from harness.node import TIME_SCALE, wait_until
 
 DAY = 86_400
-MOMENT = 0.5 * ELECTION_TIMEOUT / 1000  # seconds, in which clients notice
+MIN_FAULT_SECONDS = 0.5 * ELECTION_TIMEOUT / 1000  # seconds, in which clients notice
 ELECTION = 2.5 * ELECTION_TIMEOUT / 1000  # after this time, disconnected nodes have elected another leader
 
 
 class Fault:
-    least = MOMENT  # seconds that it lasts
-    destroys = False  # deletes acknowledged data: affects one node at a time, and only when all nodes have everything
+    min_seconds = MIN_FAULT_SECONDS  # seconds that it lasts
+    is_destructive = (
+        False  # deletes acknowledged data: affects one node at a time, and only when all nodes have everything
+    )
 
-    def __init__(self, group, nodes, dice):
-        self.group, self.nodes, self.dice = group, [group[number] for number in nodes], dice
+    def __init__(self, cluster, nodes, rng):
+        self.cluster, self.nodes, self.rng = cluster, [cluster[number] for number in nodes], rng
         self.numbers = list(nodes)
 
     @classmethod
-    def possible(cls, group):
+    def is_supported(cls, cluster):
         return True
 
     def begin(self):
@@ -55,9 +57,9 @@ class Restart(Fault):
         for node in self.nodes:
             node.signal(signal.SIGTERM)
         for node in self.nodes:
-            status = node.wait_end()
-            begun = any(record["message"] == "serving" for record in node.records(since_start=True))
-            assert status == 0 or status == -signal.SIGTERM and not begun, (
+            status = node.wait_for_exit()
+            started = any(record["message"] == "serving" for record in node.records(since_start=True))
+            assert status == 0 or status == -signal.SIGTERM and not started, (
                 f"node {node.number} ended with status {status}"
             )
 
@@ -69,7 +71,7 @@ class Restart(Fault):
 class Pause(Fault):
     """SIGSTOP for longer than the election timeout"""
 
-    least = ELECTION
+    min_seconds = ELECTION
 
     def begin(self):
         for node in self.nodes:
@@ -83,64 +85,64 @@ class Pause(Fault):
             node.resume()
 
 
-class _Cut(Fault):
-    least = ELECTION
+class _NetworkFault(Fault):
+    min_seconds = ELECTION
 
     @classmethod
-    def possible(cls, group):
-        return group.place.cuttable and len(group.nodes) > 1
+    def is_supported(cls, cluster):
+        return cluster.network.supports_partitions and len(cluster.nodes) > 1
 
     def others(self):
-        return [number for number in self.group.nodes if number not in self.numbers]
+        return [number for number in self.cluster.nodes if number not in self.numbers]
 
     def took_effect(self):
-        return self.group.place.packets_lost() > 0
+        return self.cluster.network.packets_lost() > 0
 
     def end(self):
-        self.group.place.heal()
+        self.cluster.network.heal()
 
 
-class Partition(_Cut):
+class Partition(_NetworkFault):
     """drops all packets between these nodes and the others, or between any two if it affects all"""
 
     def begin(self):
         if self.others():
-            self.group.place.isolate(self.numbers)
+            self.cluster.network.isolate(self.numbers)
         else:
-            self.group.place.lose(self.numbers, self.numbers)
+            self.cluster.network.drop_packets(self.numbers, self.numbers)
 
 
-class Deaf(_Cut):
+class DropInbound(_NetworkFault):
     """drops all packets to these nodes"""
 
     def begin(self):
-        self.group.place.lose(self.others() or self.numbers, self.numbers)
+        self.cluster.network.drop_packets(self.others() or self.numbers, self.numbers)
 
 
-class Mute(_Cut):
+class DropOutbound(_NetworkFault):
     """drops all packets from these nodes"""
 
     def begin(self):
-        self.group.place.lose(self.numbers, self.others() or self.numbers)
+        self.cluster.network.drop_packets(self.numbers, self.others() or self.numbers)
 
 
-class Loss(_Cut):
+class PacketLoss(_NetworkFault):
     """30 % of all packets are lost, from and to them"""
 
     def begin(self):
-        everybody = list(self.group.nodes)
-        self.group.place.lose(self.numbers, everybody, 30)
-        self.group.place.lose(everybody, self.numbers, 30)
+        all_nodes = list(self.cluster.nodes)
+        self.cluster.network.drop_packets(self.numbers, all_nodes, 30)
+        self.cluster.network.drop_packets(all_nodes, self.numbers, 30)
 
 
 class Delay(Fault):
     """delays data on connections to these nodes by 200 ms in each direction"""
 
-    least = ELECTION
+    min_seconds = ELECTION
 
     @classmethod
-    def possible(cls, group):
-        return all(node.proxy for node in group)
+    def is_supported(cls, cluster):
+        return all(node.proxy for node in cluster)
 
     def begin(self):
         self._before = [node.proxy.delay(200) for node in self.nodes]
@@ -156,14 +158,14 @@ class Delay(Fault):
 class ThinLink(Fault):
     """connections to these nodes carry 10 or 100 kB/s in each direction"""
 
-    least = ELECTION
+    min_seconds = ELECTION
 
     @classmethod
-    def possible(cls, group):
-        return all(node.proxy for node in group)
+    def is_supported(cls, cluster):
+        return all(node.proxy for node in cluster)
 
     def begin(self):
-        self._speed = self.dice.choice([10_000, 100_000])
+        self._speed = self.rng.choice([10_000, 100_000])
         self._before = [node.proxy.limit(self._speed) for node in self.nodes]
 
     def took_effect(self):
@@ -174,58 +176,58 @@ class ThinLink(Fault):
             node.proxy.limit(0)
 
 
-class Clock(Fault):
+class ClockJump(Fault):
     """sets the wall clock forward by a minute to three days, and back again"""
 
     @classmethod
-    def possible(cls, group):
-        return all(node.clock for node in group)
+    def is_supported(cls, cluster):
+        return all(node.clock for node in cluster)
 
     def begin(self):
         for node in self.nodes:
-            node.set_clock(self.dice.choice([-1, 1]) * self.dice.choice([60, 3600, 3 * DAY]))
+            node.set_clock(self.rng.choice([-1, 1]) * self.rng.choice([60, 3600, 3 * DAY]))
 
     def end(self):
         for node in self.nodes:
             node.set_clock(0)
 
 
-class Drift(Fault):
+class ClockDrift(Fault):
     """the monotonic clock is too fast and then too slow, by 5 or 20 %. It ends by itself, during the next faults"""
 
     @classmethod
-    def possible(cls, group):
-        return all(node.clock for node in group)
+    def is_supported(cls, cluster):
+        return all(node.clock for node in cluster)
 
     def begin(self):
         for node in self.nodes:
-            node.clock.drift(self.dice.choice([5, 20]), 4 * ELECTION)
+            node.clock.drift(self.rng.choice([5, 20]), 4 * ELECTION)
 
     def end(self):
         pass
 
 
 class _DiskFault(Fault):
-    least = ELECTION
+    min_seconds = ELECTION
 
     @classmethod
-    def possible(cls, group):
-        return all(node.faulty_disk for node in group)
+    def is_supported(cls, cluster):
+        return all(node.faulty_disk for node in cluster)
 
     def disturb(self, disk):
         raise NotImplementedError
 
     def begin(self):
-        self._before = self._syncs_disturbed()
+        self._before = self._faulted_sync_count()
         for node in self.nodes:
             self.disturb(node.faulty_disk)
 
     def took_effect(self):
         """At one node: while the leader cannot write, the others may get nothing to write."""
-        return self._syncs_disturbed() > self._before
+        return self._faulted_sync_count() > self._before
 
-    def _syncs_disturbed(self):
-        return sum(node.faulty_disk.syncs_disturbed() for node in self.nodes)
+    def _faulted_sync_count(self):
+        return sum(node.faulty_disk.faulted_sync_count() for node in self.nodes)
 
     def end(self):
         for node in self.nodes:
@@ -236,7 +238,7 @@ class SlowDisk(_DiskFault):
     """each sync takes 50 to 500 ms"""
 
     def disturb(self, disk):
-        disk.sync_takes(self.dice.choice([50, 150, 500]) * SLOWNESS)
+        disk.set_sync_delay(self.rng.choice([50, 150, 500]) * TIME_SCALE)
 
 
 class HungDisk(_DiskFault):
@@ -250,7 +252,7 @@ class FailingDisk(_DiskFault):
     """syncs fail with EIO"""
 
     def begin(self):
-        self.group.wait_serving(self.numbers)  # a node does not start on such a disk
+        self.cluster.wait_serving(self.numbers)  # a node does not start on such a disk
         super().begin()
 
     def disturb(self, disk):
@@ -261,21 +263,21 @@ class FullDisk(Fault):
     """not a byte is left on the disk"""
 
     @classmethod
-    def possible(cls, group):
-        return all(node.disk for node in group)
+    def is_supported(cls, cluster):
+        return all(node.disk for node in cluster)
 
     def begin(self):
-        self._fillers = [fill(node.disk) for node in self.nodes]
+        self._fillers = [fill_disk(node.disk) for node in self.nodes]
 
     def took_effect(self):
         """The node knows of it, if it answers."""
         unaware = [
             node
             for node, number in zip(self.nodes, self.numbers)
-            if (told := self.group.ask(number)) is not None and "error" not in told
+            if (status := self.cluster.fetch_status(number)) is not None and "error" not in status
         ]
         for node in unaware:  # a starting node frees its reserve of disk space
-            fill(node.disk)
+            fill_disk(node.disk)
         return not unaware
 
     def end(self):
@@ -284,13 +286,13 @@ class FullDisk(Fault):
 
 
 class Wipe(Fault):
-    """kill -9, and the data folder is deleted"""
+    """kill -9, and the data directory is deleted"""
 
-    destroys = True
+    is_destructive = True
 
     @classmethod
-    def possible(cls, group):
-        return len(group.nodes) > 1
+    def is_supported(cls, cluster):
+        return len(cluster.nodes) > 1
 
     def begin(self):
         for node in self.nodes:
@@ -302,22 +304,22 @@ class Wipe(Fault):
             node.start(wait=False)
 
 
-class DamagedTail(Fault):
+class CorruptTail(Fault):
     """kill -9, and a changed bit in the last complete write of the log: the node reports the damage and does not start.
-    With an empty data folder it joins again"""
+    With an empty data directory it joins again"""
 
-    destroys = True
+    is_destructive = True
 
     @classmethod
-    def possible(cls, group):
-        return len(group.nodes) > 1
+    def is_supported(cls, cluster):
+        return len(cluster.nodes) > 1
 
     def begin(self):
-        for node, (segment, content, last) in zip(self.nodes, kill_and_see(self.group, self.nodes)):
-            damaged = bytearray(content)
-            damaged[self.dice.randrange(last.start, last.end)] ^= 1 << self.dice.randrange(8)
-            segment.write_bytes(damaged)
-            reason = node.refusal()
+        for node, (segment, content, last) in zip(self.nodes, kill_and_read_tails(self.cluster, self.nodes)):
+            corrupt = bytearray(content)
+            corrupt[self.rng.randrange(last.start, last.end)] ^= 1 << self.rng.randrange(8)
+            segment.write_bytes(corrupt)
+            reason = node.expect_start_failure()
             assert "damaged" in reason and str(segment) in reason, reason
             node.wipe()
 
@@ -331,9 +333,9 @@ class TornTail(Fault):
     which was never acknowledged"""
 
     def begin(self):
-        for segment, content, last in kill_and_see(self.group, self.nodes):
+        for segment, content, last in kill_and_read_tails(self.cluster, self.nodes):
             write = content[last.start : last.end]
-            segment.write_bytes(content[: last.end] + write[: self.dice.randrange(8, len(write))])
+            segment.write_bytes(content[: last.end] + write[: self.rng.randrange(8, len(write))])
 
     def end(self):
         for node in self.nodes:
@@ -341,10 +343,10 @@ class TornTail(Fault):
             wait_until(lambda: "dropped an unfinished write" in node.log_since_start(), f"node {node.number} starts")
 
 
-def kill_and_see(group, nodes):
+def kill_and_read_tails(cluster, nodes):
     """Kills the nodes and returns last_batch() of each."""
     while True:
-        group.wait_serving([node.number for node in nodes])
+        cluster.wait_serving([node.number for node in nodes])
         wait_until(lambda: all(map(last_batch, nodes)), "the nodes write to their logs")
         for node in nodes:
             node.kill()
@@ -354,6 +356,19 @@ def kill_and_see(group, nodes):
             node.start(wait=False)
 
 
-PARTIAL = [SlowDisk, HungDisk, FailingDisk, ThinLink, Drift]  # the node runs, and reaches the others
-HARMLESS = [Kill, Restart, Pause, Partition, Deaf, Mute, Loss, Delay, Clock, FullDisk, TornTail, *PARTIAL]
-ALL = [*HARMLESS, Wipe, DamagedTail]
+PARTIAL = [SlowDisk, HungDisk, FailingDisk, ThinLink, ClockDrift]  # the node runs, and reaches the others
+NON_DESTRUCTIVE = [
+    Kill,
+    Restart,
+    Pause,
+    Partition,
+    DropInbound,
+    DropOutbound,
+    PacketLoss,
+    Delay,
+    ClockJump,
+    FullDisk,
+    TornTail,
+    *PARTIAL,
+]
+ALL = [*NON_DESTRUCTIVE, Wipe, CorruptTail]

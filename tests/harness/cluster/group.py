@@ -9,11 +9,11 @@ import signal
 from harness.client import Client, log_in
 from harness.cluster.faulty_disk import FaultyDisk
 from harness.machine import mounted_disk
-from harness.node import ADMIN_PASSWORD, SLOWNESS, Node, wait_until
+from harness.node import ADMIN_PASSWORD, TIME_SCALE, Node, wait_until
 from harness.proxy import Proxy
 from harness.shifted_clock import ShiftedClock
 
-ELECTION_TIMEOUT = 300 * SLOWNESS  # milliseconds
+ELECTION_TIMEOUT = 300 * TIME_SCALE  # milliseconds
 SECRETS = {
     "raft_secret": "the secret of the nodes of one group, in tests",
     "security_jwt_secret": "signs the tokens of one group, in tests",
@@ -25,14 +25,14 @@ SECRETS = {
 class Member(Node):
     """A node of a cluster. It keeps its ports, and can have its own disk, clock and slow network."""
 
-    def __init__(self, folder, number, host, port, inside, **settings):
-        super().__init__(folder, server_host=host, server_port=port, raft_node_id=number, **settings)
-        self.number, self.host, self.port, self._inside = number, host, port, inside
+    def __init__(self, directory, number, host, port, inside, **settings):
+        super().__init__(directory, server_host=host, server_port=port, raft_node_id=number, **settings)
+        self.number, self.host, self.port, self._exec_prefix = number, host, port, inside
         self.proxy = self.clock = self.disk = self.faulty_disk = None
         self.paused = False
 
-    def start(self, wait=True, **more):
-        return super().start(wait, wrapper=self._inside, **more)
+    def start(self, wait=True, **kwargs):
+        return super().start(wait, wrapper=self._exec_prefix, **kwargs)
 
     def preload(self, environment):
         """Adds the variables of a preloaded library to those of others."""
@@ -59,10 +59,10 @@ class Member(Node):
 
     def check_running(self):
         """The process is running, or could not start because its disk is full."""
-        if not self._found_no_room():
+        if not self._exited_with_full_disk():
             super().check_running()
 
-    def _found_no_room(self):
+    def _exited_with_full_disk(self):
         if not (self.running and self.process.poll() == 1 and self.disk):
             return False
         reason = next(iter(self.records(since_start=True)[-1:]), {}).get("reason", "")
@@ -81,20 +81,20 @@ class Member(Node):
                 self.proxy.close()
 
     def wipe(self):
-        """Deletes the content of the data folder. The folder itself may be a mounted disk."""
+        """Deletes the content of the data directory. The directory itself may be a mounted disk."""
         assert not self.running
-        for each in self.data.iterdir():
-            shutil.rmtree(each) if each.is_dir() and not each.is_symlink() else each.unlink()
+        for path in self.data.iterdir():
+            shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
 
-    def refusal(self):
+    def expect_start_failure(self):
         """The reason why the node does not run: it must have stopped with an error."""
         self.start(wait=False)
-        status = self.wait_end(60)
+        status = self.wait_for_exit(60)
         assert status == 1, f"status {status}"
         return self.log_since_start()
 
     def log_since_start(self):
-        return self.log_file.read_bytes()[self._log_begin :].decode(errors="replace")
+        return self.log_file.read_bytes()[self._log_offset :].decode(errors="replace")
 
     def state(self):
         """Of its process, as the system calls it: R and S run, T is stopped."""
@@ -106,17 +106,17 @@ class Member(Node):
         self.clock.set(seconds)
 
 
-class Group:
-    """Nodes 1 to `size`. `delayed` puts a proxy in front of each node, which records received data in the folder
+class Cluster:
+    """Nodes 1 to `size`. `delayed` puts a proxy in front of each node, which records received data in the directory
     `recorded`. `clocks` allows changes of their clocks. `disks` (like "112m") gives each a small disk, and `faulty_disks`
     one that can be slow, hang or fail. `settings` apply to every node."""
 
     def __init__(
         self,
-        folder,
+        directory,
         size=3,
         *,
-        place,
+        network,
         delayed=False,
         recorded=None,
         clocks=False,
@@ -124,13 +124,13 @@ class Group:
         faulty_disks=False,
         **settings,
     ):
-        self.folder, self.place = folder, place
+        self.directory, self.network = directory, network
         self._delayed, self._recorded, self._clocks, self._disks = delayed, recorded, clocks, disks
         self._faulty_disks = faulty_disks
         self._settings = {
             "raft_election_timeout": f"{ELECTION_TIMEOUT}ms",
             "raft_heartbeat_interval": f"{ELECTION_TIMEOUT // 6}ms",
-            "server_timeout": f"{10 * SLOWNESS}s",
+            "server_timeout": f"{10 * TIME_SCALE}s",
             **SECRETS,
             **settings,
         }
@@ -147,41 +147,43 @@ class Group:
             self.prepare(number, raft_peers=self.peers() if size > 1 else None)
 
     def address(self, number):
-        return self.raft_addresses.setdefault(number, f"{self.place.host(number)}:{self.place.port(number, 'raft')}")
+        return self.raft_addresses.setdefault(
+            number, f"{self.network.host(number)}:{self.network.port(number, 'raft')}"
+        )
 
     def peers(self):
         return ",".join(f"{number}@{address}" for number, address in self.raft_addresses.items())
 
-    def prepare(self, number, folder=None, **settings):
+    def prepare(self, number, directory=None, **settings):
         """Creates another node without starting it. `raft_peers` or `raft_join` determines how it joins the cluster."""
-        host, address = self.place.host(number), self.address(number)
+        host, address = self.network.host(number), self.address(number)
         settings = {
             name: value
             for name, value in {**self._settings, "raft_address": address, **settings}.items()
             if value is not None
         }
-        behind = f"{host}:{self.place.port(number, 'raft_behind')}" if self._delayed else None
+        behind = f"{host}:{self.network.port(number, 'raft_behind')}" if self._delayed else None
         if behind:
             settings["raft_listen"] = behind
-        folder = folder or self.folder / f"node{number}"
+        directory = directory or self.directory / f"node{number}"
         node = Member(
-            folder,
+            directory,
             number,
             host,
-            self.place.port(number, "http"),
-            self.place.inside(number),
+            self.network.port(number, "http"),
+            self.network.exec_prefix(number),
             **settings,
         )
         if self._clocks:
-            node.clock = ShiftedClock(folder / "clock")
+            node.clock = ShiftedClock(directory / "clock")
             node.preload(node.clock.environment)
         if self._faulty_disks:
-            node.faulty_disk = FaultyDisk(folder / "disk-faults", node.data)
+            node.faulty_disk = FaultyDisk(directory / "disk-faults", node.data)
             node.preload(node.faulty_disk.environment)
         if self._disks:
             node.disk = self._disks_mounted.enter_context(mounted_disk(node.data, self._disks))
         if behind:
-            node.proxy = Proxy(address, behind, self.place.inside(number), self._recorded)
+            node.proxy = Proxy(address, behind, self.network.exec_prefix(number), self._recorded)
         self.nodes[number] = node
         return node
 
@@ -200,7 +202,7 @@ class Group:
         for node in self:
             node.wait_ready()
         if self.token is None:
-            self.token = log_in(next(iter(self)), "admin", ADMIN_PASSWORD, checked=False).token
+            self.token = log_in(next(iter(self)), "admin", ADMIN_PASSWORD, validate=False).token
         return self
 
     def stop(self):
@@ -209,7 +211,7 @@ class Group:
                 node.signal(signal.SIGTERM)
         for node in self:
             if node.running:
-                node.wait_end()
+                node.wait_for_exit()
 
     def close(self):
         """Cleans up at the end of a test, in any state."""
@@ -220,7 +222,7 @@ class Group:
             for node in self:
                 closing.callback(node.close)
 
-    def forget(self, number):
+    def remove(self, number):
         """Removes the node permanently."""
         self.raft_addresses.pop(number)
         self.nodes.pop(number).close()
@@ -231,37 +233,37 @@ class Group:
         for node in self:
             node.check_running()
             if node.running and node.process.poll() is not None:
-                node.wait_end()
+                node.wait_for_exit()
                 node.start(wait=False)
 
     # --- status ---
 
-    def client(self, number, **more):
-        return Client(self.nodes[number], self.token, checked=False, **more)
+    def client(self, number, **kwargs):
+        return Client(self.nodes[number], self.token, validate=False, **kwargs)
 
-    def ask(self, number, checksum=False):
+    def fetch_status(self, number, checksum=False):
         """The status of the cluster from this node; None if it does not answer."""
         client = self.client(number, timeout=60 if checksum else 5)  # a checksum reads the whole state
         try:
-            answer = client.get("/v1/cluster", query={"checksum": "true"} if checksum else {})
-            return answer.json() if answer.status == 200 else None
+            response = client.get("/v1/cluster", query={"checksum": "true"} if checksum else {})
+            return response.json() if response.status == 200 else None
         except (OSError, http.client.HTTPException):
             return None
         finally:
             client.close()
 
-    def _up(self):
+    def _live_nodes(self):
         return [node.number for node in self if node.running and not node.paused]
 
     def leader(self):
         """The leader according to itself and most nodes; None if there is none."""
-        told = [told for number in self._up() if (told := self.ask(number))]
-        for each in sorted(told, key=lambda each: each["term"], reverse=True):
+        statuses = [statuses for number in self._live_nodes() if (statuses := self.fetch_status(number))]
+        for status in sorted(statuses, key=lambda item: item["term"], reverse=True):
             if (
-                each["role"] == "leader"
-                and sum(other["leader_id"] == each["node_id"] for other in told) > len(self.nodes) // 2
+                status["role"] == "leader"
+                and sum(other["leader_id"] == status["node_id"] for other in statuses) > len(self.nodes) // 2
             ):
-                return each["node_id"]
+                return status["node_id"]
         return None
 
     def wait_leader(self, other_than=None):
@@ -269,49 +271,55 @@ class Group:
 
     def term(self):
         """The highest of all nodes, which must answer. Each election and each transfer of the leadership raises it."""
-        return max(wait_until(lambda: self.ask(number), f"node {number} answers")["term"] for number in self.nodes)
+        return max(
+            wait_until(lambda: self.fetch_status(number), f"node {number} answers")["term"] for number in self.nodes
+        )
 
     def wait_serving(self, numbers):
         """Waits until these nodes have started and know the leader."""
 
         def serve():
             self.check_running()
-            return all((told := self.ask(number)) and told["leader_id"] for number in numbers)
+            return all((status := self.fetch_status(number)) and status["leader_id"] for number in numbers)
 
         wait_until(serve, f"nodes {numbers} serve", 60)
 
-    def newest(self):
+    def latest_revision(self):
         """The latest revision of all reachable nodes."""
-        return max((told["revision"] for number in self._up() if (told := self.ask(number))), default=0)
+        return max(
+            (status["revision"] for number in self._live_nodes() if (status := self.fetch_status(number))), default=0
+        )
 
     def wait_caught_up(self):
         """Waits until every node is a full member again and has everything from before this call. The cluster may be
         under load."""
-        newest = self.newest()
+        latest = self.latest_revision()
 
         def caught_up():
             self.check_running()
-            told = [self.ask(node.number) for node in self]
-            if not all(told) or any(each["revision"] < newest or not each["leader_id"] for each in told):
+            statuses = [self.fetch_status(node.number) for node in self]
+            if not all(statuses) or any(status["revision"] < latest or not status["leader_id"] for status in statuses):
                 return False
-            return all(member["membership"] != "joining" for each in told for member in each["members"])
+            return all(member["membership"] != "joining" for status in statuses for member in status["members"])
 
         wait_until(caught_up, "all nodes have caught up", 120)
 
-    def wait_one(self):
+    def wait_converged(self):
         """Waits until all nodes have the same revision and identical data. Nothing may change meanwhile."""
-        sums = []
+        checksums = []
 
-        def at_one_revision():
+        def have_same_revision():
             self.check_running()
-            told = [self.ask(node.number, checksum=True) for node in self]
-            sums[:] = [each and each["checksum"] for each in told]
-            return all(sums) and len({(each["revision"], each["applied"]) for each in sums}) == 1
+            statuses = [self.fetch_status(node.number, checksum=True) for node in self]
+            checksums[:] = [status and status["checksum"] for status in statuses]
+            return all(checksums) and len({(checksum["revision"], checksum["applied"]) for checksum in checksums}) == 1
 
         try:
-            wait_until(at_one_revision, "all nodes are at one revision", 120)
+            wait_until(have_same_revision, "all nodes are at one revision", 120)
         except AssertionError as error:
-            error.add_note(f"the last checksums (None: no answer): {sums}")
+            error.add_note(f"the last checksums (None: no answer): {checksums}")
             raise
-        assert len({each["sha256"] for each in sums}) == 1, f"nodes differ: {dict(zip(self.nodes, sums))}"
-        return sums[0]["revision"]
+        assert len({checksum["sha256"] for checksum in checksums}) == 1, (
+            f"nodes differ: {dict(zip(self.nodes, checksums))}"
+        )
+        return checksums[0]["revision"]

@@ -22,8 +22,8 @@ def digest(content):
 class Release:
     """A version of a config, or its deletion, which has the deleted version and no content."""
 
-    key: str
-    version: int
+    address: str
+    release_number: int
     revision: int
     content: str | None
     operation: str | None = None  # the operation that created it; the recorder puts it into the comment
@@ -43,13 +43,13 @@ class Operation:
     id: str
     client: int
     kind: str
-    key: str
+    address: str
     start: float
     end: float = math.inf
     outcome: str = UNKNOWN
     content: str | None = None
     precondition: int | str | None = None  # the revision that it must have, or ABSENT
-    version: int | None = None
+    release_number: int | None = None
     revision: int | None = None
     after: int = 0
     until: int | None = None
@@ -63,35 +63,38 @@ class Operation:
         return self.kind in ("publish", "delete")
 
     def __str__(self):
-        asked = {
-            "content": short(self.content) if self.kind == "publish" else None,
+        requested = {
+            "content": abbreviate(self.content) if self.kind == "publish" else None,
             "if": self.precondition,
             "after": self.after or None,
         }
-        told = {
-            "version": self.version,
+        reported = {
+            "version": self.release_number,
             "revision": self.revision,
             "until": self.until,
             "node": self.node,
-            "content": short(self.content) if self.kind in ("read", "read_at") else None,
-            "changes": [(c.key, c.revision) for c in self.changes] if self.kind == "watch" else None,
+            "content": abbreviate(self.content) if self.kind in ("read", "read_at") else None,
+            "changes": [(c.address, c.revision) for c in self.changes] if self.kind == "watch" else None,
         }
-        words = [f"{name} {value}" for name, value in {**asked, **told}.items() if value is not None]
+        words = [f"{name} {value}" for name, value in {**requested, **reported}.items() if value is not None]
         end = "…" if self.end == math.inf else f"{self.end:.4f}"
         return (
-            f"{self.kind} {self.key} by client {self.client} at {self.start:.4f}–{end}: {self.outcome}"
+            f"{self.kind} {self.address} by client {self.client} at {self.start:.4f}–{end}: {self.outcome}"
             f"{', ' if words else ''}{', '.join(words)} [{self.id}]"
         )
 
 
-def short(content):
+def abbreviate(content):
     return content[:12] if content else content
 
 
 def save(file, operations, final):
     """A line for each operation and each release, so that a verdict can be looked into later."""
     with open(file, "w") as out:
-        for kind, values in (("operation", operations), ("release", (r for each in final.values() for r in each))):
+        for kind, values in (
+            ("operation", operations),
+            ("release", (r for releases in final.values() for r in releases)),
+        ):
             for value in values:
                 out.write(json.dumps({kind: dataclasses.asdict(value)}) + "\n")
 
@@ -103,7 +106,7 @@ def load(file):
         for line in lines:
             ((kind, fields),) = json.loads(line).items()
             if kind == "release":
-                final.setdefault(fields["key"], []).append(Release(**fields))
+                final.setdefault(fields["address"], []).append(Release(**fields))
             else:
                 fields["changes"] = [Release(**change) for change in fields["changes"]]
                 operations.append(Operation(**fields))

@@ -7,7 +7,7 @@ from harness.cluster.history import UNKNOWN
 from harness.cluster.register import State, step
 
 
-class Stuck:
+class Counterexample:
     """No order exists. `state` is the state after the longest partial order, `first` the completed operation that does
     not fit after it, `others` the concurrent ones."""
 
@@ -20,9 +20,9 @@ class Stuck:
 
 
 def linearize(operations):
-    """Returns None if there is an order, otherwise Stuck. Operations with an unknown result may be omitted."""
+    """Returns None if there is an order, otherwise Counterexample. Operations with an unknown result may be omitted."""
     events = _Events(operations)
-    place, placed = _exchangeable(operations), 0
+    position, placed = _exchangeable(operations), 0
     required = sum(op.outcome != UNKNOWN for op in operations)
     state, done = State(), 0  # a bit for each operation that has its place
     tried = {(done, state)}
@@ -32,12 +32,12 @@ def linearize(operations):
     while required:
         if call is not None and not events.is_end(call):
             op = operations[call]
-            after = step(state, op) if place.get(call, placed) == placed else None
+            after = step(state, op) if position.get(call, placed) == placed else None
             if after is not None and (now := (done | 1 << call, after)) not in tried:
                 tried.add(now)
                 path.append((call, state, done))
                 required -= op.outcome != UNKNOWN
-                placed += call in place
+                placed += call in position
                 done, state = now
                 events.remove(call)
                 call = events.first
@@ -46,7 +46,7 @@ def linearize(operations):
             continue
         # A completed operation, and nothing that was running at that time can come next.
         if len(path) > deepest:
-            deepest, stuck = len(path), Stuck(state, *events.pending(call))
+            deepest, stuck = len(path), Counterexample(state, *events.pending(call))
         while True:
             if not path:
                 return stuck
@@ -54,7 +54,7 @@ def linearize(operations):
             call, state, done = path.pop()
             events.put_back(call)
             required += operations[call].outcome != UNKNOWN
-            placed -= call in place
+            placed -= call in position
             if after != state:  # else it had its place as early as could be, and later is no better
                 break
         call = events.next(call)
@@ -71,11 +71,11 @@ def _exchangeable(operations):
         if op.outcome == UNKNOWN
         and op.kind == "publish"
         and op.precondition is None
-        and op.version is None
+        and op.release_number is None
         and op.content not in read
     ]
     alike.sort(key=lambda i: operations[i].start)
-    return {i: place for place, i in enumerate(alike)}
+    return {i: position for position, i in enumerate(alike)}
 
 
 class _Events:

@@ -12,7 +12,7 @@ from zlib import crc32
 class Batch:
     start: int
     end: int
-    whole: bool  # both checksums are right
+    is_intact: bool  # both checksums are right
 
 
 def last_batch(node):
@@ -20,7 +20,7 @@ def last_batch(node):
     for segment in sorted((node.data / "raft").glob("open-*"), key=_number, reverse=True):
         with contextlib.suppress(FileNotFoundError):  # it is complete, and has another name
             content = segment.read_bytes()
-            whole = [batch for batch in batches(content) if batch.whole]
+            whole = [batch for batch in batches(content) if batch.is_intact]
             if whole:
                 return segment, content, whole[-1]
     return None
@@ -31,13 +31,15 @@ def _number(segment):
 
 
 def batches(content):
-    at = 16
-    while at + 16 <= len(content) and (count := struct.unpack_from("<Q", content, at + 8)[0]):
-        header = content[at + 8 : at + 16 + 16 * count]
+    offset = 16
+    while offset + 16 <= len(content) and (count := struct.unpack_from("<Q", content, offset + 8)[0]):
+        header = content[offset + 8 : offset + 16 + 16 * count]
         size = sum(struct.unpack_from("<I", header, 8 + 16 * entry + 12)[0] for entry in range(count))
-        end = at + 8 + len(header) + size
+        end = offset + 8 + len(header) + size
         data = content[end - size : end]
         yield Batch(
-            at, end, end <= len(content) and content[at : at + 8] == struct.pack("<II", crc32(header), crc32(data))
+            offset,
+            end,
+            end <= len(content) and content[offset : offset + 8] == struct.pack("<II", crc32(header), crc32(data)),
         )
-        at = end
+        offset = end

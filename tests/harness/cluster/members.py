@@ -16,35 +16,35 @@ def restart(node, **settings):
     node.start()
 
 
-def add_observer(group, number, **settings):
-    node = group.prepare(number, raft_join="true", raft_site="far", **settings)
+def add_observer(cluster, number, **settings):
+    node = cluster.prepare(number, raft_join="true", raft_site="far", **settings)
     node.start(wait=False)
-    member = {"node": number, "address": group.raft_addresses[number], "observer": True}
-    group.client(1).post("/v1/cluster/members", member, expect=(200, 201))
+    member = {"node": number, "address": cluster.raft_addresses[number], "observer": True}
+    cluster.client(1).post("/v1/cluster/members", member, expect=(200, 201))
     node.wait_ready()
     return node
 
 
-def memberships(group, number):
+def memberships(cluster, number):
     """None if the node does not answer."""
-    told = group.ask(number)
-    return told and {member["node"]: member["membership"] for member in told["members"]}
+    status = cluster.fetch_status(number)
+    return status and {member["node"]: member["membership"] for member in status["members"]}
 
 
-def wait_voters(group, count):
-    wanted = dict.fromkeys(range(1, count + 1), "voter")
-    wait_until(lambda: all(memberships(group, number) == wanted for number in wanted), f"{count} nodes vote", 60)
+def wait_voters(cluster, count):
+    expected = dict.fromkeys(range(1, count + 1), "voter")
+    wait_until(lambda: all(memberships(cluster, number) == expected for number in expected), f"{count} nodes vote", 60)
 
 
 def readiness(node):
     with contextlib.suppress(OSError):
-        return Client(node, checked=False).get("/readyz").text
+        return Client(node, validate=False).get("/readyz").text
     return ""
 
 
-def lose_folders(group, *numbers):
+def wipe_and_restart(cluster, *numbers):
     for number in numbers:
-        group[number].kill()
-        group[number].wipe()
+        cluster[number].kill()
+        cluster[number].wipe()
     for number in numbers:
-        group[number].start(wait=False)
+        cluster[number].start(wait=False)

@@ -2,10 +2,10 @@
 
 import itertools
 
-KEY = "dev/shop/default/a"
+ADDRESS = "dev/shop/default/a"
 _numbers = itertools.count()
 
 
-def publish(group, number, content, key=KEY):
+def publish(cluster, number, content, key=ADDRESS):
     """Publishes unique content through this node, and returns the revision."""
-    return group.client(number).publish(key, f"{content}, {next(_numbers)}")["revision"]
+    return cluster.client(number).publish(key, f"{content}, {next(_numbers)}")["revision"]

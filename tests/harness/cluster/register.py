@@ -6,13 +6,15 @@ from harness.cluster.history import ABSENT, OK, UNKNOWN
 
 
 class State(NamedTuple):
-    version: int = 0
+    release_number: int = 0
     revision: int | None = 0  # None: a release whose revision was not returned to any client
     content: str | None = None  # None: not there
 
     def __str__(self):
-        what = "nothing" if self.version == 0 else f"version {self.version}, revision {self.revision}"
-        return what + (", deleted" if self.version and self.content is None else "")
+        description = (
+            "nothing" if self.release_number == 0 else f"version {self.release_number}, revision {self.revision}"
+        )
+        return description + (", deleted" if self.release_number and self.content is None else "")
 
 
 def step(state, operation):
@@ -22,34 +24,34 @@ def step(state, operation):
 
 def _publish(state, op):
     if op.outcome not in (OK, UNKNOWN):
-        return state if _may_refuse(state, op.precondition) else None
-    return _next(state, op, state.version + 1, op.content) if _may_permit(state, op.precondition) else None
+        return state if _can_reject(state, op.precondition) else None
+    return _next(state, op, state.release_number + 1, op.content) if _can_accept(state, op.precondition) else None
 
 
 def _delete(state, op):
-    there = state.content is not None
+    exists = state.content is not None
     if op.outcome not in (OK, UNKNOWN):
-        return state if not there or _may_refuse(state, op.precondition) else None
-    return _next(state, op, state.version, None) if there and _may_permit(state, op.precondition) else None
+        return state if not exists or _can_reject(state, op.precondition) else None
+    return _next(state, op, state.release_number, None) if exists and _can_accept(state, op.precondition) else None
 
 
 def _read(state, op):
-    if op.content != state.content or op.version not in (None, state.version):
+    if op.content != state.content or op.release_number not in (None, state.release_number):
         return None
     if None in (op.revision, state.revision) or op.revision == state.revision:
         return state
     return None
 
 
-def _next(state, op, version, content):
-    if op.version not in (None, version):
+def _next(state, op, release_number, content):
+    if op.release_number not in (None, release_number):
         return None
     if op.revision is not None and state.revision is not None and op.revision <= state.revision:
         return None
-    return State(version, op.revision, content)
+    return State(release_number, op.revision, content)
 
 
-def _may_permit(state, precondition):
+def _can_accept(state, precondition):
     if precondition is None:
         return True
     if precondition == ABSENT:
@@ -57,7 +59,7 @@ def _may_permit(state, precondition):
     return state.content is not None and state.revision in (None, precondition)
 
 
-def _may_refuse(state, precondition):
+def _can_reject(state, precondition):
     if precondition is None:
         return False
     if precondition == ABSENT:

@@ -8,23 +8,23 @@ import threading
 import time
 import uuid
 
-from harness.client import Client, config, releases
+from harness.client import Client, config_path, releases_path
 from harness.cluster.history import ABSENT, FAILED, OK, UNKNOWN, Operation, Release, digest
-from harness.node import SLOWNESS, TIMEOUT_FACTOR
+from harness.node import TIME_SCALE, TIMEOUT_FACTOR
 
-FOLDER = "dev/workload/default/"
+PREFIX = "dev/workload/default/"
 PAUSE = 0.02  # seconds between two calls of one client, on average
-PATIENT = 1.5  # seconds for one attempt
-UNDISTURBED = 60  # seconds for one attempt without faults
-WATCHED = 0.5  # seconds for one long poll
+ATTEMPT_TIMEOUT = 1.5  # seconds for one attempt
+HEALTHY_TIMEOUT = 60  # seconds for one attempt without faults
+POLL_SECONDS = 0.5  # seconds for one long poll
 
 # Allowed responses of a cluster with a fault. Any other unexpected response is an error.
-NOT_NOW = (429, 503, 504)
+RETRYABLE_STATUSES = (429, 503, 504)
 
 
-def _changed_nothing(answer):
+def _changed_nothing(response):
     """Whether this attempt of a change will never take effect: it was not sent, or the node says so."""
-    return answer is False or answer is not None and b'"changed":false' in answer.body
+    return response is False or response is not None and b'"changed":false' in response.body
 
 
 class Workload:
@@ -32,24 +32,24 @@ class Workload:
 
     def __init__(
         self,
-        group,
+        cluster,
         seed,
         keys=8,
         writers=5,
         readers=2,
         watchers=3,
         streamers=2,
-        folder=FOLDER,
-        patient=PATIENT,
+        prefix=PREFIX,
+        timeout=ATTEMPT_TIMEOUT,
         pause=PAUSE,
     ):
-        self.group, self.folder, self.patient, self.pause = group, folder, patient, pause
-        self.keys = [f"{folder}k{number}" for number in range(keys)]
+        self.cluster, self.prefix, self.timeout, self.pause = cluster, prefix, timeout, pause
+        self.keys = [f"{prefix}k{number}" for number in range(keys)]
         self.run = uuid.uuid4().hex[:8]  # makes request IDs unique
         self.stopping = threading.Event()
-        self.unanswered = []  # (node, request, response or error) of each attempt without a valid response
+        self.failed_requests = []  # (node, request, response or error) of each attempt without a valid response
         self.unexpected = []  # (operation, status, body)
-        self.began = time.monotonic()
+        self.started_at = time.monotonic()
         kinds = [Writer] * writers + [Reader] * readers + [Watcher] * watchers + [Streamer] * streamers
         self.clients = [kind(self, number, random.Random(f"{seed} {number}")) for number, kind in enumerate(kinds)]
 
@@ -70,9 +70,9 @@ class Workload:
         self.stopping.set()
         for client in self.clients:
             client.join()
-        self.took = self.now() - self.began
-        self._check_answers()
-        self.patient = UNDISTURBED
+        self.duration = self.now() - self.started_at
+        self._check_responses()
+        self.timeout = HEALTHY_TIMEOUT
         return self
 
     def drain(self, revision):
@@ -80,44 +80,52 @@ class Workload:
         changes that it lacks, a new one gets everything, and plain and strong reads work. Errors are not allowed any
         more."""
         watchers = [client for client in self.clients if isinstance(client, Watcher)]
-        reader, anew = self._one_more(Reader), self._one_more(Watcher)
-        asked = []
-        for number in self.group.nodes:
-            asked += (left := [client.catch_up(number) for client in watchers])
-            whole = anew.look(number, self.folder)
+        reader, new_watcher = self._add_client(Reader), self._add_client(Watcher)
+        requested = []
+        for number in self.cluster.nodes:
+            requested += (left := [client.catch_up(number) for client in watchers])
+            whole = new_watcher.poll(number, self.prefix)
             assert whole.outcome == OK and whole.until >= revision, f"revision {revision} is there: {whole}"
-            asked += [reader.read(key, number, strong, after=revision) for key in self.keys for strong in (False, True)]
+            requested += [
+                reader.read(address, number, strong, after=revision)
+                for address in self.keys
+                for strong in (False, True)
+            ]
         for client, rest in zip(watchers, left):
             if isinstance(client, Streamer):
                 client.conclude(rest, revision)
         for client in self.clients:
-            client.hang_up()
-        self._check_answers()
-        unanswered = [str(op) for op in asked if op.outcome != OK]
-        assert not unanswered, "the group is whole and does not answer:\n" + "\n".join(unanswered[:10])
+            client.disconnect()
+        self._check_responses()
+        failed_requests = [str(op) for op in requested if op.outcome != OK]
+        assert not failed_requests, "the group is whole and does not answer:\n" + "\n".join(failed_requests[:10])
 
-    def _one_more(self, kind):
+    def _add_client(self, kind):
         client = kind(self, len(self.clients), random.Random(0))
         self.clients.append(client)
         return client
 
-    def _check_answers(self):
+    def _check_responses(self):
         assert not self.unexpected, "\n".join(
             f"{status} {body[:300]!r} to {op}" for op, status, body in self.unexpected[:10]
         )
 
     def final(self):
         """{key: releases, oldest first} of the whole history."""
-        client = self.group.client(next(iter(self.group.nodes)))
+        client = self.cluster.client(next(iter(self.cluster.nodes)))
         final = {}
-        for key in self.keys:
-            if client.get(releases(key)).status == 404:
+        for address in self.keys:
+            if client.get(releases_path(address)).status == 404:
                 continue
-            final[key] = [
+            final[address] = [
                 Release(
-                    key, item["release"], item["revision"], None if item["deleted"] else item["sha256"], item["comment"]
+                    address,
+                    item["release"],
+                    item["revision"],
+                    None if item["deleted"] else item["sha256"],
+                    item["comment"],
                 )
-                for item in reversed(client.items(releases(key), limit=1000))
+                for item in reversed(client.items(releases_path(address), limit=1000))
             ]
         return final
 
@@ -129,20 +137,20 @@ class Workload:
             for op in itertools.takewhile(lambda op: op.start > since, reversed(client.operations))
         )
 
-    def longest_silence(self):
+    def max_write_gap(self):
         """Seconds that the group took at most between two acknowledged changes."""
         ends = sorted(op.end for op in self.operations if op.mutates and op.outcome == OK)
-        return max((b - a for a, b in zip([self.began, *ends], ends)), default=0)
+        return max((b - a for a, b in zip([self.started_at, *ends], ends)), default=0)
 
 
 class _Client:
     """One client with its own thread: runs one operation at a time."""
 
-    def __init__(self, workload, number, dice):
-        self.workload, self.number, self.dice = workload, number, dice
+    def __init__(self, workload, number, rng):
+        self.workload, self.number, self.rng = workload, number, rng
         self.operations = []
         self.failure = None
-        self._newest = 0  # of the revisions that it has seen
+        self._latest = 0  # of the revisions that it has seen
         self._http = {}
         self._thread = threading.Thread(target=self._run, daemon=True)
 
@@ -152,69 +160,69 @@ class _Client:
     def join(self):
         self._thread.join(60 * TIMEOUT_FACTOR)
         assert not self._thread.is_alive(), f"client {self.number} hangs"
-        self.hang_up()
+        self.disconnect()
         if self.failure:
             raise self.failure
 
-    def hang_up(self):
+    def disconnect(self):
         for client in self._http.values():
             client.close()
         self._http.clear()
 
     def _run(self):
         try:
-            while not self.workload.stopping.wait(self.dice.uniform(0, 2 * self.workload.pause * SLOWNESS)):
+            while not self.workload.stopping.wait(self.rng.uniform(0, 2 * self.workload.pause * TIME_SCALE)):
                 self.act()
         except BaseException as error:
             self.failure = error
 
-    def _begin(self, kind, key, **fields):
+    def _begin(self, kind, address, **fields):
         op = Operation(
             f"{self.workload.run}-{self.number}-{len(self.operations)}",
             self.number,
             kind,
-            key,
+            address,
             time.monotonic(),
             **fields,
         )
         self.operations.append(op)
         return op
 
-    def _end(self, op, outcome, answer):
-        op.end, op.outcome, op.node, op.run = time.monotonic(), outcome, answer.node, answer.run
-        self._newest = max([self._newest, op.revision or 0, op.until or 0, *(change.revision for change in op.changes)])
+    def _end(self, op, outcome, response):
+        op.end, op.outcome, op.node, op.run = time.monotonic(), outcome, response.node, response.run
+        self._latest = max([self._latest, op.revision or 0, op.until or 0, *(change.revision for change in op.changes)])
 
     def _node(self, other_than=None):
-        return self.dice.choice(
-            [number for number in list(self.workload.group.nodes) if number != other_than] or [other_than]
+        return self.rng.choice(
+            [number for number in list(self.workload.cluster.nodes) if number != other_than] or [other_than]
         )
 
-    def _send(self, number, method, path, body=b"", **more):
+    def _send(self, number, method, path, body=b"", **kwargs):
         """Returns the response; None if there was none, whatever happened to the request; False if it was never sent."""
-        return self._ask(number, f"{method} {path}", lambda client: client.send(method, path, body, **more))
+        return self._request(number, f"{method} {path}", lambda client: client.send(method, path, body, **kwargs))
 
-    def _ask(self, number, what, ask):
-        node = self.workload.group.nodes.get(number)
+    def _request(self, number, description, fetch):
+        node = self.workload.cluster.nodes.get(number)
         if node is None:  # it has left the cluster
             return False
         run = node.starts
         client = self._http.get(node)
         if client is None:
             client = self._http[node] = Client(
-                node, self.workload.group.token, checked=False, timeout=self.workload.patient
+                node, self.workload.cluster.token, validate=False, timeout=self.workload.timeout
             )
         try:
-            answer = ask(client)
+            response = fetch(client)
         except (OSError, http.client.HTTPException) as error:
-            self.workload.unanswered.append((number, what, repr(error)))
+            self.workload.failed_requests.append((number, description, repr(error)))
             return False if isinstance(error, ConnectionRefusedError) else None
-        answer.node, answer.run = number, run if run == node.starts else None
-        if answer.status in NOT_NOW:
-            self.workload.unanswered.append((number, what, f"{answer.status} {answer.headers}"))
-        return answer
+        response.node, response.run = number, run if run == node.starts else None
+        if response.status in RETRYABLE_STATUSES:
+            self.workload.failed_requests.append((number, description, f"{response.status} {response.headers}"))
+        return response
 
-    def _wrong(self, op, answer):
-        self.workload.unexpected.append((op, answer.status, getattr(answer, "body", b"")))
+    def _record_unexpected(self, op, response):
+        self.workload.unexpected.append((op, response.status, getattr(response, "body", b"")))
 
 
 class Writer(_Client):
@@ -225,23 +233,23 @@ class Writer(_Client):
         self._read = {}  # key → the last revision that it has read; None if there was nothing
 
     def act(self):
-        key = self.dice.choice(self.workload.keys)
-        kind = self.dice.choices(["publish", "if_match", "make", "delete"], [60, 25, 5, 10])[0]
+        address = self.rng.choice(self.workload.keys)
+        kind = self.rng.choices(["publish", "if_match", "make", "delete"], [60, 25, 5, 10])[0]
         if kind == "delete":
-            self._change(self._begin("delete", key))
+            self._change(self._begin("delete", address))
         elif kind == "make":
-            self._publish(key, ABSENT)
-        elif kind == "if_match" and self._read.get(key):
-            self._publish(key, self._read[key])
+            self._publish(address, ABSENT)
+        elif kind == "if_match" and self._read.get(address):
+            self._publish(address, self._read[address])
         else:
-            self._publish(key, None)
+            self._publish(address, None)
 
-    def _publish(self, key, precondition):
+    def _publish(self, address, precondition):
         content = (
             f"client {self.number}, operation {len(self.operations)} of {self.workload.run}\n".encode()
-            * self.dice.randrange(1, 20)
+            * self.rng.randrange(1, 20)
         )
-        self._change(self._begin("publish", key, content=digest(content), precondition=precondition), content)
+        self._change(self._begin("publish", address, content=digest(content), precondition=precondition), content)
 
     def _change(self, op, content=b""):
         """An operation without a response is usually repeated on another node with the same request ID, which makes it
@@ -253,56 +261,62 @@ class Writer(_Client):
             headers["If-Match"] = f'"{op.precondition}"'
         method = "PUT" if op.kind == "publish" else "DELETE"
         number, in_doubt = self._node(), False
-        for _ in range(self.dice.choice([1, 3, 6, 6])):
-            answer = self._send(number, method, config(op.key), content, headers=headers, query={"comment": op.id})
-            if answer and answer.status not in NOT_NOW:
-                return self._answered(op, answer, in_doubt)
-            in_doubt = in_doubt or not _changed_nothing(answer)
+        for _ in range(self.rng.choice([1, 3, 6, 6])):
+            response = self._send(
+                number, method, config_path(op.address), content, headers=headers, query={"comment": op.id}
+            )
+            if response and response.status not in RETRYABLE_STATUSES:
+                return self._record_response(op, response, in_doubt)
+            in_doubt = in_doubt or not _changed_nothing(response)
             if self.workload.stopping.wait(0.05):
                 break
             number = self._node(other_than=number)
         op.unchanged = not in_doubt
 
-    def _answered(self, op, answer, in_doubt):
-        if answer.status in (200, 201):
-            body = answer.json()
-            op.version, op.revision = body["release"], body["revision"]
-            self._end(op, OK, answer)
-            self._read[op.key] = op.revision if op.kind == "publish" else None
-        elif answer.status == 412 or answer.status == 404 and op.kind == "delete":
+    def _record_response(self, op, response, in_doubt):
+        if response.status in (200, 201):
+            body = response.json()
+            op.release_number, op.revision = body["release"], body["revision"]
+            self._end(op, OK, response)
+            self._read[op.address] = op.revision if op.kind == "publish" else None
+        elif response.status == 412 or response.status == 404 and op.kind == "delete":
             # An earlier attempt may still be running and succeed where this one has failed. A revision never appears
             # again.
-            self._end(op, UNKNOWN if in_doubt and not isinstance(op.precondition, int) else FAILED, answer)
-            self._read.pop(op.key, None)
+            self._end(op, UNKNOWN if in_doubt and not isinstance(op.precondition, int) else FAILED, response)
+            self._read.pop(op.address, None)
         else:
-            self._wrong(op, answer)
+            self._record_unexpected(op, response)
 
 
 class Reader(_Client):
     """Reads from any node: strongly, or with its last revision as the minimum, or without conditions."""
 
     def act(self):
-        key, number = self.dice.choice(self.workload.keys), self._node()
-        how = self.dice.choices(["strong", "min_revision", "plain"], [50, 30, 20])[0]
-        if how == "min_revision":
-            self.read(key, number, False, self._newest, {"min_revision": self._newest})
+        address, number = self.rng.choice(self.workload.keys), self._node()
+        mode = self.rng.choices(["strong", "min_revision", "plain"], [50, 30, 20])[0]
+        if mode == "min_revision":
+            self.read(address, number, False, self._latest, {"min_revision": self._latest})
         else:
-            self.read(key, number, how == "strong")
+            self.read(address, number, mode == "strong")
 
-    def read(self, key, number, strong, after=0, query=None):
+    def read(self, address, number, strong, after=0, query=None):
         """The response must include everything up to the revision `after`, also if the query does not request that."""
-        op = self._begin("read" if strong else "read_at", key, after=after, node=number)
-        answer = self._send(number, "GET", config(key), query={"consistency": "strong"} if strong else query)
-        if not answer or answer.status in NOT_NOW:
+        op = self._begin("read" if strong else "read_at", address, after=after, node=number)
+        response = self._send(number, "GET", config_path(address), query={"consistency": "strong"} if strong else query)
+        if not response or response.status in RETRYABLE_STATUSES:
             return op
-        if answer.status == 200:
-            op.version, op.revision, op.content = answer.version, answer.revision, digest(answer.body)
-        elif answer.status == 404:
-            op.revision = int(answer.headers.get("X-Config-Revision", 0))
+        if response.status == 200:
+            op.release_number, op.revision, op.content = (
+                response.release_number,
+                response.revision,
+                digest(response.body),
+            )
+        elif response.status == 404:
+            op.revision = int(response.headers.get("X-Config-Revision", 0))
         else:
-            self._wrong(op, answer)
+            self._record_unexpected(op, response)
             return op
-        self._end(op, OK, answer)
+        self._end(op, OK, response)
         return op
 
 
@@ -311,53 +325,55 @@ class Watcher(_Client):
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
-        self._watched = self.workload.folder if self.number % 2 else self.dice.choice(self.workload.keys)
+        self._watched = self.workload.prefix if self.number % 2 else self.rng.choice(self.workload.keys)
         self._after = 0
 
     def act(self):
-        self._told(self.look(self._node(), self._watched, self._after, f"{int(WATCHED * 1000)}ms"))
+        self._advance_cursor(self.poll(self._node(), self._watched, self._after, f"{int(POLL_SECONDS * 1000)}ms"))
 
-    def _told(self, op):
+    def _advance_cursor(self, op):
         self._after = max([self._after, op.until or 0, *(change.revision for change in op.changes)])
 
     def catch_up(self, number):
         """Reads what it has not received yet. Any other node can be used afterwards."""
-        return self.look(number, self._watched, self._after)
+        return self.poll(number, self._watched, self._after)
 
-    def look(self, number, watched, after=0, wait="0s"):
+    def poll(self, number, watched, after=0, wait="0s"):
         op = self._begin("watch", watched, after=after, node=number)
-        answer = self._of_all(op, number, wait) if op.key.endswith("/") else self._of_one(op, number, wait)
-        if answer and answer.status not in NOT_NOW:
-            self._end(op, OK, answer)
+        response = (
+            self._poll_prefix(op, number, wait) if op.address.endswith("/") else self._poll_config(op, number, wait)
+        )
+        if response and response.status not in RETRYABLE_STATUSES:
+            self._end(op, OK, response)
         return op
 
-    def _of_one(self, op, number, wait):
-        answer = self._send(number, "GET", config(op.key), query={"after": op.after, "wait": wait})
-        if answer and answer.status == 304:
-            op.until = answer.revision
-        elif answer and answer.status == 200:
-            op.changes = [Release(op.key, answer.version, answer.revision, digest(answer.body))]
-        elif answer and answer.status == 404 and "X-Config-Deleted" in answer.headers:
-            op.changes = [Release(op.key, None, answer.revision, None)]
+    def _poll_config(self, op, number, wait):
+        response = self._send(number, "GET", config_path(op.address), query={"after": op.after, "wait": wait})
+        if response and response.status == 304:
+            op.until = response.revision
+        elif response and response.status == 200:
+            op.changes = [Release(op.address, response.release_number, response.revision, digest(response.body))]
+        elif response and response.status == 404 and "X-Config-Deleted" in response.headers:
+            op.changes = [Release(op.address, None, response.revision, None)]
         elif (
-            answer and answer.status not in NOT_NOW
+            response and response.status not in RETRYABLE_STATUSES
         ):  # also a 404 without details: a missing config has no newer release (304)
-            self._wrong(op, answer)
+            self._record_unexpected(op, response)
             return None
-        return answer
+        return response
 
-    def _of_all(self, op, number, wait):
-        answer = self._send(
-            number, "POST", "/v1/watch", {"wait": wait, "items": [{"prefix": op.key, "revision": op.after}]}
+    def _poll_prefix(self, op, number, wait):
+        response = self._send(
+            number, "POST", "/v1/watch", {"wait": wait, "items": [{"prefix": op.address, "revision": op.after}]}
         )
-        if answer and answer.status == 200:
-            told = answer.json()
-            op.until = told["revision"]
-            op.changes = [told_release(change) for change in told["changes"]]
-        elif answer and answer.status not in NOT_NOW:
-            self._wrong(op, answer)
+        if response and response.status == 200:
+            body = response.json()
+            op.until = body["revision"]
+            op.changes = [parse_change(change) for change in body["changes"]]
+        elif response and response.status not in RETRYABLE_STATUSES:
+            self._record_unexpected(op, response)
             return None
-        return answer
+        return response
 
 
 class Streamer(Watcher):
@@ -370,46 +386,46 @@ class Streamer(Watcher):
 
     def act(self):
         op = self._begin("watch", self._watched, after=self._after, node=self._node())
-        stream = self._ask(op.node, f"a stream of {op.key}", self._open)
+        stream = self._request(op.node, f"a stream of {op.address}", self._open)
         if not stream:
             return
         with stream:
             if stream.status == 200:
                 self._follow(stream, op)
                 self._end(op, OK, stream)
-                self._told(op)
+                self._advance_cursor(op)
                 self._all += op.changes
-            elif stream.status not in NOT_NOW:
-                self._wrong(op, stream)
+            elif stream.status not in RETRYABLE_STATUSES:
+                self._record_unexpected(op, stream)
 
     def _open(self, client):
         if self._watched.endswith("/"):
             return client.events(
                 "/v1/watch", {"items": [{"prefix": self._watched, "revision": self._after}]}, method="POST"
             )
-        return client.events(config(self._watched), headers={"Last-Event-ID": str(self._after)})
+        return client.events(config_path(self._watched), headers={"Last-Event-ID": str(self._after)})
 
     def _follow(self, stream, op):
         """Reads events until none has arrived for some time, or the node has stopped."""
         if stream.connection.sock:
-            stream.connection.sock.settimeout(WATCHED * SLOWNESS)
+            stream.connection.sock.settimeout(POLL_SECONDS * TIME_SCALE)
         with contextlib.suppress(OSError, http.client.HTTPException):
-            for _ in range(self.dice.randrange(1, 50)):
+            for _ in range(self.rng.randrange(1, 50)):
                 event = stream.next()
                 if event is None or self.workload.stopping.is_set():
                     return
                 assert int(event["id"]) == event["data"]["revision"], event
-                op.changes.append(told_release(event["data"]))
+                op.changes.append(parse_change(event["data"]))
 
     def conclude(self, rest, revision):
         """Records all notifications as one operation, with the missing ones when the cluster had this revision."""
-        life = self._begin("watch", self._watched)
-        life.changes = self._all + rest.changes
-        life.until = rest.until or max([revision, *(change.revision for change in rest.changes)])
-        life.end, life.outcome = time.monotonic(), OK
+        combined = self._begin("watch", self._watched)
+        combined.changes = self._all + rest.changes
+        combined.until = rest.until or max([revision, *(change.revision for change in rest.changes)])
+        combined.end, combined.outcome = time.monotonic(), OK
 
 
-def told_release(change):
+def parse_change(change):
     """A notification about one config."""
     return Release(
         change["address"], change["release"], change["revision"], None if change["deleted"] else change["sha256"]

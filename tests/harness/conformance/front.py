@@ -7,14 +7,14 @@ import email
 import json
 import time
 
-from harness.fleet import in_background
+from harness.fleet import run_async
 from harness.node import wait_until
 
-SILENCE = b""  # the request gets no response
+NO_RESPONSE = b""  # the request gets no response
 
 
 def response(status, body="", **headers):
-    """Bytes for Front.answer(). A dict is sent as JSON. `Retry_After` is the header Retry-After."""
+    """Bytes for StubProxy.answer(). A dict is sent as JSON. `Retry_After` is the header Retry-After."""
     if isinstance(body, dict):
         body, headers = json.dumps(body), {"Content_Type": "application/json", **headers}
     headers = {"Content_Length": len(body.encode()), **headers}
@@ -38,16 +38,16 @@ class Request:
         return json.loads(self.body)
 
 
-class Front:
+class StubProxy:
     """Each change of its behavior closes all connections, and clears the record. With `path`, its URL has that path."""
 
     def __init__(self, node, path=""):
-        self._node, self._path, self._answers = node, path, ()
+        self._node, self._path, self._responses = node, path, ()
         self._requests, self._connections = [], set()
-        self._server = in_background(asyncio.start_server(self._serve, "127.0.0.1", 0)).result()
+        self._server = run_async(asyncio.start_server(self._serve, "127.0.0.1", 0)).result()
         self.url = f"http://127.0.0.1:{self._server.sockets[0].getsockname()[1]}{path}"
 
-    def answer(self, *responses):
+    def respond_with(self, *responses):
         """Each instance gets these bytes for its requests in turn, and then the last ones again and again. After bytes
         that contain "Connection: close", the connection is closed."""
         return self._change(self._node, responses)
@@ -57,33 +57,33 @@ class Front:
 
     def requests(self, instance):
         """Without the reports of the agent, which has separate requests for them."""
-        sent = [each for each in list(self._requests) if each.headers["X-Config-Instance"] == instance]
-        return [each for each in sent if "/v1/instances/reports" not in each.line]
+        sent = [request for request in list(self._requests) if request.headers["X-Config-Instance"] == instance]
+        return [request for request in sent if "/v1/instances/reports" not in request.line]
 
     def wait_for(self, programs, count=1):
         """Waits until each program has sent so many requests."""
-        for each in programs:
-            wait_until(lambda: len(self.requests(each.name)) >= count, f"{each.name} sends {count} requests", 12)
+        for program in programs:
+            wait_until(lambda: len(self.requests(program.name)) >= count, f"{program.name} sends {count} requests", 12)
 
     def pauses(self, instance):
         """The seconds between its requests."""
-        times = [each.time for each in self.requests(instance)]
+        times = [request.time for request in self.requests(instance)]
         return [later - earlier for earlier, later in zip(times, times[1:])]
 
     def close(self):
         async def close():
             self._server.close()
 
-        in_background(close()).result()
+        run_async(close()).result()
         self.forward()
 
-    def _change(self, node, answers):
+    def _change(self, node, responses):
         async def change():
-            self._node, self._answers, self._requests = node, answers, []
+            self._node, self._responses, self._requests = node, responses, []
             for connection in self._connections:
                 connection.cancel()
 
-        in_background(change()).result()
+        run_async(change()).result()
         return self
 
     async def _serve(self, reader, writer):
@@ -99,9 +99,9 @@ class Front:
                 body = await reader.readexactly(int(headers["Content-Length"] or 0))
                 earlier = len(self.requests(headers["X-Config-Instance"]))
                 self._requests.append(Request(time.monotonic(), line.decode(), headers, body, asyncio.current_task()))
-                if self._answers:
-                    writer.write(answer := self._answers[min(earlier, len(self._answers) - 1)])
-                    if b"Connection: close" in answer:
+                if self._responses:
+                    writer.write(response := self._responses[min(earlier, len(self._responses) - 1)])
+                    if b"Connection: close" in response:
                         return
                     continue
                 if not to_node:

@@ -9,47 +9,47 @@ import subprocess
 import threading
 
 from harness import ROOT
-from harness.node import BINARY, DIES_WITH_THE_TEST, REPORTS, TIMEOUT_FACTOR, environment
+from harness.node import BINARY, CRASH_MARKERS, KILL_WITH_PARENT, TIMEOUT_FACTOR, environment
 from harness.public_clients import run
 
 VERSION = (ROOT / "VERSION").read_text().strip()
 LIBRARIES = ("cpp", "go", "python", "node")
 SUBJECTS = (*LIBRARIES, "agent")
 DEADLINE = 12 * TIMEOUT_FACTOR  # seconds; it only ends a test that hangs
-FINDINGS = (*REPORTS, "WARNING: DATA RACE")
+FINDINGS = (*CRASH_MARKERS, "WARNING: DATA RACE")
 
 
-def files_in(*paths):
+def list_files(*paths):
     """Those that a clone would have after a commit, relative to ROOT."""
     names = run("git", "ls-files", "-coz", "--exclude-standard", *paths, cwd=ROOT).split("\0")
     return sorted(name for name in names if (ROOT / name).is_file())
 
 
-def copy_of(folder, *paths):
-    """Makes `folder` a new clone with only these paths."""
-    for name in files_in(*paths):
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / name, folder / name)
-    return folder
+def copy_sources(directory, *paths):
+    """Makes `directory` a new clone with only these paths."""
+    for name in list_files(*paths):
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(ROOT / name, directory / name)
+    return directory
 
 
 def build(subject, builds):
-    """Returns the program in the folder `builds`. It is built again only after a change of its sources."""
-    folder, program = builds / subject, f"tests/conformance/programs/{subject}"
+    """Returns the program in the directory `builds`. It is built again only after a change of its sources."""
+    directory, program = builds / subject, f"tests/conformance/programs/{subject}"
     sources = hashlib.sha256()
-    for name in files_in(program, f"clients/{subject}"):
+    for name in list_files(program, f"clients/{subject}"):
         if not name.endswith(".md"):
             sources.update(name.encode() + (ROOT / name).read_bytes())
     builds.mkdir(parents=True, exist_ok=True)
     with open(builds / f"{subject}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        stamp = folder / "sources.sha256"
+        stamp = directory / "sources.sha256"
         if not stamp.exists() or stamp.read_text() != sources.hexdigest():
-            shutil.rmtree(folder, ignore_errors=True)
-            folder.mkdir()
-            run(ROOT / program / "build", folder)
+            shutil.rmtree(directory, ignore_errors=True)
+            directory.mkdir()
+            run(ROOT / program / "build", directory)
             stamp.write_text(sources.hexdigest())
-    return folder / "program"
+    return directory / "program"
 
 
 def values(greeting="", size=1, hosts=()):
@@ -76,7 +76,7 @@ class Program:
         self._log = home / f"log-{len(list(home.glob('log-*')))}"
         with open(self._log, "wb") as log:
             self.process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *map(str, command)],
+                [*KILL_WITH_PARENT, *map(str, command)],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
@@ -94,8 +94,8 @@ class Program:
     def log(self):
         return self._log.read_text(errors="replace")
 
-    def copies(self, folder=".cache/config-center"):
-        return sorted(file for file in (self.home / folder).rglob("*") if file.is_file())
+    def copies(self, directory=".cache/config-center"):
+        return sorted(file for file in (self.home / directory).rglob("*") if file.is_file())
 
     def line(self):
         try:
@@ -112,57 +112,59 @@ class Program:
         self.current = line
         return line
 
-    def ask(self):
+    def request_values(self):
         """Makes it read its values from four threads, and print them."""
         self.process.stdin.write(b"\n")
         self.process.stdin.flush()
 
-    def wait_end(self, status, seconds=DEADLINE):
+    def wait_for_exit(self, status, seconds=DEADLINE):
         try:
             actual = self.process.wait(seconds)
         except subprocess.TimeoutExpired:
             raise AssertionError(f"{self.name} runs on after {seconds} s") from None
         assert actual == status, f"{self.name} has ended with status {actual}, not {status}"
-        assert not [each for each in FINDINGS if each in self.log()], f"{self.name}:\n{self.log()[-6000:]}"
+        assert not [finding for finding in FINDINGS if finding in self.log()], f"{self.name}:\n{self.log()[-6000:]}"
 
 
-class Programs(list):
+class ProgramGroup(list):
     """One program of each subject. Each method is a claim about all of them."""
 
     is_running = True
 
-    def get(self, *expected, **more):
+    def get(self, *expected, **kwargs):
         """Their next values are these, without others in between."""
-        wanted = values(*expected, **more)
-        for each in self:
-            assert each.next() == wanted, f"{each.name} has {each.current}, not {wanted}"[:1000]
+        desired = values(*expected, **kwargs)
+        for program in self:
+            assert program.next() == desired, f"{program.name} has {program.current}, not {desired}"[:1000]
         return self
 
-    def keep_their_values(self):
-        for each in self:
-            each.ask()
-        for each in self:
-            assert (line := each.line()) == each.current, f"{each.name} has {line} instead of {each.current}"
+    def assert_values_unchanged(self):
+        for program in self:
+            program.request_values()
+        for program in self:
+            assert (line := program.line()) == program.current, (
+                f"{program.name} has {line} instead of {program.current}"
+            )
 
     def fail(self, *words):
         """Their start fails with an error that contains these words."""
         self.is_running = False
-        for each in self:
-            each.process.stdin.close()  # ends one that has started
-            each.wait_end(1)
+        for program in self:
+            program.process.stdin.close()  # ends one that has started
+            program.wait_for_exit(1)
             for word in words:
-                assert word in each.log(), f"the error of {each.name} lacks {word!r}"
+                assert word in program.log(), f"the error of {program.name} lacks {word!r}"
 
     def close(self, seconds=DEADLINE):
         """They end with status 0, so without a finding of the race detector or the thread sanitizer."""
         self.is_running = False
-        for each in self:
-            each.process.stdin.close()
-        for each in self:
-            each.wait_end(0, seconds)
+        for program in self:
+            program.process.stdin.close()
+        for program in self:
+            program.wait_for_exit(0, seconds)
 
     def kill(self):
         self.is_running = False
-        for each in self:
-            each.process.kill()
-            each.process.wait()
+        for program in self:
+            program.process.kill()
+            program.process.wait()

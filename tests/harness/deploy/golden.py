@@ -11,7 +11,7 @@ GOLDEN = TESTS / "deploy/golden"
 
 
 @dataclasses.dataclass
-class File:
+class GoldenFile:
     host: str
     path: str  # on the host
     mode: int
@@ -19,7 +19,7 @@ class File:
     validator: str  # with {} for the file; empty: none
 
     @property
-    def here(self):
+    def local_path(self):
         return GOLDEN / self.host / self.path.lstrip("/")
 
     def __str__(self):
@@ -34,16 +34,16 @@ def files(component=None, host=None):
             mode, owner, path, validator = re.fullmatch(
                 r"(\d+) (\S+)(?: secret)?(?: once)? (/\S+)(?:  # (.*))?", line
             ).groups()
-            found.append(File(listed.parent.name, path, int(mode, 8), owner, validator or ""))
+            found.append(GoldenFile(listed.parent.name, path, int(mode, 8), owner, validator or ""))
     assert found, f"there are no golden files of {component or 'anything'}"
     return found
 
 
-def certificate(folder):
+def certificate(directory):
     """A certificate of all hosts, which is its own authority: tls.pem, tls.pem.key, and both in both.pem."""
     names = [f"DNS:{host.name}" for host in GOLDEN.iterdir()] + ["DNS:localhost", "IP:127.0.0.1"]
     names += [f"IP:10.0.0.{number}" for number in range(10, 60)]
-    folder.mkdir(exist_ok=True)
+    directory.mkdir(exist_ok=True)
     subprocess.run(
         [
             "openssl",
@@ -61,32 +61,32 @@ def certificate(folder):
             "-addext",
             f"subjectAltName={','.join(names)}",
             "-keyout",
-            folder / "tls.pem.key",
+            directory / "tls.pem.key",
             "-out",
-            folder / "tls.pem",
+            directory / "tls.pem",
         ],
         check=True,
         capture_output=True,
     )
-    (folder / "both.pem").write_text((folder / "tls.pem").read_text() + (folder / "tls.pem.key").read_text())
-    return folder
+    (directory / "both.pem").write_text((directory / "tls.pem").read_text() + (directory / "tls.pem.key").read_text())
+    return directory
 
 
-def with_certificate(text, folder):
+def with_certificate(text, directory):
     """The text of a file, with paths that lead to that certificate."""
-    for path, here in (
+    for path, local in (
         ("/etc/haproxy/config-center/host.pem", "both.pem"),
         ("/etc/ssl/config-center/ca.pem", "tls.pem"),
         ("/run/secrets/tls.pem", "tls.pem"),
     ):
-        text = text.replace(path, str(folder / here))
+        text = text.replace(path, str(directory / local))
     return re.sub(
         r"/etc/[\w/-]+/tls/host\.(pem|key)",
-        lambda found: str(folder / ("tls.pem" + (".key" if found[1] == "key" else ""))),
+        lambda found: str(directory / ("tls.pem" + (".key" if found[1] == "key" else ""))),
         text,
     )
 
 
-def named(path):
+def find_files(path):
     """The files of that path, on all hosts."""
     return [file for file in files() if file.path == path]

@@ -12,7 +12,7 @@ import pytest
 
 from harness.node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 
-KEY = "dev/shop/default/application.yaml"
+ADDRESS = "dev/shop/default/application.yaml"
 
 
 class Playground:
@@ -32,104 +32,104 @@ class Playground:
         for line in self.process.stdout:
             text += line
             try:
-                self.told = json.loads(text)
+                self.info = json.loads(text)
                 break
             except ValueError:
                 pass
         else:
-            raise AssertionError(f"it ended:\n{self.said()}")
-        self.folder = self.told["directory"]
+            raise AssertionError(f"it ended:\n{self.read_output()}")
+        self.directory = self.info["directory"]
 
-    def said(self):
+    def read_output(self):
         return self.errors.read_text()
 
-    def is_ready_again(self, name):
-        return self.said().count(f"{name}: ready") >= 2
+    def has_restarted(self, name):
+        return self.read_output().count(f"{name}: ready") >= 2
 
-    def processes_of(self, name):
-        return next(each["process"] for each in self.told["components"] if each["name"] == name)
+    def find_pid(self, name):
+        return next(component["process"] for component in self.info["components"] if component["name"] == name)
 
     def kill(self, name):
-        os.kill(self.processes_of(name), signal.SIGKILL)
-        wait_until(lambda: self.is_ready_again(name), f"{name} is ready again", 60)
+        os.kill(self.find_pid(name), signal.SIGKILL)
+        wait_until(lambda: self.has_restarted(name), f"{name} is ready again", 60)
 
-    def left(self):
-        """Command lines of processes that work in its folder."""
+    def remaining_processes(self):
+        """Command lines of processes that work in its directory."""
         found = []
-        for each in pathlib.Path("/proc").glob("[0-9]*"):
+        for path in pathlib.Path("/proc").glob("[0-9]*"):
             try:
-                if os.readlink(each / "cwd").startswith(self.folder):
-                    found.append((each / "cmdline").read_text())
+                if os.readlink(path / "cwd").startswith(self.directory):
+                    found.append((path / "cmdline").read_text())
             except OSError:
                 pass
         return found
 
-    def stop(self, how=signal.SIGTERM):
-        self.process.send_signal(how)
+    def stop(self, signal_number=signal.SIGTERM):
+        self.process.send_signal(signal_number)
         status = self.process.wait(60 * TIMEOUT_FACTOR)
-        assert status == 0, f"exit status {status}:\n{self.said()}"
-        assert self.left() == []
+        assert status == 0, f"exit status {status}:\n{self.read_output()}"
+        assert self.remaining_processes() == []
 
     def close(self):
         if self.process.poll() is None:
             self.process.kill()
             self.process.wait()
-            wait_until(lambda: not self.left(), "all are gone with it", 60)
+            wait_until(lambda: not self.remaining_processes(), "all are gone with it", 60)
 
     # --- its server ---
 
-    def command(self, *arguments, server=None, variables=None, **more):
-        trust = {"CONFIG_CENTER_CA_FILE": self.told["ca_file"]} if "ca_file" in self.told else {}
-        done = subprocess.run(
+    def command(self, *arguments, server=None, variables=None, **kwargs):
+        trust = {"CONFIG_CENTER_CA_FILE": self.info["ca_file"]} if "ca_file" in self.info else {}
+        result = subprocess.run(
             [BINARY, *map(str, arguments)],
             capture_output=True,
             text=True,
             timeout=60 * TIMEOUT_FACTOR,
             env=environment(
-                self.home, CONFIG_CENTER_SERVER=server or self.told["nodes"][0], **trust, **(variables or {})
+                self.home, CONFIG_CENTER_SERVER=server or self.info["nodes"][0], **trust, **(variables or {})
             ),
-            **more,
+            **kwargs,
         )
-        assert done.returncode == 0, f"{arguments}: {done.stdout}{done.stderr}"
-        return done.stdout
+        assert result.returncode == 0, f"{arguments}: {result.stdout}{result.stderr}"
+        return result.stdout
 
     def log_in(self, server=None):
-        who = self.told["administrator"]
+        who = self.info["administrator"]
         self.command("login", "--username", who["name"], "--password-file", who["password_file"], server=server)
 
-    def has_arrived(self, server):
+    def is_replicated(self, server):
         """Whether the archive and Redis have everything."""
         return all(
-            json.loads(self.command("cluster", each, "status", "-o", "json", server=server)).get("lag_revisions") == 0
-            for each in ("archive", "edge")
+            json.loads(self.command("cluster", item, "status", "-o", "json", server=server)).get("lag_revisions") == 0
+            for item in ("archive", "edge")
         )
 
     def publish(self, content, server=None):
-        self.command("publish", KEY, "--file", "-", input=content, server=server)
+        self.command("publish", ADDRESS, "--file", "-", input=content, server=server)
 
 
 @pytest.fixture
 def home():
-    """Where also PostgreSQL's user may pass. Not below pytest's folder, which every pytest that starts closes to others."""
+    """Where also PostgreSQL's user may pass. Not below pytest's directory, which every pytest that starts closes to others."""
     path = pathlib.Path(tempfile.mkdtemp(prefix="config-center-test-"))
     path.chmod(0o711)
     yield path
 
-    def removed():
+    def try_remove():
         shutil.rmtree(path, ignore_errors=True)
         return not path.exists()
 
-    wait_until(removed, "the nodes of the playground have ended, and write no more files")
+    wait_until(try_remove, "the nodes of the playground have ended, and write no more files")
 
 
 @pytest.fixture
-def play(home):
-    all_of_them = []
+def start_playground(home):
+    playgrounds = []
 
     def start(*arguments):
-        all_of_them.append(Playground(home, *arguments))
-        return all_of_them[-1]
+        playgrounds.append(Playground(home, *arguments))
+        return playgrounds[-1]
 
     yield start
-    for each in all_of_them:
-        each.close()
+    for playground in playgrounds:
+        playground.close()

@@ -1,6 +1,6 @@
 """The node to which a framework connects."""
 
-from harness.client import Client, config, log_in
+from harness.client import Client, config_path, log_in
 from harness.node import Node, wait_until
 from harness.ports import Ports
 
@@ -10,16 +10,16 @@ SHOP = "prod/shop/default/"
 class Center:
     """One node with authentication, all protocols, and the application shop in the environment prod."""
 
-    def __init__(self, folder, **settings):
+    def __init__(self, directory, **settings):
         self._ports = Ports()
-        self.port = self._ports.take(beside=1000)
+        self.port = self._ports.take(paired_offset=1000)
         self.address = f"127.0.0.1:{self.port}"
         self.url = f"http://{self.address}"
-        self.node = Node(folder, server_port=self.port, protocols_nacos="true", **settings)
+        self.node = Node(directory, server_port=self.port, protocols_nacos="true", **settings)
 
     def start(self):
         self.admin = log_in(self.node.start())
-        self.unchecked = Client(self.node, self.admin.token, checked=False)  # for the protocols of other products
+        self.unchecked = Client(self.node, self.admin.token, validate=False)  # for the protocols of other products
         self.admin.put("/v1/environments/prod", {}, expect=(200, 201))
         self.admin.put("/v1/applications/shop", {}, expect=201)
         return self
@@ -31,8 +31,8 @@ class Center:
     def publish(self, key, content, **query):
         self.admin.publish(key, content, **query)
 
-    def delete(self, key):
-        self.admin.delete(config(key), expect=(200, 204))
+    def delete(self, address):
+        self.admin.delete(config_path(address), expect=(200, 204))
 
     def delete_for_consul_client(self, key):
         """Also waits until a client of Consul has been told that the key does not exist."""
@@ -40,18 +40,18 @@ class Center:
         self.delete(key)
         wait_until(lambda: self.requests("/v1/kv", 404) > before, "the client misses the key")
 
-    def read(self, key):
+    def read(self, address):
         """The content; None if there is no such config."""
-        response = self.admin.get(config(key), expect=(200, 404))
+        response = self.admin.get(config_path(address), expect=(200, 404))
         return response.text if response.status == 200 else None
 
     def key(self, application="shop", environment="prod", role="viewer"):
         """An access key. Without an application it is for the whole environment."""
-        wanted = {"environment": environment, "role": role}
+        desired = {"environment": environment, "role": role}
         if application:
             self.admin.put(f"/v1/applications/{application}", {}, expect=(200, 201))
-            wanted["application"] = application
-        return self.admin.post("/v1/keys", wanted, expect=201).json()["key"]
+            desired["application"] = application
+        return self.admin.post("/v1/keys", desired, expect=201).json()["key"]
 
     def user(self, role):
         """Name and password of a new user with this role in prod."""

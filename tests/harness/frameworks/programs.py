@@ -5,29 +5,29 @@ import queue
 import subprocess
 import threading
 
-from harness.node import DIES_WITH_THE_TEST, TIMEOUT_FACTOR, environment, wait_until
+from harness.node import KILL_WITH_PARENT, TIMEOUT_FACTOR, environment, wait_until
 
 
-def eventually(look, wanted):
-    """Waits until look() returns the value."""
+def eventually(poll, expected):
+    """Waits until poll() returns the value."""
     seen = []
     try:
-        wait_until(lambda: seen.append(look()) or seen[-1] == wanted, repr(wanted))
+        wait_until(lambda: seen.append(poll()) or seen[-1] == expected, repr(expected))
     except AssertionError as error:
         raise AssertionError(f"{error}; last seen: {seen[-1:]}") from None
 
 
 class Program:
-    """A process with its own home folder. A failed test shows the end of its standard error."""
+    """A process with its own home directory. A failed test shows the end of its standard error."""
 
-    def __init__(self, folder, command, variables):
-        folder.mkdir()
-        self._log, self._lines = folder / "log", queue.Queue()
+    def __init__(self, directory, command, variables):
+        directory.mkdir()
+        self._log, self._lines = directory / "log", queue.Queue()
         with open(self._log, "w") as log:
             self._process = subprocess.Popen(
-                [*DIES_WITH_THE_TEST, *map(str, command)],
-                cwd=folder,
-                env=environment(folder, **variables),
+                [*KILL_WITH_PARENT, *map(str, command)],
+                cwd=directory,
+                env=environment(directory, **variables),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
@@ -51,14 +51,14 @@ class Program:
             assert not line.startswith("error "), line
         return json.loads(line.removeprefix("value "))
 
-    def shows(self, wanted):
+    def wait_for_value(self, expected):
         """Skips lines until the program prints this value."""
 
-        def look():
+        def poll():
             line = self.line()
             return json.loads(line.removeprefix("value ")) if line.startswith("value ") else line
 
-        eventually(look, wanted)
+        eventually(poll, expected)
 
     def log(self):
         return self._log.read_text(errors="replace")
@@ -72,16 +72,16 @@ class Program:
 class Jvm(Program):
     """An application of jvm/, which answers questions: see Probe.java. `outcome`: "started", or why it has not."""
 
-    def __init__(self, folder, java, properties, arguments):
-        folders = dict.fromkeys(
-            ["user.home", "java.io.tmpdir", "JM.LOG.PATH", "JM.SNAPSHOT.PATH", "apollo.cache-dir"], folder
+    def __init__(self, directory, java, properties, arguments):
+        directories = dict.fromkeys(
+            ["user.home", "java.io.tmpdir", "JM.LOG.PATH", "JM.SNAPSHOT.PATH", "apollo.cache-dir"], directory
         )
-        options = [f"-D{name}={value}" for name, value in (folders | properties).items()]
-        super().__init__(folder, [*java, *options, "frameworks.Main", *arguments], {})
+        options = [f"-D{name}={value}" for name, value in (directories | properties).items()]
+        super().__init__(directory, [*java, *options, "frameworks.Main", *arguments], {})
 
-    def ask(self, question):
-        print(question, file=self._process.stdin, flush=True)
+    def send_query(self, query):
+        print(query, file=self._process.stdin, flush=True)
         return self.line()
 
-    def sees(self, question, wanted):
-        eventually(lambda: self.ask(question), wanted)
+    def wait_for_response(self, query, expected):
+        eventually(lambda: self.send_query(query), expected)

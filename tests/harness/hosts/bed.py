@@ -12,16 +12,16 @@ import tempfile
 from harness import TESTS
 
 TESTHOSTS = TESTS / "hosts/testhosts"
-TOP = pathlib.Path("/var/tmp/config-center-hosts")  # as in testhosts, like FOLDER and NETWORK
+BASE_DIRECTORY = pathlib.Path("/var/tmp/config-center-hosts")  # as in testhosts, like DIRECTORY and NETWORK
 RELEASE = os.environ.get("CONFIG_CENTER_TEST_RELEASE", "12")  # of Debian, for hosts that name none
-DEBS = TOP / f"debian-{RELEASE}" / "packages"  # the files of the servers that are installed on the hosts
+DEBS = BASE_DIRECTORY / f"debian-{RELEASE}" / "packages"  # the files of the servers that are installed on the hosts
 
 
-def _claim_a_bed():
+def _claim_testbed():
     """The number of a bed that belongs to this process until it ends. Bed 0 is for hosts that are started by hand."""
-    TOP.mkdir(exist_ok=True)
+    BASE_DIRECTORY.mkdir(exist_ok=True)
     for number in range(1, 10):
-        lock = os.open(TOP / f"bed-{number}.lock", os.O_CREAT | os.O_WRONLY)
+        lock = os.open(BASE_DIRECTORY / f"bed-{number}.lock", os.O_CREAT | os.O_WRONLY)
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             return number
@@ -30,12 +30,12 @@ def _claim_a_bed():
     raise AssertionError("all beds are in use")
 
 
-NUMBER = _claim_a_bed()
-FOLDER = TOP / f"bed-{NUMBER}"
+NUMBER = _claim_testbed()
+DIRECTORY = BASE_DIRECTORY / f"bed-{NUMBER}"
 NETWORK = f"10.78.{NUMBER}"
 
 
-class Bed:
+class HostTestbed:
     """Starts new `hosts`: names, or NAME:RELEASE. `ssh` in environment() reaches them, and knows no other host keys."""
 
     def __init__(self, hosts, tmp_path):
@@ -46,8 +46,8 @@ class Bed:
         self._sockets = pathlib.Path(tempfile.mkdtemp())  # short: the path of a socket has at most 107 bytes
         ssh = self._bin / "ssh"
         ssh.write_text(
-            f"#!/bin/sh\nexec /usr/bin/ssh -F {FOLDER}/ssh_config -o UserKnownHostsFile={FOLDER}/known_hosts "
-            f'-i {TOP}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n'
+            f"#!/bin/sh\nexec /usr/bin/ssh -F {DIRECTORY}/ssh_config -o UserKnownHostsFile={DIRECTORY}/known_hosts "
+            f'-i {BASE_DIRECTORY}/id_ed25519 -o "ControlPath={self._sockets}/%C" "$@"\n'
         )
         ssh.chmod(0o755)
         try:
@@ -56,11 +56,11 @@ class Bed:
             self.close()
             raise
 
-    def __call__(self, *words, timeout=300):
+    def __call__(self, *args, timeout=300):
         variables = dict(os.environ, CONFIG_CENTER_TEST_BED=str(NUMBER))
-        done = subprocess.run([TESTHOSTS, *words], env=variables, capture_output=True, text=True, timeout=timeout)
-        assert done.returncode == 0, f"testhosts {' '.join(words)}: {done.stdout}{done.stderr}"
-        return done.stdout
+        result = subprocess.run([TESTHOSTS, *args], env=variables, capture_output=True, text=True, timeout=timeout)
+        assert result.returncode == 0, f"testhosts {' '.join(args)}: {result.stdout}{result.stderr}"
+        return result.stdout
 
     def close(self):
         for process in self.processes:
@@ -81,22 +81,22 @@ class Bed:
         return dict(os.environ, PATH=f"{self._bin}:{os.environ['PATH']}")
 
     def address(self, name):
-        return (FOLDER / "hosts" / name / "address").read_text().strip()
+        return (DIRECTORY / "hosts" / name / "address").read_text().strip()
 
     def run(self, name, script, expect=0):
         """As root, on the host."""
-        done = subprocess.run(
+        result = subprocess.run(
             [self._bin / "ssh", f"deploy@{self.address(name)}", "sudo bash -s"],
             input=script,
             capture_output=True,
             text=True,
             timeout=60,
         )
-        assert expect is None or done.returncode == expect, f"{name}: {done.stdout}{done.stderr}"
-        return done.stdout
+        assert expect is None or result.returncode == expect, f"{name}: {result.stdout}{result.stderr}"
+        return result.stdout
 
     @contextlib.contextmanager
-    def only_newer(self, offers, work):
+    def offer_security_updates(self, offers, work):
         """Temporarily, the hosts see only a newer version of these packages, {host: package}, with the same content, in
         a security archive."""
         settings = "/etc/apt/apt.conf.d/99z-newer"
@@ -116,8 +116,8 @@ class Bed:
                 self.run(name, f"rm -rf /srv/newer {settings}")
 
     def _offer(self, name, package, work):
-        [there] = DEBS.glob(f"{package}_*.deb")
-        subprocess.run(["dpkg-deb", "-R", there, work], check=True)
+        [existing] = DEBS.glob(f"{package}_*.deb")
+        subprocess.run(["dpkg-deb", "-R", existing, work], check=True)
         control = work / "DEBIAN" / "control"
         control.write_text(re.sub(r"(?m)^(Version: .*)$", r"\1+newer", control.read_text()))
         subprocess.run(
@@ -144,7 +144,7 @@ class Bed:
     def without_package(self, name, package):
         """Removes the package from the host, and for a while all sources of packages."""
         settings = "/etc/apt/apt.conf.d/99z-nothing"
-        return self.so(
+        return self.temporary_change(
             name,
             f"""set -e; apt-get purge -y -q --autoremove {package}; rm -f /var/cache/apt/archives/*.deb; mkdir -p /srv/lists/partial /srv/lists/cache/archives/partial
             echo 'Dir::Etc::sourcelist "/dev/null"; Dir::State::lists "/srv/lists"; Dir::Cache "/srv/lists/cache";' >{settings}""",
@@ -154,7 +154,7 @@ class Bed:
     @contextlib.contextmanager
     def unknown_key(self, name):
         """Removes the host's key from the known ones for a while."""
-        file = FOLDER / "known_hosts"
+        file = DIRECTORY / "known_hosts"
         before = file.read_text()
         file.write_text("".join(line + "\n" for line in before.splitlines() if not re.match(rf"{name},", line)))
         try:
@@ -171,10 +171,10 @@ class Bed:
             self("heal", name)
 
     @contextlib.contextmanager
-    def so(self, name, script, afterwards):
+    def temporary_change(self, name, script, cleanup):
         """Runs a script as root on the host, and another one to revert it."""
         try:
             self.run(name, script)
             yield
         finally:
-            self.run(name, afterwards)
+            self.run(name, cleanup)

@@ -19,7 +19,7 @@ from harness.packages import build_variants, repack_deb
 from harness.upgrade.next_release import NEXT_RELEASE
 
 BINARY = pathlib.Path(os.environ.get("CONFIG_CENTER_BINARY", ROOT / "build" / "release" / "config-center")).resolve()
-VIRTUAL = f"{NETWORK}.100"
+VIRTUAL_IP = f"{NETWORK}.100"
 
 # Grafana is in no Debian release. This is the part that a deployment uses: a user, a unit, and a page that requires a password.
 GRAFANA = {
@@ -53,20 +53,22 @@ with socket.create_server((os.environ["GF_SERVER_HTTP_ADDR"], int(os.environ["GF
 class Packages:
     """A good package in both formats, another good one, one that does not start, and a replacement for Grafana's."""
 
-    def __init__(self, package_directory, folder):
-        self._folder = folder
+    def __init__(self, package_directory, directory):
+        self._directory = directory
         [self.good] = package_directory.glob("*.deb")
         [self.archive] = package_directory.glob("*.tar.gz")
-        self.other, self.broken = build_variants(self.good, folder)
+        self.other, self.broken = build_variants(self.good, directory)
 
         for name, content in GRAFANA.items():
-            file = folder / "grafana" / name
+            file = directory / "grafana" / name
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(content)
             file.chmod(0o755)
-        self.grafana = folder / "grafana.deb"
+        self.grafana = directory / "grafana.deb"
         subprocess.run(
-            ["dpkg-deb", "--root-owner-group", "-b", folder / "grafana", self.grafana], check=True, capture_output=True
+            ["dpkg-deb", "--root-owner-group", "-b", directory / "grafana", self.grafana],
+            check=True,
+            capture_output=True,
         )
 
     @functools.cached_property
@@ -80,7 +82,7 @@ class Packages:
             program.write_text(f'#!/bin/sh\nexport {NEXT_RELEASE}=1\nexec "$(readlink -f "$0").real" "$@"\n')
             program.chmod(0o755)
 
-        return repack_deb(self.good, self._folder, "next-release", change)
+        return repack_deb(self.good, self._directory, "next-release", change)
 
     def other_than(self, release):
         """A good package that upgrades an installation with this release."""
@@ -88,95 +90,95 @@ class Packages:
 
 
 class Installation:
-    def __init__(self, bed, folder, components, hosts=None, more=""):
-        self.bed, self.folder = bed, folder
-        self.file = folder / "topology.yaml"
-        hosts = "".join(f"  {name}: {{address: {bed.address(name)}}}\n" for name in hosts or bed.names)
+    def __init__(self, testbed, directory, components, hosts=None, extra=""):
+        self.testbed, self.directory = testbed, directory
+        self.file = directory / "topology.yaml"
+        hosts = "".join(f"  {name}: {{address: {testbed.address(name)}}}\n" for name in hosts or testbed.names)
         self.file.write_text(
-            f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{more}"
+            f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{extra}"
         )
 
-    def __call__(self, *words, expect=0):
+    def __call__(self, *args, expect=0):
         # The timeout only ends a hang. A backup has a low priority, and takes minutes on a busy machine.
-        done = subprocess.run(
-            [BINARY, *map(str, words), "-t", self.file],
-            env=self.bed.environment(),
-            cwd=self.folder,
+        result = subprocess.run(
+            [BINARY, *map(str, args), "-t", self.file],
+            env=self.testbed.environment(),
+            cwd=self.directory,
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
             timeout=1800,
         )
-        self.assert_tells_no_secret(done.stdout + done.stderr)
-        assert expect is None or done.returncode == expect, (
-            f"{' '.join(map(str, words))}: {done.returncode}\n{done.stdout}\n{done.stderr}"
+        self.assert_no_secret_leak(result.stdout + result.stderr)
+        assert expect is None or result.returncode == expect, (
+            f"{' '.join(map(str, args))}: {result.returncode}\n{result.stdout}\n{result.stderr}"
         )
-        return done.stdout + done.stderr
+        return result.stdout + result.stderr
 
-    def json(self, *words, expect=0):
+    def json(self, *args, expect=0):
         # Progress follows, of standard error.
-        told, _ = json.JSONDecoder().raw_decode(self(*words, "-o", "json", expect=expect))
-        return told
+        reported, _ = json.JSONDecoder().raw_decode(self(*args, "-o", "json", expect=expect))
+        return reported
 
-    def start(self, *words):
+    def start(self, *args):
         process = subprocess.Popen(
-            [BINARY, *map(str, words), "-t", self.file],
-            env=self.bed.environment(),
-            cwd=self.folder,
+            [BINARY, *map(str, args), "-t", self.file],
+            env=self.testbed.environment(),
+            cwd=self.directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
         )
-        self.bed.processes.append(process)
+        self.testbed.processes.append(process)
         return process
 
-    def to_do(self, *words):
+    def pending_steps(self, *args):
         """The steps of a deployment that would change something."""
-        return [(change["host"], change["step"]) for change in self.json("deploy", "plan", *words)["changes"]]
+        return [(change["host"], change["step"]) for change in self.json("deploy", "plan", *args)["changes"]]
 
     def secrets(self):
-        folder = self.folder / "secrets"
-        return [file.read_text().strip() for file in folder.glob("*") if file.is_file() and file.suffix != ".until"]
+        directory = self.directory / "secrets"
+        return [file.read_text().strip() for file in directory.glob("*") if file.is_file() and file.suffix != ".until"]
 
     @property
     def ca_file(self):
-        return self.folder / "secrets/tls/ca.pem"
+        return self.directory / "secrets/tls/ca.pem"
 
-    def assert_tells_no_secret(self, text):
+    def assert_no_secret_leak(self, text):
         for secret in self.secrets():
             assert secret not in text
 
-    def _connect(self, address=VIRTUAL):
+    def _connect(self, address=VIRTUAL_IP):
         return http.client.HTTPSConnection(address, timeout=30, context=ssl.create_default_context(cafile=self.ca_file))
 
     def log_in(self):
         """A token of the administrator."""
         connection = self._connect()
-        login = {"username": "admin", "password": (self.folder / "secrets" / "admin").read_text().strip()}
+        login = {"username": "admin", "password": (self.directory / "secrets" / "admin").read_text().strip()}
         connection.request("POST", "/v1/login", json.dumps(login), {"Content-Type": "application/json"})
         return json.loads(connection.getresponse().read())["token"]
 
-    def request(self, method, path, body=None, expect=(200, 201), token=None, address=VIRTUAL):
+    def request(self, method, path, body=None, expect=(200, 201), token=None, address=VIRTUAL_IP):
         """By the administrator, through the load balancers: (revision, body)."""
         token, connection = token or self.log_in(), self._connect(address)
         connection.request(method, path, body, {"Authorization": f"Bearer {token}"})
-        answer = connection.getresponse()
-        content = answer.read()
-        assert answer.status in (expect if isinstance(expect, tuple) else (expect,)), (
+        response = connection.getresponse()
+        content = response.read()
+        assert response.status in (expect if isinstance(expect, tuple) else (expect,)), (
             method,
             path,
-            answer.status,
+            response.status,
             content,
         )
         return json.loads(content).get("revision") if method == "PUT" else None, content
 
-    def wait_for_the_virtual_address(self):
+    def wait_for_virtual_ip(self):
         """keepalived needs a moment to choose the owner."""
         deadline = time.monotonic() + 30
         while True:
             try:
-                return http.client.HTTPConnection(VIRTUAL, timeout=2).connect()
+                return http.client.HTTPConnection(VIRTUAL_IP, timeout=2).connect()
             except OSError:
                 assert time.monotonic() < deadline, "no host took the virtual address"
                 time.sleep(0.2)

@@ -25,7 +25,7 @@ class Load:
         for number in range(3):  # configs for the readers, which are never deleted
             connection.request("PUT", f"/v1/configs/dev/load/default/{number}.txt", b"begun", self._headers)
             connection.getresponse().read()
-        self._stopping, self.failures, self.count, self.longest = threading.Event(), [], 0, 0.0
+        self._stopping, self.failures, self.count, self.max_latency = threading.Event(), [], 0, 0.0
         self._lock = threading.Lock()
         self._threads = [
             threading.Thread(target=self._run, args=(number, kind)) for kind in methods for number in range(3)
@@ -41,7 +41,7 @@ class Load:
     def _run(self, number, method):
         connection, count = self._connect(), 0
         while not self._stopping.is_set():
-            began = time.monotonic()
+            started_at = time.monotonic()
             try:
                 headers = dict(self._headers, **{"Idempotency-Key": str(uuid.uuid4())})
                 connection.request(
@@ -50,14 +50,14 @@ class Load:
                     b"%d" % count if method == "PUT" else None,
                     headers,
                 )
-                answer = connection.getresponse()
-                body = answer.read()
-                failure = None if answer.status in (200, 201) else (answer.status, body[:200])
+                response = connection.getresponse()
+                body = response.read()
+                failure = None if response.status in (200, 201) else (response.status, body[:200])
             except Exception as error:
                 failure, connection = repr(error), self._connect()
-            took = time.monotonic() - began
+            elapsed = time.monotonic() - started_at
             with self._lock:
-                self.count, self.longest = self.count + 1, max(self.longest, took)
+                self.count, self.max_latency = self.count + 1, max(self.max_latency, elapsed)
                 if failure:
                     self.failures.append((method, failure))
             count += 1
@@ -72,4 +72,6 @@ class Load:
         self._stopping.set()
         for thread in self._threads:
             thread.join()
-        print(f"{self.count} requests, {len(self.failures)} failed; the longest took {self.longest:.2f} s", flush=True)
+        print(
+            f"{self.count} requests, {len(self.failures)} failed; the longest took {self.max_latency:.2f} s", flush=True
+        )

@@ -22,7 +22,7 @@ def load_image(packages, kind, name):
     subprocess.run([TESTKUBE, "load", "-"], input=image, check=True, stdout=subprocess.DEVNULL)
 
 
-def load_images(program, folder):
+def load_images(program, directory):
     """config-center-agent must be beside the program. The tag is a hash of both,
     so that a cluster that stays up gets each build once."""
     program = pathlib.Path(program)
@@ -30,7 +30,7 @@ def load_images(program, folder):
     tag = "build-" + hashlib.sha256(program.read_bytes() + agent.read_bytes()).hexdigest()[:12]
     images = Images(f"config-center:{tag}", f"config-center-agent:{tag}")
     if images.agent not in run(TESTKUBE, "images").stdout:
-        packages = build_packages(program, folder / "packages")
+        packages = build_packages(program, directory / "packages")
         for kind, name in dataclasses.asdict(images).items():
             load_image(packages, kind, name)
     return images

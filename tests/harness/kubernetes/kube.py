@@ -27,34 +27,36 @@ RESTRICTED = {
 }
 
 
-def run(*command, check=True, **more):
-    done = subprocess.run([str(each) for each in command], capture_output=True, text=True, **more)
-    assert not check or done.returncode == 0, f"{done.args}: status {done.returncode}\n{done.stdout}{done.stderr}"
-    return done
+def run(*command, check=True, **kwargs):
+    result = subprocess.run([str(argument) for argument in command], capture_output=True, text=True, **kwargs)
+    assert not check or result.returncode == 0, (
+        f"{result.args}: status {result.returncode}\n{result.stdout}{result.stderr}"
+    )
+    return result
 
 
 def url_host(address):
     return f"[{address}]" if ":" in address else address
 
 
-def eventually(true, what):
+def eventually(predicate, description):
     """Like wait_until(), but slowly: most conditions here start kubectl. An error of the network counts as false."""
     end = time.monotonic() + TIMEOUT
     while True:
         with contextlib.suppress(OSError):
-            if result := true():
+            if result := predicate():
                 return result
-        assert time.monotonic() < end, f"{what}: not within {TIMEOUT} s"
+        assert time.monotonic() < end, f"{description}: not within {TIMEOUT} s"
         time.sleep(1)
 
 
 class Namespace:
-    """A new namespace that enforces the Pod Security level "restricted". `folder` is for files of the test."""
+    """A new namespace that enforces the Pod Security level "restricted". `directory` is for files of the test."""
 
     existing = []  # so that a failing test can show them
 
-    def __init__(self, folder):
-        self.name, self.folder = f"test-{secrets.token_hex(3)}", folder
+    def __init__(self, directory):
+        self.name, self.directory = f"test-{secrets.token_hex(3)}", directory
         labels = {"pod-security.kubernetes.io/enforce": "restricted"}
         self.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.name, "labels": labels}})
         eventually(lambda: self.get("serviceaccounts"), "the namespace has its service account")
@@ -74,7 +76,7 @@ class Namespace:
 
     def apply(self, *manifests):
         """Each is a dictionary or a YAML text."""
-        texts = [each if isinstance(each, str) else yaml.safe_dump(each) for each in manifests]
+        texts = [manifest if isinstance(manifest, str) else yaml.safe_dump(manifest) for manifest in manifests]
         self.kubectl("apply", "-f", "-", input="\n---\n".join(texts))
 
     def wait_ready(self, *pods):
@@ -84,7 +86,7 @@ class Namespace:
                 for pod in self.get("pods")
                 if "deletionTimestamp" not in pod["metadata"]
                 and ("Ready", "True")
-                in ((each["type"], each["status"]) for each in pod["status"].get("conditions", ()))
+                in ((condition["type"], condition["status"]) for condition in pod["status"].get("conditions", ()))
             }
 
         eventually(lambda: ready() >= set(pods), f"{', '.join(pods)} ready")
@@ -166,17 +168,17 @@ class Release:
 
     @functools.cached_property
     def admin(self):
-        return log_in(self, password=self.password, checked=False)
+        return log_in(self, password=self.password, validate=False)
 
     def cli(self, *arguments, input=None):
         """The output of the command line, as the administrator."""
         return self._command(*arguments, input=input, token=self.admin.token).stdout
 
-    def _command(self, *arguments, token=None, **more):
-        variables = environment(self.namespace.folder, CONFIG_CENTER_SERVER=self.url)
+    def _command(self, *arguments, token=None, **kwargs):
+        variables = environment(self.namespace.directory, CONFIG_CENTER_SERVER=self.url)
         if token:
             variables["CONFIG_CENTER_TOKEN"] = token
-        return run(BINARY, *arguments, env=variables, **more)
+        return run(BINARY, *arguments, env=variables, **kwargs)
 
 
 def image_options(image):

@@ -6,8 +6,8 @@ import threading
 import time
 import urllib.parse
 
-from harness.client import Client, config, releases
-from harness.cluster.followers import APP, Apollo, Consul, Nacos, Spring, number_in
+from harness.client import Client, config_path, releases_path
+from harness.cluster.followers import APP, Apollo, Consul, Nacos, Spring, parse_number
 from harness.kubernetes.kube import eventually
 from harness.nacos_grpc import NacosGrpc
 
@@ -21,14 +21,14 @@ class Native:
     def __init__(self):
         self.revision = 0
 
-    def read(self, ask):
-        read = ask(config(APP), after=self.revision, wait="10s")
+    def read(self, fetch):
+        read = fetch(config_path(APP), after=self.revision, wait="10s")
         if read.status == 200:
             self.revision = read.revision
-            yield "X-Config-Stale" not in read.headers, number_in(read.text)
+            yield "X-Config-Stale" not in read.headers, parse_number(read.text)
 
 
-class NacosByGrpc:
+class NacosGrpcWatcher:
     """Keeps its connection until the node tells it to use another one."""
 
     def __init__(self, release):
@@ -46,11 +46,11 @@ class NacosByGrpc:
         read = grpc.request("ConfigQueryRequest", NACOS_NAME)
         assert read["success"], read
         self.connection, self.text = grpc, read["content"]
-        yield False, number_in(self.text)  # the protocol does not say whether it is the newest
+        yield False, parse_number(self.text)  # the protocol does not say whether it is the latest
 
 
-def publish_natively(client, key, text):
-    client.publish(key, text)
+def publish_natively(client, address, text):
+    client.publish(address, text)
 
 
 def publish_as_consul(client, key, text):
@@ -64,18 +64,18 @@ def publish_as_nacos(client, key, text):
 
 class Traffic:
     """Runs during its `with` block. At the end each watcher must get the last change, none may have seen an old value
-    after a new one, and each pod must have every acknowledged change. Unless `may_fail`, no request may have failed."""
+    after a new one, and each pod must have every acknowledged change. Unless `allow_failures`, no request may have failed."""
 
     _numbers = itertools.count(1)  # they also grow from one test to the next
     # An entry of conntrack can outlive a pod, and then sends a new connection from the same port to that pod.
     _source_ports = itertools.cycle(range(11_000, 30_000))
 
-    def __init__(self, release, may_fail=False):
-        self.release, self.may_fail, self.token = release, may_fail, release.admin.token
-        self.failures, self.went_back, self.requests = [], [], itertools.count()
+    def __init__(self, release, allow_failures=False):
+        self.release, self.allow_failures, self.token = release, allow_failures, release.admin.token
+        self.failures, self.regressions, self.requests = [], [], itertools.count()
         self.acknowledged = {APP: [], "dev/shop/default/other.properties": []}  # key → [(time, number)]
-        self._followers = [Native(), Apollo(), Consul(), Nacos(), NacosByGrpc(release), Spring()]
-        self._seen = {type(each).__name__: 0 for each in self._followers}
+        self._followers = [Native(), Apollo(), Consul(), Nacos(), NacosGrpcWatcher(release), Spring()]
+        self._seen = {type(follower).__name__: 0 for follower in self._followers}
         self._publishers_stop, self._watchers_stop = threading.Event(), threading.Event()
 
     def __enter__(self):
@@ -84,13 +84,13 @@ class Traffic:
         self._publishers = [self._start(self._publish, key, key == APP) for key in self.acknowledged]
         for follower in self._followers:
             self._start(self._watch, follower)
-        self.goes_on()
+        self.wait_for_progress()
         return self
 
     def __exit__(self, failed, *_):
         try:
             if not failed:
-                self.goes_on()
+                self.wait_for_progress()
             self._publishers_stop.set()
             for thread in self._publishers:
                 thread.join()
@@ -100,33 +100,35 @@ class Traffic:
             self._publishers_stop.set()
             self._watchers_stop.set()
 
-    def goes_on(self):
+    def wait_for_progress(self):
         """Waits until both publishers have made changes, and each watcher has got one of them."""
         number = next(self._numbers)
         published = self.acknowledged.values()
-        eventually(lambda: all(each and each[-1][1] > number for each in published), "changes are accepted")
+        eventually(lambda: all(release and release[-1][1] > number for release in published), "changes are accepted")
         self._wait_seen(number)
 
-    def longest_pause(self):
+    def max_write_gap(self):
         """Seconds between two acknowledged changes of one publisher."""
-        return max(b - a for each in self.acknowledged.values() for (a, _), (b, _) in itertools.pairwise(each))
+        return max(b - a for item in self.acknowledged.values() for (a, _), (b, _) in itertools.pairwise(item))
 
     def check_nothing_lost(self, release, pods=None):
         for pod in pods or release.pods:
-            client = Client(release.node(pod), self.token, checked=False)
-            for key, changes in self.acknowledged.items():
-                stored = {each["sha256"] for each in client.items(releases(key), limit=1000, consistency="strong")}
+            client = Client(release.node(pod), self.token, validate=False)
+            for address, changes in self.acknowledged.items():
+                stored = {
+                    item["sha256"] for item in client.items(releases_path(address), limit=1000, consistency="strong")
+                }
                 lost = [n for _, n in changes if hashlib.sha256(b"n=%d\n" % n).hexdigest() not in stored]
-                assert not lost, f"{pod} has lost acknowledged changes of {key}"
+                assert not lost, f"{pod} has lost acknowledged changes of {address}"
 
     def _check(self):
         self._wait_seen(self.acknowledged[APP][-1][1])
         print(
             f"{next(self.requests)} requests, {len(self.failures)} failed; "
-            f"{sum(map(len, self.acknowledged.values()))} changes, longest pause {self.longest_pause():.2f} s"
+            f"{sum(map(len, self.acknowledged.values()))} changes, longest pause {self.max_write_gap():.2f} s"
         )
-        assert not self.went_back
-        assert self.may_fail or not self.failures, "\n".join(self.failures[:20])
+        assert not self.regressions
+        assert self.allow_failures or not self.failures, "\n".join(self.failures[:20])
         self.release.namespace.wait_ready(*self.release.pods)
         self.check_nothing_lost(self.release)
 
@@ -149,7 +151,7 @@ class Traffic:
                 self.failures.append(f"{time.strftime('%T')} {name}: {error!r}")
 
     def _publish(self, key, keeps_connection):
-        client = Client(self.release, self.token, checked=False, timeout=15)
+        client = Client(self.release, self.token, validate=False, timeout=15)
         protocols = itertools.cycle([publish_natively, publish_as_consul, publish_as_nacos])
 
         def publish():
@@ -163,15 +165,15 @@ class Traffic:
         self._repeat(key, self._publishers_stop, publish)
 
     def _watch(self, follower):
-        client, name = Client(self.release, checked=False, timeout=90), type(follower).__name__
+        client, name = Client(self.release, validate=False, timeout=90), type(follower).__name__
 
-        def ask(path, form=None, headers=None, **query):
+        def fetch(path, form=None, headers=None, **query):
             return client.send("POST" if form else "GET", path, form, query=query, headers=headers, expect=(200, 304))
 
         def read():
-            for is_newest, number in follower.read(ask):
-                if is_newest and number < self._seen[name]:
-                    self.went_back.append(f"{name} got {number} after {self._seen[name]}")
+            for is_latest, number in follower.read(fetch):
+                if is_latest and number < self._seen[name]:
+                    self.regressions.append(f"{name} got {number} after {self._seen[name]}")
                 self._seen[name] = max(number, self._seen[name])
 
         self._repeat(name, self._watchers_stop, read)

@@ -4,14 +4,14 @@ import base64
 import subprocess
 
 from harness import machine
-from harness.authority import Authority
+from harness.authority import CertificateAuthority
 from harness.daemon import Daemon
 from harness.node import environment
 
 SERVICE_PASSWORD = "Password of the service 1"
 
 
-def password_of(name):
+def user_password(name):
     """Active Directory refuses a password that contains the name."""
     return f"Secret {name[::-1]} 1"
 
@@ -19,30 +19,30 @@ def password_of(name):
 class Directory(Daemon):
     """Subclasses define `url`, `manager` and `settings`."""
 
-    def __init__(self, name, folder, names="IP:127.0.0.1"):
-        super().__init__(name, folder)
-        self.authority = Authority(folder / "authority")
+    def __init__(self, name, directory, names="IP:127.0.0.1"):
+        super().__init__(name, directory)
+        self.authority = CertificateAuthority(directory / "authority")
         self.certificate, self.key = self.authority.issue("directory", names=names)
 
     def run(self, program, *arguments, input=None, account=None):
         dn, password = account or self.manager
         return subprocess.run(
-            [machine.installed(program), "-x", "-H", self.url, "-D", dn, "-w", password, *arguments],
+            [machine.require_program(program), "-x", "-H", self.url, "-D", dn, "-w", password, *arguments],
             input=input,
-            env=environment(self.folder, LDAPTLS_REQCERT="never"),
+            env=environment(self.directory, LDAPTLS_REQCERT="never"),
             capture_output=True,
             text=True,
         )
 
     def change(self, ldif):
-        done = self.run("ldapmodify", "-a", input=ldif)
-        assert done.returncode == 0, done.stderr
+        result = self.run("ldapmodify", "-a", input=ldif)
+        assert result.returncode == 0, result.stderr
 
     def add(self, dn, **attributes):
-        self.change(f"dn: {dn}\n" + "".join(lines_of(name, values) for name, values in attributes.items()))
+        self.change(f"dn: {dn}\n" + "".join(format_ldif(name, values) for name, values in attributes.items()))
 
-    def modify(self, dn, how, attribute, values=()):
-        self.change(f"dn: {dn}\nchangetype: modify\n{how}: {attribute}\n{lines_of(attribute, values)}")
+    def modify(self, dn, mode, attribute, values=()):
+        self.change(f"dn: {dn}\nchangetype: modify\n{mode}: {attribute}\n{format_ldif(attribute, values)}")
 
     def delete(self, dn):
         self.change(f"dn: {dn}\nchangetype: delete\n")
@@ -53,14 +53,14 @@ class Directory(Daemon):
     def accepts(self, dn, password):
         return self.run("ldapsearch", "-b", "", "-s", "base", account=(dn, password)).returncode == 0
 
-    def _ready(self):
+    def _is_ready(self):
         return self.accepts(*self.manager)
 
 
-def lines_of(attribute, values):
+def format_ldif(attribute, values):
     values = values if isinstance(values, (list, tuple)) else [values]
-    encoded = (each if isinstance(each, bytes) else str(each).encode() for each in values)
-    return "".join(f"{attribute}:: {base64.b64encode(each).decode()}\n" for each in encoded)
+    encoded = (value if isinstance(value, bytes) else str(value).encode() for value in values)
+    return "".join(f"{attribute}:: {base64.b64encode(item).decode()}\n" for item in encoded)
 
 
 SLAPD_CONF = """\
@@ -77,7 +77,7 @@ database mdb
 suffix dc=test
 rootdn cn=root,dc=test
 rootpw secret
-directory {folder}/db
+directory {directory}/db
 dbnosync
 limits dn.exact="cn=limited,dc=test" size=1
 access to attrs=userPassword by anonymous auth by * none
@@ -94,11 +94,13 @@ class Slapd(Directory):
 
     manager = ("cn=root,dc=test", "secret")
 
-    def __init__(self, folder, **more):
-        super().__init__("slapd", folder, **more)
+    def __init__(self, directory, **kwargs):
+        super().__init__("slapd", directory, **kwargs)
         self.url, self.ldaps_url = f"ldap://{self.address}", f"ldaps://{self.host}:{self._ports.take()}"
-        (folder / "db").mkdir()
-        (folder / "slapd.conf").write_text(SLAPD_CONF.format(certificate=self.certificate, key=self.key, folder=folder))
+        (directory / "db").mkdir()
+        (directory / "slapd.conf").write_text(
+            SLAPD_CONF.format(certificate=self.certificate, key=self.key, directory=directory)
+        )
         self.settings = {
             "ldap_servers": self.ldaps_url,
             "ldap_base": "dc=test",
@@ -108,7 +110,7 @@ class Slapd(Directory):
         }
 
     def _command(self):
-        return [machine.installed("slapd"), "-f", "slapd.conf", "-h", f"{self.url} {self.ldaps_url}", "-d", "0"]
+        return [machine.require_program("slapd"), "-f", "slapd.conf", "-h", f"{self.url} {self.ldaps_url}", "-d", "0"]
 
     def fill(self):
         self.add("dc=test", objectClass="domain", dc="test")
@@ -130,7 +132,7 @@ class Slapd(Directory):
 
     def add_person(self, name):
         dn = f"uid={name},ou=people,dc=test"
-        self.add(dn, objectClass="inetOrgPerson", uid=name, cn=name.title(), sn=name, userPassword=password_of(name))
+        self.add(dn, objectClass="inetOrgPerson", uid=name, cn=name.title(), sn=name, userPassword=user_password(name))
         return dn
 
     def add_group(self, name, *members):
@@ -146,31 +148,31 @@ class Samba(Directory):
     url = "ldaps://127.0.0.1"
     manager = ("Administrator@corp.example.test", "Password of the manager 1")
 
-    def __init__(self, folder):
-        super().__init__("samba", folder)
+    def __init__(self, directory):
+        super().__init__("samba", directory)
         options = [
             "interfaces=lo",
             "bind interfaces only=yes",
             "vfs objects=dfs_samba4 acl_xattr xattr_tdb",
             "server services=ldap",
         ]
-        done = subprocess.run(
+        result = subprocess.run(
             [
-                *(machine.installed("samba-tool"), "domain", "provision", f"--targetdir={folder / 'domain'}"),
+                *(machine.require_program("samba-tool"), "domain", "provision", f"--targetdir={directory / 'domain'}"),
                 *("--realm=CORP.EXAMPLE.TEST", "--domain=CORP", "--host-name=dc", "--server-role=dc"),
                 f"--adminpass={self.manager[1]}",
-                *(f"--option={each}" for each in options),
+                *(f"--option={option}" for option in options),
             ],
             capture_output=True,
             text=True,
         )
-        assert done.returncode == 0, done.stdout + done.stderr
+        assert result.returncode == 0, result.stdout + result.stderr
         self.settings = {
             "ldap_servers": self.url,
             "ldap_preset": "active-directory",
             "ldap_base": self.BASE,
             "ldap_bind_dn": "reader@corp.example.test",
-            "ldap_bind_password": password_of("reader"),
+            "ldap_bind_password": user_password("reader"),
             "ldap_ca_file": self.authority.certificate,
         }
 
@@ -179,10 +181,18 @@ class Samba(Directory):
             f"tls keyfile={self.key}",
             f"tls certfile={self.certificate}",
             "tls cafile=",
-            f"pid directory={self.folder}",
+            f"pid directory={self.directory}",
         ]
-        file = self.folder / "domain/etc/smb.conf"
-        return [machine.installed("samba"), "-i", "-M", "single", "-s", file, *(f"--option={each}" for each in options)]
+        file = self.directory / "domain/etc/smb.conf"
+        return [
+            machine.require_program("samba"),
+            "-i",
+            "-M",
+            "single",
+            "-s",
+            file,
+            *(f"--option={option}" for option in options),
+        ]
 
     def fill(self):
         self.add_person("reader")
@@ -196,7 +206,7 @@ class Samba(Directory):
             sAMAccountName=name,
             displayName=name.title(),
             userAccountControl=512,
-            unicodePwd=f'"{password_of(name)}"'.encode("utf-16-le"),
+            unicodePwd=f'"{user_password(name)}"'.encode("utf-16-le"),
         )
         return dn
 

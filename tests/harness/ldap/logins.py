@@ -4,15 +4,15 @@ import json
 
 from harness.client import Client, log_in
 from harness.errors import has_reason
-from harness.ldap.directories import password_of
+from harness.ldap.directories import user_password
 from harness.node import wait_until
 
 
-def person(node, name):
-    return log_in(node, name, password_of(name))
+def log_in_user(node, name):
+    return log_in(node, name, user_password(name))
 
 
-def attempt(node, name, password, expect):
+def try_login(node, name, password, expect):
     return Client(node).post("/v1/login", {"username": name, "password": password}, expect=expect)
 
 
@@ -20,7 +20,7 @@ def wait_for_audit(admin, words):
     wait_until(lambda: words in json.dumps(admin.items("/v1/audit", action="login")), f"the audit log says: {words}")
 
 
-def wait_for_refusal(admin, reason, **values):
+def wait_for_rejection(admin, reason, **values):
     wait_until(
         lambda: has_reason(json.dumps(admin.items("/v1/audit", action="login")), reason, **values),
         f"the audit log has {reason}",

@@ -8,26 +8,26 @@ def one_of(*values):
     return {"enum": list(values)}
 
 
-def list_of(what, least=0):
-    return {"type": "array", "items": what, "minItems": least}
+def list_of(item_schema, min_items=0):
+    return {"type": "array", "items": item_schema, "minItems": min_items}
 
 
-def members(needed, more=None):
+def object_schema(required, extra=None):
     """An object with these members, of which the first must be there."""
     return {
         "type": "object",
-        "properties": {**needed, **(more or {})},
-        "required": list(needed),
+        "properties": {**required, **(extra or {})},
+        "required": list(required),
         "additionalProperties": False,
     }
 
 
-TEXT, NUMBER, TRUTH = {"type": "string"}, {"type": "number"}, {"type": "boolean"}
+TEXT, NUMBER, BOOLEAN = {"type": "string"}, {"type": "number"}, {"type": "boolean"}
 WORD = {"type": "string", "minLength": 1}
 INTERVAL = {"type": "string", "pattern": "^[1-9][0-9]*(ms|[smhdwMy])$"}
-SOURCE = members({"type": TEXT, "uid": WORD})
+SOURCE = object_schema({"type": TEXT, "uid": WORD})
 ON_GRID = {"type": "integer", "minimum": 0}
-GRID = members(
+GRID = object_schema(
     {
         "h": {"type": "integer", "minimum": 1},
         "w": {"type": "integer", "minimum": 1, "maximum": 24},
@@ -36,13 +36,15 @@ GRID = members(
     }
 )
 
-THRESHOLDS = members(
+THRESHOLDS = object_schema(
     {
         "mode": one_of("absolute", "percentage"),
-        "steps": list_of(members({"color": WORD, "value": {"type": ["number", "null"]}}), 1),
+        "steps": list_of(object_schema({"color": WORD, "value": {"type": ["number", "null"]}}), 1),
     }
 )
-COLOR = members({"mode": one_of("thresholds", "palette-classic", "fixed", "continuous-GrYlRd")}, {"fixedColor": WORD})
+COLOR = object_schema(
+    {"mode": one_of("thresholds", "palette-classic", "fixed", "continuous-GrYlRd")}, {"fixedColor": WORD}
+)
 FIELDS = {
     "unit": WORD,
     "min": NUMBER,
@@ -52,43 +54,46 @@ FIELDS = {
     "color": COLOR,
     "noValue": TEXT,
     "mappings": list_of(
-        members(
+        object_schema(
             {
                 "type": {"const": "special"},
-                "options": members(
-                    {"match": one_of("null", "nan", "null+nan"), "result": members({"text": WORD, "color": WORD})}
+                "options": object_schema(
+                    {"match": one_of("null", "nan", "null+nan"), "result": object_schema({"text": WORD, "color": WORD})}
                 ),
             }
         )
     ),
 }
 OVERRIDES = list_of(
-    members(
-        {"matcher": members({"id": WORD}, {"options": {}}), "properties": list_of(members({"id": WORD}, {"value": {}}))}
+    object_schema(
+        {
+            "matcher": object_schema({"id": WORD}, {"options": {}}),
+            "properties": list_of(object_schema({"id": WORD}, {"value": {}})),
+        }
     )
 )
-TARGET = members(
+TARGET = object_schema(
     {"refId": {"type": "string", "pattern": "^[A-Z]$"}, "expr": WORD, "datasource": SOURCE},
     {
         "legendFormat": TEXT,
         "editorMode": one_of("code", "builder"),
         "format": one_of("time_series", "table", "heatmap"),
-        "instant": TRUTH,
-        "range": TRUTH,
+        "instant": BOOLEAN,
+        "range": BOOLEAN,
         "interval": TEXT,
     },
 )
 
-LEGEND = members(
+LEGEND = object_schema(
     {
         "displayMode": one_of("list", "table", "hidden"),
         "placement": one_of("bottom", "right"),
-        "showLegend": TRUTH,
+        "showLegend": BOOLEAN,
         "calcs": list_of(TEXT),
     }
 )
-TOOLTIP = members({"mode": one_of("single", "multi", "none"), "sort": one_of("asc", "desc", "none")})
-LINES = members(
+TOOLTIP = object_schema({"mode": one_of("single", "multi", "none"), "sort": one_of("asc", "desc", "none")})
+LINES = object_schema(
     {},
     {
         "drawStyle": one_of("line", "bars", "points"),
@@ -97,33 +102,33 @@ LINES = members(
         "spanNulls": {"type": ["boolean", "number"]},
         "showPoints": one_of("auto", "never", "always"),
         "lineInterpolation": one_of("linear", "smooth", "stepBefore", "stepAfter"),
-        "stacking": members({}, {"mode": one_of("none", "normal", "percent"), "group": TEXT}),
+        "stacking": object_schema({}, {"mode": one_of("none", "normal", "percent"), "group": TEXT}),
     },
 )
 # By type: the options, and the other members of a field.
 TYPES = {
-    "timeseries": (members({"legend": LEGEND, "tooltip": TOOLTIP}), LINES),
+    "timeseries": (object_schema({"legend": LEGEND, "tooltip": TOOLTIP}), LINES),
     "gauge": (
-        members(
+        object_schema(
             {
-                "reduceOptions": members(
+                "reduceOptions": object_schema(
                     {"calcs": list_of(one_of("lastNotNull", "last", "mean", "max", "min", "sum"), 1)},
-                    {"fields": TEXT, "values": TRUTH, "limit": NUMBER},
+                    {"fields": TEXT, "values": BOOLEAN, "limit": NUMBER},
                 ),
-                "showThresholdLabels": TRUTH,
-                "showThresholdMarkers": TRUTH,
+                "showThresholdLabels": BOOLEAN,
+                "showThresholdMarkers": BOOLEAN,
             },
             {"orientation": one_of("auto", "vertical", "horizontal")},
         ),
         None,
     ),
-    "table": (members({"showHeader": TRUTH}, {"cellHeight": one_of("sm", "md", "lg", "auto")}), None),
+    "table": (object_schema({"showHeader": BOOLEAN}, {"cellHeight": one_of("sm", "md", "lg", "auto")}), None),
     "heatmap": (
-        members(
+        object_schema(
             {
-                "calculate": TRUTH,
-                "yAxis": members({"unit": WORD}),
-                "color": members(
+                "calculate": BOOLEAN,
+                "yAxis": object_schema({"unit": WORD}),
+                "color": object_schema(
                     {
                         "mode": one_of("scheme", "opacity"),
                         "scheme": WORD,
@@ -131,8 +136,8 @@ TYPES = {
                     }
                 ),
                 "cellGap": NUMBER,
-                "filterValues": members({"le": NUMBER}),
-                "tooltip": members({"mode": one_of("single", "multi", "none"), "yHistogram": TRUTH}),
+                "filterValues": object_schema({"le": NUMBER}),
+                "tooltip": object_schema({"mode": one_of("single", "multi", "none"), "yHistogram": BOOLEAN}),
             }
         ),
         None,
@@ -140,9 +145,9 @@ TYPES = {
 }
 
 
-def panel_of(name, options, custom):
+def panel_schema(name, options, custom):
     fields = {**FIELDS, "custom": custom} if custom else FIELDS
-    return members(
+    return object_schema(
         {
             "id": {"type": "integer", "minimum": 1},
             "type": {"const": name},
@@ -151,21 +156,23 @@ def panel_of(name, options, custom):
             "datasource": SOURCE,
             "gridPos": GRID,
             "targets": list_of(TARGET, 1),
-            "fieldConfig": members({"defaults": members({}, fields), "overrides": OVERRIDES}),
+            "fieldConfig": object_schema({"defaults": object_schema({}, fields), "overrides": OVERRIDES}),
             "options": options,
         },
         {
             "transformations": list_of(
-                members({"id": one_of("merge", "organize", "sortBy"), "options": {"type": "object"}})
+                object_schema({"id": one_of("merge", "organize", "sortBy"), "options": {"type": "object"}})
             ),
         },
     )
 
 
-CURRENT = members({"selected": TRUTH, "text": {"type": ["string", "array"]}, "value": {"type": ["string", "array"]}})
+CURRENT = object_schema(
+    {"selected": BOOLEAN, "text": {"type": ["string", "array"]}, "value": {"type": ["string", "array"]}}
+)
 VARIABLES = {
     "oneOf": [
-        members(
+        object_schema(
             {
                 "type": {"const": "datasource"},
                 "name": WORD,
@@ -175,19 +182,19 @@ VARIABLES = {
                 "current": CURRENT,
             }
         ),
-        members(
+        object_schema(
             {
                 "type": {"const": "query"},
                 "name": WORD,
                 "label": WORD,
                 "datasource": SOURCE,
-                "query": members({"query": WORD, "refId": WORD}),
+                "query": object_schema({"query": WORD, "refId": WORD}),
                 "refresh": one_of(0, 1, 2),
             },
             {
                 "sort": {"type": "integer", "minimum": 0, "maximum": 8},
-                "multi": TRUTH,
-                "includeAll": TRUTH,
+                "multi": BOOLEAN,
+                "includeAll": BOOLEAN,
                 "allValue": TEXT,
                 "current": CURRENT,
             },
@@ -195,16 +202,16 @@ VARIABLES = {
     ]
 }
 
-DASHBOARD = members(
+DASHBOARD = object_schema(
     {
         "uid": {"type": "string", "pattern": "^[a-zA-Z0-9_-]{1,40}$"},
         "title": WORD,
         "schemaVersion": {"type": "integer", "minimum": 39},
-        "editable": TRUTH,
-        "time": members({"from": WORD, "to": WORD}),
+        "editable": BOOLEAN,
+        "time": object_schema({"from": WORD, "to": WORD}),
         "panels": list_of({"properties": {"type": one_of(*TYPES)}, "required": ["type"]}, 1),
-        "templating": members({"list": list_of(VARIABLES)}),
-        "annotations": members({"list": list_of({})}),
+        "templating": object_schema({"list": list_of(VARIABLES)}),
+        "annotations": object_schema({"list": list_of({})}),
     },
     {
         "description": TEXT,
@@ -217,14 +224,14 @@ DASHBOARD = members(
 )
 
 
-def mistakes_in(dashboard):
+def validate_dashboard(dashboard):
     """Returns errors as text with their position. Checks the type of each panel separately, because errors for all
     types at once would be unclear."""
-    found = [("", each) for each in jsonschema.Draft7Validator(DASHBOARD).iter_errors(dashboard)]
+    found = [("", error) for error in jsonschema.Draft7Validator(DASHBOARD).iter_errors(dashboard)]
     for panel in dashboard["panels"]:
         if panel.get("type") in TYPES:
-            schema = panel_of(panel["type"], *TYPES[panel["type"]])
+            schema = panel_schema(panel["type"], *TYPES[panel["type"]])
             found += [
-                (f"{panel.get('title')}: ", each) for each in jsonschema.Draft7Validator(schema).iter_errors(panel)
+                (f"{panel.get('title')}: ", error) for error in jsonschema.Draft7Validator(schema).iter_errors(panel)
             ]
-    return [f"{where}{'/'.join(map(str, each.absolute_path))}: {each.message}" for where, each in found]
+    return [f"{where}{'/'.join(map(str, item.absolute_path))}: {item.message}" for where, item in found]

@@ -6,7 +6,7 @@ import re
 
 # Keywords that are followed by a list of labels in parentheses.
 GROUPING = {"by", "without", "on", "ignoring", "group_left", "group_right"}
-WORDS = GROUPING | {
+KEYWORDS = GROUPING | {
     "and",
     "or",
     "unless",
@@ -43,50 +43,50 @@ TOKEN = re.compile(
 
 
 @dataclasses.dataclass
-class Named:
+class ExpressionNames:
     metrics: dict  # metric → its required labels
     labels: set  # that are grouped by
 
 
-def tokens_of(expression):
-    at, found = 0, []
-    while at < len(expression):
-        token = TOKEN.match(expression, at)
-        assert token, f"not understood: {expression[at:]!r}"
+def tokenize(expression):
+    offset, found = 0, []
+    while offset < len(expression):
+        token = TOKEN.match(expression, offset)
+        assert token, f"not understood: {expression[offset:]!r}"
         if token.lastgroup != "blank":
             found.append((token.lastgroup, token.group()))
-        at = token.end()
+        offset = token.end()
     return found
 
 
-def list_in(tokens, at, until):
-    """The names in a list whose bracket is at `at`, without their values, and the end of the list."""
+def parse_label_list(tokens, offset, until):
+    """The names in a list whose bracket is at `offset`, without their values, and the end of the list."""
     names = []
-    while tokens[at][1] != until:
-        if tokens[at][0] == "name":
-            names.append(tokens[at][1])
-        at += 1
-    return names, at
+    while tokens[offset][1] != until:
+        if tokens[offset][0] == "name":
+            names.append(tokens[offset][1])
+        offset += 1
+    return names, offset
 
 
-def named_in(expression):
-    tokens = tokens_of(expression)
-    named = Named({}, set())
-    at = 0
-    while at < len(tokens):
-        kind, word = tokens[at]
-        following = tokens[at + 1][1] if at + 1 < len(tokens) else ""
+def extract_names(expression):
+    tokens = tokenize(expression)
+    named = ExpressionNames({}, set())
+    offset = 0
+    while offset < len(tokens):
+        kind, word = tokens[offset]
+        following = tokens[offset + 1][1] if offset + 1 < len(tokens) else ""
         if kind != "name":
-            at += 1
+            offset += 1
         elif word in GROUPING and following == "(":
-            labels, at = list_in(tokens, at + 1, ")")
+            labels, offset = parse_label_list(tokens, offset + 1, ")")
             named.labels |= set(labels)
-        elif word.lower() in WORDS or following == "(":
-            at += 1  # an operator or a function
+        elif word.lower() in KEYWORDS or following == "(":
+            offset += 1  # an operator or a function
         else:
             labels = []
             if following == "{":
-                labels, at = list_in(tokens, at + 1, "}")
+                labels, offset = parse_label_list(tokens, offset + 1, "}")
             named.metrics.setdefault(word, set()).update(labels)
-            at += 1
+            offset += 1
     return named

@@ -2,41 +2,41 @@
 
 import subprocess
 
-from harness.machine import installed
+from harness.machine import require_program
 from harness.monitoring import rules
-from harness.monitoring.promql import named_in
+from harness.monitoring.promql import extract_names
 
 
-def promtool(*arguments, **more):
-    done = subprocess.run(
-        [installed("promtool"), *map(str, arguments)],
+def promtool(*arguments, **kwargs):
+    result = subprocess.run(
+        [require_program("promtool"), *map(str, arguments)],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         timeout=300,
-        **more,
+        **kwargs,
     )
-    assert done.returncode == 0, f"promtool ends with status {done.returncode}:\n{done.stdout}"
-    return done.stdout
+    assert result.returncode == 0, f"promtool ends with status {result.returncode}:\n{result.stdout}"
+    return result.stdout
 
 
-def recorded():
+def recorded_series():
     """Each recording rule with the labels of its result: those that it groups by, or those of its inputs."""
     series = {}
     for rule in rules.recordings():
-        found = named_in(rule["expr"])
-        labels = set(found.labels) or set().union(*(known(metric) for metric in found.metrics))
+        found = extract_names(rule["expr"])
+        labels = set(found.labels) or set().union(*(find_labels(metric) for metric in found.metrics))
         series[rule["record"]] = labels - {"le"}
     return series
 
 
-def known(metric):
-    return {**rules.others_metrics(), **rules.own_metrics()}.get(metric)
+def find_labels(metric):
+    return {**rules.third_party_metrics(), **rules.node_metrics()}.get(metric)
 
 
-def complaints_about(expression, series):
+def find_unknown_names(expression, series):
     """Names in the expression that no program exports."""
-    found = named_in(expression)
+    found = extract_names(expression)
     assert found.metrics or expression.startswith("vector("), f"no metric in {expression}"
     for metric, labels in found.metrics.items():
         if metric not in series:
@@ -50,4 +50,4 @@ def complaints_about(expression, series):
 
 
 def all_series():
-    return {**rules.others_metrics(), **rules.own_metrics(), **recorded()}
+    return {**rules.third_party_metrics(), **rules.node_metrics(), **recorded_series()}

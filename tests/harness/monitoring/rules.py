@@ -9,7 +9,7 @@ import yaml
 from harness import ROOT, TESTS
 from harness.node import BINARY
 
-FOLDER = ROOT / "monitoring/rules"
+DIRECTORY = ROOT / "monitoring/rules"
 DATA = TESTS / "monitoring/data"
 # Labels that Prometheus and the target files add to each series.
 TARGET = {"job", "instance", "host", "site"}
@@ -25,7 +25,7 @@ SLOW = {
 
 
 def files():
-    return sorted(FOLDER.glob("*.rules.yml"))
+    return sorted(DIRECTORY.glob("*.rules.yml"))
 
 
 @functools.cache
@@ -42,13 +42,13 @@ def recordings():
 
 
 @functools.cache
-def own_metrics():
+def node_metrics():
     """The series of a node with their labels, from the catalog of the program."""
-    done = subprocess.run(
+    result = subprocess.run(
         [BINARY, "node", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
     )
     series = {}
-    for metric in json.loads(done.stdout)["metrics"]:
+    for metric in json.loads(result.stdout)["metrics"]:
         labels = set(metric["labels"])
         if metric["type"] == "histogram":
             series.update(
@@ -64,7 +64,7 @@ def own_metrics():
 
 
 @functools.cache
-def others_metrics():
+def third_party_metrics():
     """The series of other programs, recorded from real ones (tests/monitoring/test_with_real_programs.py)."""
     series = {
         "up": set(),

@@ -4,12 +4,12 @@ import re
 
 from harness import ROOT
 
-FOLDER = ROOT / "docs/runbooks"
+DIRECTORY = ROOT / "docs/runbooks"
 BLOCK = re.compile(r"^```\w*\n(.*?)^```", re.S | re.M)
 SETTING = re.compile(r"[\w.]+: \w+")
 
 
-def commands_in(text):
+def extract_commands(text):
     """Each line of a block of code, and all code in the text that has several words and is not a setting."""
     lines = [line for block in BLOCK.findall(text) for line in block.splitlines()]
     spans = re.findall(r"`([^`\n]+)`", BLOCK.sub("", text))
@@ -18,4 +18,4 @@ def commands_in(text):
 
 def commands():
     """Of all runbooks, each once."""
-    return sorted({command for path in FOLDER.glob("*.md") for command in commands_in(path.read_text())})
+    return sorted({command for path in DIRECTORY.glob("*.md") for command in extract_commands(path.read_text())})

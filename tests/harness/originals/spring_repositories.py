@@ -48,13 +48,13 @@ class Repository:
         self.random = random
         # Spring's server cannot merge a list with a single value, so a repository has one notation.
         self.names_as_lists = random.random() < 0.5
-        self.has_mistakes = random.random() < 0.1
+        self.has_errors = random.random() < 0.1
         main = {}
         for stem in ["application", *APPLICATIONS]:
             for ending, share in [(".yml", 0.75), (".properties", 0.25), (".yaml", 0.1)]:
                 self._add_files(main, stem, ending, share)
         for stem in IMPORTED:
-            self._add_files(main, stem, self._ending_of(stem), 0.7)
+            self._add_files(main, stem, self._extension(stem), 0.7)
         for name in PLAIN_FILES:
             stem, point, ending = name.rpartition(".") if "." in name.rpartition("/")[2] else (name, "", "")
             for suffix in ["", *(f"-{profile}" for profile in PROFILES)]:
@@ -76,7 +76,7 @@ class Repository:
             ["", "", "", "resolvePlaceholders=" + random.choice(["false", "true", "0", "OFF", "x"])]
         )
         # Spring's server refuses plain files of an application with a mistake, even if they need no keys.
-        kind = random.uniform(0, 0.85 if self.has_mistakes else 1)
+        kind = random.uniform(0, 0.85 if self.has_errors else 1)
         if kind < 0.5:
             accept = random.choice(["application/json", "application/vnd.spring-cloud.config-server.v2+json"])
             return f"/{names}/{profiles}{label}", accept
@@ -94,7 +94,7 @@ class Repository:
     # --- files ---
 
     @staticmethod
-    def _ending_of(imported):
+    def _extension(imported):
         return ".properties" if imported == "pool" else ".yml"
 
     def _add_files(self, files, stem, ending, share):
@@ -136,7 +136,7 @@ class Repository:
         conditional = random.random() < (0.7 if number else 0.1)
         if conditional:
             keys["spring.config.activate.on-profile"] = names([self._expression() for _ in range(random.randint(1, 2))])
-        if random.random() < 0.15 and (not (conditional or for_profile) or self._makes_mistake()):
+        if random.random() < 0.15 and (not (conditional or for_profile) or self._should_inject_error()):
             keys["spring.profiles.include"] = names(random.sample([*PROFILES, "${EXTRA:mq}"], random.randint(1, 2)))
         if random.random() < 0.2:
             keys[f"spring.profiles.group.{random.choice(PROFILES)}"] = names(random.sample(PROFILES, 2))
@@ -146,12 +146,12 @@ class Repository:
             keys["spring.config.import"] = names([self._import(stem) for _ in range(random.randint(1, 2))])
         return keys
 
-    def _makes_mistake(self):
-        return self.has_mistakes and self.random.random() < 0.1
+    def _should_inject_error(self):
+        return self.has_errors and self.random.random() < 0.1
 
     def _expression(self, depth=0):
         random = self.random
-        if self._makes_mistake():
+        if self._should_inject_error():
             return "dev & eu | prod"
         if depth == 2 or random.random() < 0.6:
             return random.choice(["", "", "!"]) + random.choice(PROFILES)
@@ -161,12 +161,12 @@ class Repository:
 
     def _import(self, importer):
         random = self.random
-        if self._makes_mistake():
+        if self._should_inject_error():
             return "notes.txt"
         if random.random() < 0.15:
             return random.choice(["missing.yml", "optional:missing.yml", "classpath:x.yml", "optional:file:./x.yml"])
         stem = random.choice(IMPORTED)
-        name = stem + self._ending_of(stem)
+        name = stem + self._extension(stem)
         if "/" in importer:
             name = name.removeprefix("lib/") if "/" in name else "../" + name
         return random.choice(["", "", "optional:"]) + name

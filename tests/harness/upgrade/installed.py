@@ -9,7 +9,7 @@ from harness import real_clients
 from harness.accounts import make_key
 from harness.client import Client
 from harness.load_balancer import LoadBalancer
-from harness.real_clients import KEY, RealClient, content
+from harness.real_clients import ADDRESS, RealClient, content
 from harness.upgrade import shop
 
 RELAY = """global
@@ -35,9 +35,9 @@ listen nacos
 """
 
 
-def apollo_java(at):
+def apollo_java(client):
     """Skips service discovery, at which an installation with TLS would name an https URL for the plain relay."""
-    return ["env", f"APOLLO_CONFIG_SERVICE={at.url}/apollo/prod", *real_clients.apollo_java(at)]
+    return ["env", f"APOLLO_CONFIG_SERVICE={client.url}/apollo/prod", *real_clients.apollo_java(client)]
 
 
 CLIENTS = [apollo_java if kind is real_clients.apollo_java else kind for kind in shop.CLIENTS]
@@ -60,9 +60,9 @@ def under_real_clients(directory, admin_token, http, grpc):
 
     def publish():
         published.append(f"value-{len(published)}")
-        admin.publish(KEY, content(published[-1]))
+        admin.publish(ADDRESS, content(published[-1]))
         for client in clients:
-            client.time_of(published[-1], 60)
+            client.wait_for_value(published[-1], 60)
 
     def keep_publishing():
         while not done.wait(1):
@@ -71,13 +71,13 @@ def under_real_clients(directory, admin_token, http, grpc):
 
     with contextlib.ExitStack() as stack:
         relay = stack.enter_context(contextlib.closing(Relay(directory, http, grpc))).start()
-        admin = Client(relay, admin_token, checked=False)
+        admin = Client(relay, admin_token, validate=False)
         publish()
         key = make_key(admin, "shop", environment="prod")["key"]
         for number, kind in enumerate(CLIENTS, 1):
             client = RealClient(kind, directory / kind.__name__, f"127.0.7.{number}", relay, key)
             clients.append(stack.enter_context(contextlib.closing(client)))
-            client.time_of(published[0], 60)
+            client.wait_for_value(published[0], 60)
 
         earlier = len(relay.responses())
         publishing = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(keep_publishing)
@@ -96,4 +96,4 @@ def under_real_clients(directory, admin_token, http, grpc):
 
 if __name__ == "__main__":
     for kind in CLIENTS:
-        kind(types.SimpleNamespace(address="", port=0, path="", url="", folder="", token=""))
+        kind(types.SimpleNamespace(address="", port=0, path="", url="", directory="", token=""))

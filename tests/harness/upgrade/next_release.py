@@ -17,14 +17,14 @@ def install(node, *, upgraded):
         node.variables[NEXT_RELEASE] = "1"
 
 
-def command_versions(group):
+def command_versions(cluster):
     """The command versions that the states of the nodes use."""
 
-    def version_of(node):
+    def read_version(node):
         with contextlib.closing(sqlite3.connect(f"file:{node.data}/state.db?mode=ro", uri=True, timeout=60)) as state:
             return state.execute("SELECT version FROM position").fetchone()[0]
 
-    return {version_of(node) for node in group}
+    return {read_version(node) for node in cluster}
 
 
 def assert_gate_is_closed(admin):

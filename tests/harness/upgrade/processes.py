@@ -2,18 +2,18 @@
 
 import json
 
-from harness.cluster.bed import Loopback
-from harness.cluster.group import Group
-from harness.cluster.restoring import newest_of
+from harness.cluster.bed import LoopbackNetwork
+from harness.cluster.group import Cluster
+from harness.cluster.restoring import latest_comparison
 from harness.command import Command
 from harness.load_balancer import LoadBalancer
 from harness.node import free_port
-from harness.released_data import BACKUP, TIMELESS, load_recorded
+from harness.released_data import BACKUP, NO_EXPIRY_SETTINGS, load_recorded
 from harness.upgrade.next_release import install
 
 VOTERS, OBSERVER = (1, 2, 3), 4
 SETTINGS = {
-    **TIMELESS,
+    **NO_EXPIRY_SETTINGS,
     "raft_election_timeout": "5s",  # only the test changes the leader
     "raft_heartbeat_interval": None,
     "raft_snapshot_entries": 100,  # a node without data gets a state, and not only the log
@@ -28,18 +28,20 @@ SETTINGS = {
 }
 
 
-class Processes:
+class ManualCluster:
     """They begin as the current release, with the data of the released backup."""
 
-    def __init__(self, folder):
-        self._folder = folder
+    def __init__(self, directory):
+        self._directory = directory
         key = load_recorded()["encryption_key"]
-        self.group = Group(folder, len(VOTERS), place=Loopback(), security_encryption_key=key, **SETTINGS)
+        self.cluster = Cluster(
+            directory, len(VOTERS), network=LoopbackNetwork(), security_encryption_key=key, **SETTINGS
+        )
         without_secrets = {"security_jwt_secret": None, "security_encryption_key": None}
-        self.group.prepare(OBSERVER, raft_join_as="observer", raft_peers=self.group.peers(), **without_secrets)
-        grpc_ports = [node.settings.setdefault("protocols_nacos_grpc_port", free_port()) for node in self.group]
-        ports = [node.port for node in self.group]
-        self.balancer = LoadBalancer(folder / "balancer", ports, grpc_ports, logs_requests=True)
+        self.cluster.prepare(OBSERVER, raft_join_as="observer", raft_peers=self.cluster.peers(), **without_secrets)
+        grpc_ports = [node.settings.setdefault("protocols_nacos_grpc_port", free_port()) for node in self.cluster]
+        ports = [node.port for node in self.cluster]
+        self.balancer = LoadBalancer(directory / "balancer", ports, grpc_ports, logs_requests=True)
 
     def start(self):
         self._start_from(BACKUP, "--nothing-newer")
@@ -48,13 +50,13 @@ class Processes:
 
     def close(self):
         self.balancer.close()
-        self.group.close()
+        self.cluster.close()
 
     # --- the steps of the page ---
 
     def back_up(self):
-        file = self._folder / "before-upgrade.ccbackup"
-        self._at_node(self.group[1])("backup", "create", file)
+        file = self._directory / "before-upgrade.ccbackup"
+        self._local_cli(self.cluster[1])("backup", "create", file)
         return file
 
     def upgrade(self, number):
@@ -67,56 +69,56 @@ class Processes:
         install(node, upgraded=False)
         self._move_data_away(node)
         node.start()
-        self.group.wait_caught_up()
+        self.cluster.wait_caught_up()
 
     def roll_back_cluster(self, backup):
         """Returns the keys of the configs that `backup compare` has listed."""
-        self.group.stop()
-        comparisons = [self._at_node(self.group[each]).json("backup", "compare", backup) for each in VOTERS]
-        newest = newest_of(comparisons)
-        since = self._folder / "since.json"
-        since.write_text(json.dumps(newest))
-        self._move_data_away(self.group[OBSERVER])
-        for node in self.group:
+        self.cluster.stop()
+        comparisons = [self._local_cli(self.cluster[voter]).json("backup", "compare", backup) for voter in VOTERS]
+        latest = latest_comparison(comparisons)
+        since = self._directory / "since.json"
+        since.write_text(json.dumps(latest))
+        self._move_data_away(self.cluster[OBSERVER])
+        for node in self.cluster:
             install(node, upgraded=False)
         self._start_from(backup, "--since", since, "--replace")
         self.balancer.wait_ready()  # it has taken all nodes out
-        return {each["key"] for each in newest["configs"]}
+        return {config["key"] for config in latest["configs"]}
 
     def transfer_leadership(self, number):
-        self._remote(self.group[number])("cluster", "transfer", number)
-        assert self.group.wait_leader() == number
+        self._remote_cli(self.cluster[number])("cluster", "transfer", number)
+        assert self.cluster.wait_leader() == number
 
     def check_same_data(self):
         """Nothing may change meanwhile."""
-        self.group.wait_one()
-        servers = ",".join(node.url for node in self.group)
-        self._remote(self.group[1])("cluster", "status", "--checksum", "--server", servers)
-        for node in self.group:  # One that differs fetches the state again, and then has the right checksum.
+        self.cluster.wait_converged()
+        servers = ",".join(node.url for node in self.cluster)
+        self._remote_cli(self.cluster[1])("cluster", "status", "--checksum", "--server", servers)
+        for node in self.cluster:  # One that differs fetches the state again, and then has the right checksum.
             assert not (node.data / "damaged-state").exists(), f"node {node.number} has repaired itself"
 
     # --- their parts ---
 
     def _stop(self, number):
-        node = self.group[number]
-        self._remote(node)("cluster", "status", "--wait", "1m")
+        node = self.cluster[number]
+        self._remote_cli(node)("cluster", "status", "--wait", "1m")
         node.stop()
         return node
 
     def _move_data_away(self, node):
-        node.data.rename(node.folder / f"data-of-start-{node.starts}")
+        node.data.rename(node.directory / f"data-of-start-{node.starts}")
 
     def _start_from(self, backup, *options):
         for number in VOTERS:
-            self._at_node(self.group[number])("backup", "restore", backup, "--yes", *options)
-        self.group.token = None  # a restore ends all sessions
-        self.group.start()
-        self.group.wait_caught_up()
+            self._local_cli(self.cluster[number])("backup", "restore", backup, "--yes", *options)
+        self.cluster.token = None  # a restore ends all sessions
+        self.cluster.start()
+        self.cluster.wait_caught_up()
 
-    def _at_node(self, node):
+    def _local_cli(self, node):
         """The command line with the release and settings of a node."""
         settings = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in node.settings.items()}
-        return Command(node.folder, **node.variables, **settings)
+        return Command(node.directory, **node.variables, **settings)
 
-    def _remote(self, node):
-        return Command(self._folder / "home", node, CONFIG_CENTER_TOKEN=self.group.token)
+    def _remote_cli(self, node):
+        return Command(self._directory / "home", node, CONFIG_CENTER_TOKEN=self.cluster.token)

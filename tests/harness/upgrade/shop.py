@@ -7,12 +7,12 @@ import itertools
 import types
 
 from harness import change_requests, real_clients
-from harness.client import Client, config, log_in
-from harness.cluster.nemesis import judge, wait_for_changes
-from harness.cluster.workload import UNDISTURBED, Workload
+from harness.client import Client, config_path, log_in
+from harness.cluster.nemesis import verify_history, wait_for_changes
+from harness.cluster.workload import HEALTHY_TIMEOUT, Workload
 from harness.node import wait_until
-from harness.real_clients import KEY, RealClient, content
-from harness.released_data import GRAY, answer_of, load_recorded
+from harness.real_clients import ADDRESS, RealClient, content
+from harness.released_data import GRAY, fetch_body, load_recorded
 
 RECORDED = load_recorded()
 CLIENTS = [
@@ -37,7 +37,7 @@ def is_failure(status, log_line):
     return status not in (200, 201, 202, 204, 304, 404, 412)
 
 
-class Entry:
+class EntryPoint:
     """A load balancer, as a Workload needs it: a cluster of one node, whose starts are unknown."""
 
     starts = None
@@ -47,19 +47,19 @@ class Entry:
 
 
 class Shop:
-    """`group` has the data of the released backup: in prod, each change needs an approval."""
+    """`cluster` has the data of the released backup: in prod, each change needs an approval."""
 
-    def __init__(self, group, balancer, folder):
-        self.group, self.balancer, self._folder = group, balancer, folder
+    def __init__(self, cluster, balancer, directory):
+        self.cluster, self.balancer, self._directory = cluster, balancer, directory
         self.clients, self._numbers = [], itertools.count(1)
         self.value = "first"  # of the config that the clients follow
         self._stages = []  # those that were checked, and not undone by a restore
-        folder.mkdir()
+        directory.mkdir()
 
     def start(self):
         """Starts a client of each protocol."""
         self.log_in()
-        self._publish(self._open(KEY, content(self.value)))
+        self._publish(self._open(ADDRESS, content(self.value)))
         self.admin.put("/v1/environments/prod", {"steps": STEPS}, expect=200)
         for kind in CLIENTS:
             self._start_client(kind)
@@ -70,15 +70,15 @@ class Shop:
             client.close()
 
     def log_in(self):
-        self.admin = Client(self.balancer, self.group.token, checked=False)
-        self._author = log_in(self.balancer, "maria", RECORDED["passwords"]["maria"], checked=False)
+        self.admin = Client(self.balancer, self.cluster.token, validate=False)
+        self._author = log_in(self.balancer, "maria", RECORDED["passwords"]["maria"], validate=False)
 
     def _start_client(self, kind):
         number = next(self._numbers)
-        place = self._folder / str(number), f"127.0.7.{number}"
-        client = RealClient(kind, *place, self.balancer, RECORDED["keys"]["valid"])
+        location = self._directory / str(number), f"127.0.7.{number}"
+        client = RealClient(kind, *location, self.balancer, RECORDED["keys"]["valid"])
         self.clients.append(client)
-        client.time_of(self.value, 60)
+        client.wait_for_value(self.value, 60)
 
     @contextlib.contextmanager
     def in_use(self, stage):
@@ -86,8 +86,8 @@ class Shop:
         secret waits for its approval. No request may fail, and each node must have all of it afterwards."""
         responses = len(self.balancer.responses())
         values = {client: len(client.values) for client in self.clients}
-        entry = Entry(self.balancer, self.group.token)
-        workload = Workload(entry, stage, folder=f"dev/{stage}/default/", patient=UNDISTURBED, **SMALL_LOAD).start()
+        entry = EntryPoint(self.balancer, self.cluster.token)
+        workload = Workload(entry, stage, prefix=f"dev/{stage}/default/", timeout=HEALTHY_TIMEOUT, **SMALL_LOAD).start()
         try:
             secret = f"prod/billing/default/{stage}.properties"
             request = self._open(secret, f"password={stage}\n", secret=True)
@@ -100,7 +100,7 @@ class Shop:
             workload.stopping.set()
         workload.stop()
 
-        assert workload.unanswered == []
+        assert workload.failed_requests == []
         statuses = self.balancer.responses()[responses:]
         assert len(statuses) > len(workload.operations) / 2, "the load balancer logs the requests"
         assert [line for status, line in statuses if is_failure(status, line)] == []
@@ -108,21 +108,21 @@ class Shop:
             assert [value for value, _ in client.values[before:]] == [stage], client.kind.__name__
 
         print(f"{stage}: {len(statuses)} requests over HTTP; ", end="")
-        workload.group = self.group  # from here on, it asks each node directly
-        new = self.admin.put(config(f"dev/{stage}/other/new"), "new", expect=201).json()
-        judge(self.group, workload, skipped_versions=new["release"] - 1)
+        workload.cluster = self.cluster  # from here on, it asks each node directly
+        new = self.admin.put(config_path(f"dev/{stage}/other/new"), "new", expect=201).json()
+        verify_history(self.cluster, workload, skipped_releases=new["release"] - 1)
         self._stages.append(types.SimpleNamespace(name=stage, secret=secret, load=workload, history=workload.final()))
         self.check_data()
 
     def check_data(self):
         """Each node has the recorded configs with their secrets and gray release, and what each stage has added."""
-        for node in self.group:
-            admin = self.group.client(node.number)
-            for path, then in RECORDED["answers"].items():
+        for node in self.cluster:
+            admin = self.cluster.client(node.number)
+            for path, earlier in RECORDED["answers"].items():
                 if path.startswith("/v1/configs/"):
-                    assert answer_of(admin, path) == then, f"node {node.number}: {path}"
-            assert admin.get(config(GRAY), headers={"X-Config-Labels": "beta"}).json() == {"checkout": "new"}
-            assert admin.read(KEY).text == content(self.value)
+                    assert fetch_body(admin, path) == earlier, f"node {node.number}: {path}"
+            assert admin.get(config_path(GRAY), headers={"X-Config-Labels": "beta"}).json() == {"checkout": "new"}
+            assert admin.read(ADDRESS).text == content(self.value)
             for stage in self._stages:
                 assert admin.read(stage.secret).text == f"password={stage.name}\n"
         for stage in self._stages:
@@ -132,18 +132,18 @@ class Shop:
         """The cluster was restored to a time before all stages, at which the clients had `value`. Returns the keys of
         the configs that the stages had left."""
         self.log_in()
-        lost = {KEY, *(stage.secret for stage in self._stages)}
+        lost = {ADDRESS, *(stage.secret for stage in self._stages)}
         lost |= {key for stage in self._stages for key, releases in stage.history.items() if releases[-1].content}
         self.value, self._stages = value, []
         for client in self.clients:
-            client.time_of(value, 60)
-        for key in lost - {KEY}:
-            self.admin.get(config(key), expect=404)
+            client.wait_for_value(value, 60)
+        for address in lost - {ADDRESS}:
+            self.admin.get(config_path(address), expect=404)
         self.check_data()
         return lost
 
-    def _open(self, key, text, **more):
-        return change_requests.open_request(self._author, key, text, **more)
+    def _open(self, key, text, **kwargs):
+        return change_requests.open_request(self._author, key, text, **kwargs)
 
     def _publish(self, request, expect=200):
         change_requests.review(self.admin, request)
@@ -151,18 +151,18 @@ class Shop:
 
     def _start_rollout(self, value):
         """Returns its path when the first instance has the value."""
-        path = "/v1/rollouts/" + self._publish(self._open(KEY, content(value)), expect=202)["rollout"]["name"]
+        path = "/v1/rollouts/" + self._publish(self._open(ADDRESS, content(value)), expect=202)["rollout"]["name"]
         wait_until(lambda: any(client.value == value for client in self.clients), f"an instance gets {value}")
         assert self.admin.get(path, expect=200).json()["status"] == "rolling out"
         return path
 
     def _wait_published(self, rollout, value):
-        def ended():
-            shown = self.admin.get(rollout, expect=200).json()
-            return shown["status"] != "rolling out" and shown
+        def poll_finished():
+            body = self.admin.get(rollout, expect=200).json()
+            return body["status"] != "rolling out" and body
 
-        end = wait_until(ended, f"the rollout of {value} ends", 60)
+        end = wait_until(poll_finished, f"the rollout of {value} ends", 60)
         assert end["status"] == "published", end
         self.value = value
         for client in self.clients:
-            client.time_of(value)
+            client.wait_for_value(value)

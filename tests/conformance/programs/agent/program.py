@@ -27,12 +27,12 @@ def show(file, output="/proc/self/fd/1"):
         lines.write(json.dumps(decode(file)) + "\n")
 
 
-def configs_of(application, names):
+def list_configs(application, names):
     parts = application.split("/")
     environment, application, *cluster = parts if len(parts) > 1 else [os.environ["CONFIG_CENTER_ENVIRONMENT"], *parts]
     if names:
         return [f"{environment}/{application}/default/{name}" for name in names]
-    own = [f"{environment}/{application}/{each}/" for each in ["default", *cluster]]
+    own = [f"{environment}/{application}/{item}/" for item in ["default", *cluster]]
     return [f"{environment}/application/default/", *own]
 
 
@@ -52,14 +52,14 @@ def main():
     parser.add_argument("--resolve", action="store_true")
     options = parser.parse_args()
 
-    folder = tempfile.mkdtemp(dir=".")
-    file, ready, settings = (os.path.abspath(f"{folder}/{name}") for name in ("values.json", "ready", "agent.json"))
+    directory = tempfile.mkdtemp(dir=".")
+    file, ready, settings = (os.path.abspath(f"{directory}/{name}") for name in ("values.json", "ready", "agent.json"))
     agent = ["setpriv", "--pdeathsig", "KILL", "--", os.environ["AGENT"], "agent", "--config", settings]
     agent += ["--start-timeout", f"{int(options.start_timeout * 1000)}ms"]
 
-    def write_settings(**more):
-        configs = configs_of(options.application, options.config)
-        output = {"path": file, "configs": configs, "format": "json", "check": [sys.argv[0], "--check"], **more}
+    def write_settings(**kwargs):
+        configs = list_configs(options.application, options.config)
+        output = {"path": file, "configs": configs, "format": "json", "check": [sys.argv[0], "--check"], **kwargs}
         with open(settings, "w") as text:
             json.dump({"profiles": options.profile, "files": [output]}, text)
 
