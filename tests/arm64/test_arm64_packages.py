@@ -11,7 +11,7 @@ import tarfile
 
 import pytest
 
-from harness import ROOT, pasted
+from harness import ROOT, doc_examples
 from harness.deploy.tour import FIRST, first_tour
 from harness.machine import needs_namespaces
 from harness.node import BINARY
@@ -54,9 +54,9 @@ def images(packages, tmp_path_factory):
 
 @needs_namespaces
 def test_first_tour(portable, tmp_path):
-    script = first_tour() + "".join(pasted.blocks(FIRST, "end of the tour"))
+    script = first_tour() + "".join(doc_examples.blocks(FIRST, "end of the tour"))
     before = f'exec > "$HOME/tours.log" 2>&1\nPATH="{portable}/bin:$PATH"\n'
-    status, _ = pasted.run(tmp_path, f"{script}command -v config-center\n", at=ROOT, before=before)
+    status, _ = doc_examples.run(tmp_path, f"{script}command -v config-center\n", at=ROOT, before=before)
     output = (tmp_path / "tours.log").read_text()
     assert status == 0, output[-6000:]
     assert output.count("warning:") == 2 and "clear text" in output

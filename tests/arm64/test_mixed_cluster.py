@@ -7,9 +7,9 @@ import random
 import pytest
 
 from harness.cluster import faults
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
 from harness.cluster.nemesis import Nemesis, plan, verify_history, wait_for_changes
+from harness.cluster.network import LoopbackNetwork
 from harness.cluster.workload import ATTEMPT_TIMEOUT, Workload
 from harness.node import BINARY, wait_until
 

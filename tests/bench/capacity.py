@@ -6,13 +6,13 @@ import subprocess
 import time
 
 from common import CLIENTS, CONFIGS, SIZE, Measurement, cpu_seconds, import_configs, log_progress, run_http_load
-from distant import MultiSiteCluster, revision
 from harness.accounts import make_key
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import config_path, log_in
-from harness.cluster.bed import NamespaceNetwork
+from harness.cluster.network import NamespaceNetwork
 from harness.node import wait_until
 from instances import ADDRESS, PROTOCOLS, content
+from multi_site import MultiSiteCluster, revision
 from worst_minute import start_with_nacos
 
 # The sites that are added to reach each number of nodes.

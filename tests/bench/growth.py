@@ -16,8 +16,8 @@ import time
 
 from common import Measurement, cpu_seconds, log_progress
 from growth_mix import PERIODS, MixedWorkload
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
 from harness.command import Command
 from harness.node import free_port
 from harness.receivers import Endpoint

@@ -10,7 +10,7 @@ import urllib.parse
 
 from harness.client import config_path
 from harness.nacos_grpc import NacosGrpc
-from harness.raw import RawConnection, request
+from harness.raw_http import RawConnection, request
 
 ADDRESS = "dev/shop/default/application.properties"
 NACOS_NAME = {"tenant": "dev", "group": "shop", "dataId": "application.properties"}

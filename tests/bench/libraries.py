@@ -19,7 +19,7 @@ from cluster import start_cluster
 from common import Measurement, log_progress
 from harness import ROOT
 from harness.accounts import make_key
-from harness.conformance.front import StubProxy, error
+from harness.conformance.stub_proxy import StubProxy, error
 from harness.node import KILL_WITH_PARENT, environment
 from harness.public_clients import python, run
 

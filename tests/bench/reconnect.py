@@ -12,7 +12,7 @@ import random
 import subprocess
 
 from common import Measurement, build_go, cpu_seconds, log_progress, use_binary
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import log_in
 from harness.node import ADMIN_PASSWORD
 from worst_minute import fill_shop, start_with_nacos

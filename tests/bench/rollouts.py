@@ -13,13 +13,13 @@ import time
 from common import BUILD, CONTENT, Measurement, format_rate, log_progress, ratio, use_binary
 from harness.accounts import make_key
 from harness.client import Client, config_path, log_in
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
 from harness.fleet import Crash, Fleet, RefuseConfig, content, format_timeline, parse_value, run_async
 from harness.fleet_clients import WATCHING_CLIENTS, LongPoll
 from harness.load_balancer import LoadBalancer
 from harness.node import Node, free_port, wait_until
-from harness.steps import SteppedRollout, retry_request
+from harness.stepped_rollout import SteppedRollout, retry_request
 from worst_minute import seconds_per_request
 
 STEPS = 4  # of the default plan

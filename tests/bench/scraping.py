@@ -9,8 +9,8 @@ import urllib.request
 from common import CONFIGS, CONTENT, Measurement, format_rate, import_configs, log_progress, ratio, wrk
 from harness.client import config_path, log_in
 from harness.command import Command
-from harness.meanwhile import PeriodicTask
 from harness.node import Node, wait_until
+from harness.periodic_task import PeriodicTask
 
 WATCHERS = 10_000
 SCRAPES = 200

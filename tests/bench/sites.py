@@ -11,12 +11,12 @@ import threading
 import time
 
 from common import CLIENTS, SIZE, Measurement, cpu_seconds, format_rate, log_progress, ratio, run_http_load
-from distant import DELAY, MultiSiteCluster
 from harness.accounts import make_key
-from harness.cluster.bed import NamespaceNetwork
+from harness.cluster.network import NamespaceNetwork
 from harness.node import wait_until
-from harness.raw import ConnectionClosed
+from harness.raw_http import ConnectionClosed
 from instances import ADDRESS, PROTOCOLS, WATCHING, RequestError, content
+from multi_site import DELAY, MultiSiteCluster
 
 WATCHERS = 1_000  # of each site
 FAILURES = (OSError, ConnectionClosed, RequestError)

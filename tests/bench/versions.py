@@ -20,8 +20,8 @@ from common import (
     wrk,
 )
 from harness.client import config_path, log_in
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
 from harness.command import Command
 from harness.node import Node
 from start import compare_start

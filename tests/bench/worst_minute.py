@@ -13,8 +13,8 @@ from common import Measurement, cpu_seconds, ratio, start_nginx, wrk_report
 from harness import ROOT
 from harness.accounts import make_key
 from harness.client import Client, config_path, log_in
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
 from harness.zip_files import make_zip
 from transfer import measure_transfer

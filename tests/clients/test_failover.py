@@ -8,7 +8,7 @@ import threading
 
 from harness import TESTS
 from harness.client import Client, config_path, log_in
-from harness.cluster.restoring import restore_command, restore_nodes, start
+from harness.cluster.restore import restore_command, restore_nodes, start
 from harness.load_balancer import LoadBalancer
 from harness.node import KILL_WITH_PARENT, wait_until
 from harness.public_clients import go, java

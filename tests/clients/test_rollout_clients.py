@@ -12,10 +12,10 @@ from harness.accounts import make_key
 from harness.client import log_in
 from harness.fleet import content, parse_value
 from harness.node import KILL_WITH_PARENT, Node, wait_until
-from harness.own_address import SourceAddressProxy
 from harness.ports import Ports
 from harness.public_clients import go, java
-from harness.steps import SteppedRollout
+from harness.source_address_proxy import SourceAddressProxy
+from harness.stepped_rollout import SteppedRollout
 
 SMALL_JVM = ["-Xmx48m", "-Xss512k", "-XX:-UsePerfData"]
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from harness.cluster.archived import ArchiveCluster
-from harness.cluster.edged import RATE_LIMIT_SETTINGS, EdgeCluster
+from harness.cluster.archive_cluster import ArchiveCluster
+from harness.cluster.edge_cluster import RATE_LIMIT_SETTINGS, EdgeCluster
 from harness.node import wait_until
 
 

@@ -18,9 +18,9 @@ import time
 
 sys.dont_write_bytecode = True
 
-from harness.cluster.bed import LoopbackNetwork, NamespaceNetwork  # noqa: E402
-from harness.cluster.group import Cluster  # noqa: E402
+from harness.cluster.cluster import Cluster  # noqa: E402
 from harness.cluster.nemesis import plan, run_with_faults  # noqa: E402
+from harness.cluster.network import LoopbackNetwork, NamespaceNetwork  # noqa: E402
 
 STEPS = 30
 

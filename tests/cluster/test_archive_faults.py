@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.cluster.archived import SHORT_RETENTION
+from harness.cluster.archive_cluster import SHORT_RETENTION
 from harness.cluster.under_load import OUTAGE_SECONDS
 
 

@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from harness.archive import ADDRESS, publish, wait_until_purged
-from harness.cluster.archived import SHORT_RETENTION
+from harness.cluster.archive_cluster import SHORT_RETENTION
 from harness.errors import has_reason
 from harness.node import wait_until
 from harness.postgres import ROLE

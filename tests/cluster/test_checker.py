@@ -11,7 +11,7 @@ from harness.cluster.checker import check
 from harness.cluster.history import ABSENT, FAILED, OK, UNKNOWN, Operation, Release, load, save
 from harness.cluster.linearize import linearize
 from harness.cluster.register import State, step
-from harness.cluster.simulated import Simulation
+from harness.cluster.simulation import Simulation
 
 ADDRESS = "dev/shop/default/a"
 OTHER = "dev/shop/default/b"

@@ -1,7 +1,7 @@
 """Changes security.encryption_key on one node after the other while the cluster is used."""
 
 from harness.client import Client, config_path, log_in
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import restart
 from harness.cluster.nemesis import wait_for_changes
 from harness.cluster.workload import Workload

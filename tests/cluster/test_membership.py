@@ -7,7 +7,7 @@ from http.client import HTTPConnection
 import pytest
 
 from harness.client import Client, config_path
-from harness.cluster.group import ELECTION_TIMEOUT
+from harness.cluster.cluster import ELECTION_TIMEOUT
 from harness.cluster.members import memberships
 from harness.cluster.nemesis import run_with_faults, verify_history, wait_for_changes
 from harness.cluster.publishing import ADDRESS, publish

@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness.authority import CertificateAuthority, peer_tls_settings
+from harness.certificates import CertificateAuthority, peer_tls_settings
 from harness.client import Client, config_path, log_in
 from harness.cluster.members import add_observer
 from harness.cluster.publishing import ADDRESS, publish

@@ -4,9 +4,9 @@ import base64
 import json
 
 from harness.client import Client, log_in
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.publishing import publish
-from harness.cluster.restoring import restore, restore_command, restore_nodes, start
+from harness.cluster.restore import restore, restore_command, restore_nodes, start
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired
 from harness.errors import has_reason

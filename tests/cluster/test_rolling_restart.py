@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from harness.client import Client
+from harness.cluster.fault_budget import FAULTS
 from harness.cluster.nemesis import verify_history, wait_for_changes
-from harness.cluster.promised import FAULTS
 from harness.cluster.workload import Workload
 from harness.machine import require_program
 from harness.node import wait_until

@@ -11,7 +11,7 @@ from harness.fleet import Crash, Fleet, content, run_async
 from harness.fleet_clients import WATCHING_CLIENTS, Agollo, EventStream, LongPoll
 from harness.load_balancer import LoadBalancer
 from harness.node import free_port
-from harness.steps import SteppedRollout
+from harness.stepped_rollout import SteppedRollout
 
 ADDRESS = "prod/shop/default/application.properties"
 # After one failed poll, agollo would make a test half a minute longer.

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from harness.authority import CertificateAuthority, peer_tls_settings
+from harness.certificates import CertificateAuthority, peer_tls_settings
 from harness.client import config_path
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import memberships, readiness, wait_voters, wipe_and_restart
 from harness.cluster.nemesis import verify_history, wait_for_changes
 from harness.cluster.publishing import ADDRESS, publish

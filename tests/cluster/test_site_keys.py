@@ -5,7 +5,7 @@ import pytest
 from harness.apollo import signature
 from harness.change_requests import REQUESTS, open_request
 from harness.client import Client, config_path, draft_path
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import add_observer
 from harness.encryption import (
     can_decrypt,

@@ -4,7 +4,7 @@ import socket
 
 import pytest
 
-from harness.authority import CertificateAuthority, peer_tls_settings
+from harness.certificates import CertificateAuthority, peer_tls_settings
 from harness.cluster.publishing import publish
 from harness.errors import has_reason
 from harness.node import wait_until

@@ -11,9 +11,9 @@ import zlib
 import pytest
 
 from harness.api_operations import OPERATIONS
-from harness.authority import CertificateAuthority, peer_tls_settings
+from harness.certificates import CertificateAuthority, peer_tls_settings
 from harness.client import Client, config_path, log_in
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import add_observer
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired

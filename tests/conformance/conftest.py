@@ -8,11 +8,11 @@ import pytest
 
 from harness import ROOT
 from harness.client import log_in
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
 from harness.conformance.application import Application
 from harness.conformance.differences import AGENT_DIFFERS
-from harness.conformance.front import StubProxy
+from harness.conformance.stub_proxy import StubProxy
 from harness.conformance.subjects import SUBJECTS, Program, ProgramGroup, build
 from harness.node import Node, free_port
 from harness.token_issuer import FakeIssuer

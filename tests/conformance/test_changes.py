@@ -6,7 +6,7 @@ import pytest
 
 from harness.client import Client
 from harness.conformance.application import Application
-from harness.conformance.front import response
+from harness.conformance.stub_proxy import response
 from harness.conformance.subjects import VERSION, values
 from harness.load_balancer import LoadBalancer
 from harness.node import wait_until

@@ -4,7 +4,7 @@ import socket
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client
 from harness.command import Command
 from harness.conformance.application import Application

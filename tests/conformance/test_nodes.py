@@ -7,7 +7,7 @@ import pytest
 from harness.client import log_in
 from harness.command import Command
 from harness.conformance.application import Application
-from harness.conformance.front import StubProxy, error
+from harness.conformance.stub_proxy import StubProxy, error
 from harness.node import wait_until
 
 

@@ -3,7 +3,7 @@ because a busy machine makes each pause longer."""
 
 import pytest
 
-from harness.conformance.front import NO_RESPONSE, StubProxy, error, response
+from harness.conformance.stub_proxy import NO_RESPONSE, StubProxy, error, response
 from harness.conformance.subjects import values
 
 EARLY = 0.02  # seconds: timers of some runtimes count from the last turn of their event loop

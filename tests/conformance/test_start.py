@@ -5,7 +5,7 @@ import stat
 
 import pytest
 
-from harness.conformance.front import NO_RESPONSE, error, response
+from harness.conformance.stub_proxy import NO_RESPONSE, error, response
 from harness.conformance.subjects import values
 from harness.node import free_port
 

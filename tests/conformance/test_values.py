@@ -1,7 +1,7 @@
 """Which values a program gets."""
 
 from harness.conformance.application import Application
-from harness.conformance.front import StubProxy, response
+from harness.conformance.stub_proxy import StubProxy, response
 from harness.conformance.subjects import values
 
 

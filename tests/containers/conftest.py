@@ -4,7 +4,7 @@ import contextlib
 
 import pytest
 
-from harness.docker_bed import Docker
+from harness.docker_daemon import Docker
 
 
 @pytest.fixture(scope="session")

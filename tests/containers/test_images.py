@@ -12,7 +12,7 @@ import tarfile
 import pytest
 
 from harness import ROOT
-from harness.docker_bed import Docker
+from harness.docker_daemon import Docker
 
 VERSION = (ROOT / "VERSION").read_text().split()[0]
 IMAGES = {"server": "config-center", "agent": "config-center-agent"}

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from harness import ROOT
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.conda_packages import DIRECTORY
 from harness.errors import format_message
 from harness.node import BINARY, environment

@@ -15,8 +15,8 @@ import pytest
 from harness.command import Command
 from harness.deploy.playground import ADDRESS
 from harness.node import BINARY, environment, wait_until
+from harness.packet_capture import PacketCapture
 from harness.terminal import Terminal
-from harness.wire import PacketCapture
 
 
 def test_three_nodes_restart_with_their_data(start_playground, home):

@@ -13,7 +13,7 @@ import pytest
 import redis
 
 from harness import ROOT, postgres, redis_servers
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.deploy import golden
 from harness.machine import require_program
 from harness.node import TIMEOUT_FACTOR, environment, wait_until

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from harness import ROOT, pasted
+from harness import ROOT, doc_examples
 from harness.command import Command
 from harness.deploy import golden
 from harness.errors import has_reason
@@ -68,7 +68,7 @@ def test_keepalived_accepts_its_configuration(file, tmp_path):
     """With the interface that it names, and the check script at its place, which it accepts only in directories of root."""
     require_program("keepalived")
     script = next(item for item in golden.files("load_balancer", file.host) if item.path.endswith("/check_haproxy"))
-    status, output = pasted.run(
+    status, output = doc_examples.run(
         tmp_path,
         f"""
 unshare -m bash -e <<'END'
@@ -198,7 +198,7 @@ def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certific
         text = settings.read_text()
         assert "host: 0.0.0.0\n" in text
         settings.write_text(text.replace("host: 0.0.0.0\n", f"host: 10.0.0.2{number}\n"))
-    status, output = pasted.run(
+    status, output = doc_examples.run(
         tmp_path,
         f"binary={BINARY}\nexport CURL_CA_BUNDLE={certificate}/tls.pem\n"
         + r"""

@@ -58,7 +58,7 @@ def test_small_topology(package_directory, tmp_path):
         [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path, package],
         env={
             **os.environ,
-            "STAND_IN_PROGRAM": str(HERE / "stand_in_systemctl.py"),
+            "STAND_IN_PROGRAM": str(HERE / "fake_systemctl.py"),
             "CONFIG_CENTER_BINARY": BINARY,
             "LOOPBACK_UP": LOOPBACK_UP,
             "PYTHONPATH": str(TESTS),

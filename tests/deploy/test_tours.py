@@ -4,7 +4,7 @@ one. The Chinese pages have the same blocks (script/check_docs.py)."""
 
 import re
 
-from harness import ROOT, pasted
+from harness import ROOT, doc_examples
 from harness.deploy.tour import FIRST, first_tour
 from harness.machine import needs_namespaces
 
@@ -39,12 +39,12 @@ AFTER_EACH = 'diff <(echo "$at_first") <(exported); kill -0 $other\n'
 def test_all_tours_work_in_one_shell(home):
     tours = [
         (FIRST, first_tour()),
-        *((page, "".join(pasted.blocks(page, "tour"))) for page in SHARED_NODE_TOURS),
-        ("the end of the first", "".join(pasted.blocks(FIRST, "end of the tour"))),
-        *((page, "".join(pasted.blocks(page, "tour"))) for page in STANDALONE_TOURS),
+        *((page, "".join(doc_examples.blocks(page, "tour"))) for page in SHARED_NODE_TOURS),
+        ("the end of the first", "".join(doc_examples.blocks(FIRST, "end of the tour"))),
+        *((page, "".join(doc_examples.blocks(page, "tour"))) for page in STANDALONE_TOURS),
     ]
     script = "".join(f"echo '=== {name}'\n{commands}{AFTER_EACH}" for name, commands in tours)
-    status, _ = pasted.run(home, script, at=ROOT, before=BEFORE, own="$other")
+    status, _ = doc_examples.run(home, script, at=ROOT, before=BEFORE, own="$other")
     output = (home / "tours.log").read_text()
     assert status == 0, f"the tours end with status {status}:\n{output[-6000:]}"
 
@@ -61,4 +61,4 @@ def test_all_tours_work_in_one_shell(home):
 
 def test_pages_by_task_have_no_command_that_is_not_run():
     for page in SHARED_NODE_TOURS:
-        assert len(pasted.blocks(page, "tour")) == (ROOT / page).read_text().count("```sh\n"), page
+        assert len(doc_examples.blocks(page, "tour")) == (ROOT / page).read_text().count("```sh\n"), page

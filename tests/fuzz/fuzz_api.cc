@@ -7,7 +7,7 @@
 // An input consists of requests, separated by the byte 0x1E: "admin PUT /v1/users/ann
 // Header: value
 // body". The first word is the caller: admin, zhang (who may view prod), or another name for a request without a login.
-// seeds_of_api.py creates the seeds from the examples in openapi.json. The objects in these examples exist.
+// generate_api_seeds.py creates the seeds from the examples in openapi.json. The objects in these examples exist.
 #include <sys/socket.h>
 #include <unistd.h>
 

@@ -11,7 +11,7 @@ import urllib.parse
 
 from harness.contract import Contract
 from harness.node import ADMIN_PASSWORD, TIME_SCALE, TIMEOUT_FACTOR
-from harness.raw import unzstd
+from harness.raw_http import unzstd
 
 _contracts = {}  # by node: the document is fetched once
 

@@ -11,8 +11,8 @@ import tempfile
 import pytest
 
 from harness.client import Client, load_contract, log_in
-from harness.cluster.bed import LoopbackNetwork, NamespaceNetwork
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork, NamespaceNetwork
 from harness.command import Command
 from harness.node import ADMIN_PASSWORD, BINARY, Node
 from harness.packages import build_packages

@@ -12,8 +12,8 @@ import time
 
 from harness import TESTS
 from harness.node import BINARY, KILL_WITH_PARENT, wait_until
-from harness.own_address import SourceAddressProxy
 from harness.public_clients import go, java, java_with_pom
+from harness.source_address_proxy import SourceAddressProxy
 
 ADDRESS = "prod/shop/default/application.properties"
 HERE = pathlib.Path(__file__).parent

@@ -7,7 +7,7 @@ import socket
 
 from harness import ROOT
 from harness.client import Client
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
 from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
 from harness.machine import require_program

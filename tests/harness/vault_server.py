@@ -6,7 +6,7 @@ import socket
 import subprocess
 
 from harness import ROOT
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
 from harness.node import environment

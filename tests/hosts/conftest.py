@@ -6,8 +6,8 @@ import platform
 
 import pytest
 
-from harness.hosts.bed import RELEASE, HostTestbed
 from harness.hosts.installation import Packages
+from harness.hosts.testbed import RELEASE, HostTestbed
 
 collect_ignore = [] if RELEASE == "12" else ["test_replacing_hosts.py"]  # it begins with hosts of Debian 12
 

@@ -8,8 +8,8 @@ import time
 import pytest
 
 from harness.errors import format_message, has_reason
-from harness.hosts.bed import DEBS, RELEASE
 from harness.hosts.installation import Installation
+from harness.hosts.testbed import DEBS, RELEASE
 
 HOSTS = ["app1", "app2", "app3", "lb1"]
 COMPONENTS = """  load_balancer: {hosts: [lb1]}

@@ -16,10 +16,10 @@ import urllib.request
 import pytest
 
 from harness.errors import format_message, has_reason
-from harness.hosts.bed import NETWORK
 from harness.hosts.installation import VIRTUAL_IP, Installation
 from harness.hosts.load import Load
 from harness.hosts.runbook_operator import Operator
+from harness.hosts.testbed import NETWORK
 from harness.nacos_follower import NacosFollower
 
 pytestmark = pytest.mark.long

@@ -12,8 +12,8 @@ from email.utils import formatdate
 import pytest
 
 from harness.errors import has_reason
-from harness.hosts.bed import NETWORK
 from harness.hosts.installation import Installation
+from harness.hosts.testbed import NETWORK
 
 HOSTS = ["monitor1"]
 

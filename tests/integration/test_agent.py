@@ -16,7 +16,7 @@ import time
 import pytest
 
 from harness.agent import BackgroundCommand, wait_for_state
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason

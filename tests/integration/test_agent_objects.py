@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from harness.agent import BackgroundCommand, wait_for_state
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import config_path
 from harness.command import Command
 from harness.errors import has_reason

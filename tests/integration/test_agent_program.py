@@ -11,7 +11,7 @@ import threading
 import pytest
 
 from harness import ROOT
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.command import Command
 from harness.errors import has_reason
 from harness.node import BINARY, TIMEOUT_FACTOR

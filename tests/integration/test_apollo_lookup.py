@@ -8,8 +8,8 @@ import pytest
 
 from harness.accounts import make_key
 from harness.client import Client, config_path
+from harness.fake_apollo import signature_headers
 from harness.node import wait_until
-from harness.old_apollo import signature_headers
 from harness.zip_files import make_zip
 
 

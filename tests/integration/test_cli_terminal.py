@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import config_path
 from harness.command import Command
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, wait_until

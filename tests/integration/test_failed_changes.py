@@ -9,7 +9,7 @@ from harness.fleet import Crash, Fleet, RefuseConfig, content
 from harness.fleet_clients import LongPoll
 from harness.node import Node, wait_until
 from harness.receivers import WebhookReceiver
-from harness.steps import SteppedRollout
+from harness.stepped_rollout import SteppedRollout
 
 
 @pytest.fixture(scope="module")

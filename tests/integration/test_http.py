@@ -9,7 +9,7 @@ import pytest
 from harness.client import Client, config_path, log_in
 from harness.errors import has_reason
 from harness.node import TIME_SCALE, wait_until
-from harness.raw import ConnectionClosed, RawConnection, request
+from harness.raw_http import ConnectionClosed, RawConnection, request
 
 ADDRESS = "dev/http/default/a.yaml"
 PATH = config_path(ADDRESS)

@@ -6,10 +6,10 @@ import json
 
 import pytest
 
-from harness import foreign_servers
+from harness import stub_servers
 from harness.errors import has_reason
-from harness.old_apollo import FakeApollo
-from harness.old_nacos import FakeNacos
+from harness.fake_apollo import FakeApollo
+from harness.fake_nacos import FakeNacos
 from harness.zip_files import make_uncompressed_zip
 
 SHOP = "server:\n  port: 8080   # the usual\ndb:\n  url: jdbc:mysql://${DB_HOST:db}/shop\n"
@@ -135,7 +135,7 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
 
 def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_path):
     (tmp_path / "token").write_text("T0KEN\n")
-    with foreign_servers.consul(CONSUL, token="T0KEN") as server:
+    with stub_servers.consul(CONSUL, token="T0KEN") as server:
         rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1)
         assert "--token-file" in rejected.stderr
         result = cli("apply", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token")
@@ -146,12 +146,12 @@ def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_p
 
 
 def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, environment):
-    with foreign_servers.consul(CONSUL) as direct:
+    with stub_servers.consul(CONSUL) as direct:
         # A proxy gets the whole URL instead of the path.
         responses = {
             (method, f"http://consul.invalid{path}"): value for (method, path), value in direct.responses.items()
         }
-        with foreign_servers.StubServer(responses) as proxy:
+        with stub_servers.StubServer(responses) as proxy:
             cli.variables.update(http_proxy=proxy.url, no_proxy="other.invalid")
             cli("apply", "http://consul.invalid", "--to", environment, "--from", "consul")
             assert contents(cli, environment) == CONSUL_IMPORTED
@@ -161,7 +161,7 @@ def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, e
 
 
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
-    with foreign_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
+    with stub_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
         rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1).stderr
         assert (
             "2 of 3 configs" in rejected
@@ -175,7 +175,7 @@ def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
 
 
 def test_imports_everything_as_drafts(cli, environment):
-    with foreign_servers.consul(CONSUL) as server:
+    with stub_servers.consul(CONSUL) as server:
         result = cli("apply", server.url, "--to", environment, "--from", "consul", "--draft")
     assert "saved 3 drafts" in result.stdout
     assert contents(cli, environment) == {}
@@ -218,7 +218,7 @@ def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, en
         ("order-service", "default"): ["order-service.properties", "application.yml"],
         ("order-service", "dev"): ["order-service.properties", "application.yml"],
     }
-    with foreign_servers.spring(SPRING, sources) as server:
+    with stub_servers.spring(SPRING, sources) as server:
         rejected = cli("apply", server.url, "--to", environment, "--from", "spring", expect=1)
         assert "--application" in rejected.stderr
         cli(
@@ -244,7 +244,7 @@ def test_reads_the_directory_of_each_application_from_a_spring_server(cli, envir
         (application, "default"): [f"{application}/application.yml", "application.yml"]
         for application in ("shop", "order")
     }
-    with foreign_servers.spring(files, sources) as server:
+    with stub_servers.spring(files, sources) as server:
         cli(
             "apply",
             server.url,
@@ -293,7 +293,7 @@ APOLLO_IMPORTED = {
 @pytest.mark.parametrize("service", ["admin", "portal"])
 def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environment, tmp_path, service):
     (tmp_path / "token").write_text("T0KEN")
-    with foreign_servers.replay_server(
+    with stub_servers.replay_server(
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
         result = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
@@ -313,7 +313,7 @@ def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal
             )
             for namespace in namespaces:
                 responses["GET", f"{path}/{namespace}/releases/latest"] = 200, {"configurations": {"of": name}}
-        return foreign_servers.StubServer(responses)
+        return stub_servers.StubServer(responses)
 
     with portal(base=["application", "T.common", "T.alone"], shop=["T.common"], pay=["application"]) as server:
         source = "apply", server.url, "--to", environment, "--from", "apollo", "--application"

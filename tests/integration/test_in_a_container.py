@@ -8,11 +8,11 @@ import signal
 
 import pytest
 
-from harness.authority import CertificateAuthority, peer_common_name
+from harness.certificates import CertificateAuthority, peer_common_name
 from harness.client import Client, log_in
 from harness.command import Command
 from harness.node import StartError, free_port, wait_until
-from harness.raw import RawConnection
+from harness.raw_http import RawConnection
 
 
 def on_metrics_port(port, path):

@@ -11,12 +11,12 @@ import urllib.parse
 
 import pytest
 
-from harness import pasted
+from harness import doc_examples
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port, wait_until
-from harness.raw import RawConnection, request
+from harness.raw_http import RawConnection, request
 
 REPORTS = "/v1/instances/reports"
 
@@ -240,7 +240,7 @@ def test_example_of_the_page_reports(node, admin):
     Client(node, program.token).get(
         config_path(program.config_address), headers={"X-Config-Instance": "shop-3"}, expect=200
     )
-    [example] = pasted.blocks("docs/users/instances.md", "report")
+    [example] = doc_examples.blocks("docs/users/instances.md", "report")
     subprocess.run(["sh", "-c", example], env=os.environ | {"KEY": program.token, "SERVER": node.url}, check=True)
     assert program.shows("instance", "state") == [("shop-3", "refused")]
 

@@ -8,7 +8,7 @@ import pytest
 
 from harness.client import Client, config_path, log_in
 from harness.node import wait_until
-from harness.raw import request
+from harness.raw_http import request
 
 ADDRESS = "dev/http/default/a.yaml"
 

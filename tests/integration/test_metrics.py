@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client, config_path, log_in
 from harness.node import BINARY, wait_until
 from harness.watchers import poll, wait_for_watchers

@@ -3,8 +3,8 @@
 import pytest
 
 from harness.client import Client, config_path, log_in
+from harness.fake_apollo import signature_headers
 from harness.node import Node, free_port
-from harness.old_apollo import signature_headers
 
 SECRET = "0123456789abcdef0123456789abcdef"
 # Of the password "nacos", as Spring Security made it for the first user of Nacos.

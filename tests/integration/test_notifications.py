@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.change_requests import REQUESTS, open_request, review
 from harness.client import config_path, log_in
 from harness.errors import format_message, has_reason

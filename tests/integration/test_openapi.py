@@ -27,7 +27,7 @@ from harness.api_operations import (
 from harness.client import Client, Response, load_contract, log_in
 from harness.contract import METHODS
 from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
-from harness.raw import RawConnection, request
+from harness.raw_http import RawConnection, request
 from harness.state_file import edited_state
 from harness.watchers import BackgroundCall
 from harness.zip_files import make_zip

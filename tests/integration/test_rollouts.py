@@ -14,7 +14,7 @@ from harness.fleet import Crash, Fleet, RefuseConfig, content, run_async
 from harness.fleet_clients import WATCHING_CLIENTS, Consul, LongPoll, NacosHttp, Reader, Reporter
 from harness.node import Node, free_port, wait_until
 from harness.receivers import WebhookReceiver
-from harness.steps import SteppedRollout
+from harness.stepped_rollout import SteppedRollout
 
 pytestmark = pytest.mark.long
 

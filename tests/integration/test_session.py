@@ -4,11 +4,11 @@ import json
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client, log_in
 from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
-from harness.raw import RawConnection, request
+from harness.raw_http import RawConnection, request
 
 CONSOLE = {"X-Requested-With": "config-center-console"}
 LOGIN = {"username": "admin", "password": ADMIN_PASSWORD}

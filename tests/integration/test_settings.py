@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from harness import ROOT
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import log_in
 from harness.command import Command
 from harness.errors import format_message, has_reason

@@ -10,7 +10,7 @@ import pytest
 
 from harness.client import Client, config_path, log_in, releases_path
 from harness.node import SANITIZER, wait_until
-from harness.raw import ConnectionClosed, RawConnection, request
+from harness.raw_http import ConnectionClosed, RawConnection, request
 
 pytestmark = pytest.mark.ci
 

@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 
-from harness.authority import CertificateAuthority, openssl, peer_common_name
+from harness.certificates import CertificateAuthority, openssl, peer_common_name
 from harness.client import config_path
 from harness.node import wait_until
-from harness.raw import ConnectionClosed, RawConnection, request
+from harness.raw_http import ConnectionClosed, RawConnection, request
 from harness.watchers import wait_for_watchers
 
 

@@ -1,17 +1,17 @@
 """apply --verify and --verify-only, with simulated servers. tests/originals has the real server of Spring,
-and test_planted_faults.py the moves of whole servers."""
+and test_migration_faults.py the moves of whole servers."""
 
 import json
 
 import pytest
 
-from harness import foreign_servers
+from harness import stub_servers
 from harness.client import Client
 from harness.errors import has_reason
-from harness.foreign_servers import StubServer
+from harness.fake_apollo import FakeApollo
+from harness.fake_nacos import FakeNacos
 from harness.node import Node, free_port
-from harness.old_apollo import FakeApollo
-from harness.old_nacos import FakeNacos
+from harness.stub_servers import StubServer
 from harness.zip_files import make_uncompressed_zip
 
 
@@ -217,7 +217,7 @@ def test_nacos_3_is_verified_without_the_reads_of_version_1(cli, environment):
 
 def test_consul_is_compared_by_values_flags_and_what_was_deleted_there(cli, environment):
     pairs = {"config/shop,dev/db/url": "x", "gone/a": "1", "shop/db/url": "x", "shop/pool": "5"}
-    with foreign_servers.consul(pairs) as server:
+    with stub_servers.consul(pairs) as server:
         source = server.url, "--to", environment, "--from", "consul"
         assert causes(cli.json("apply", *source, "--verify", expect=1)["verification"]) == ["anonymous_refused"]
         for application in ("shop", "gone"):
@@ -236,7 +236,7 @@ def test_consul_is_compared_by_values_flags_and_what_was_deleted_there(cli, envi
 
 def test_a_key_that_needs_a_token_in_consul_must_need_one_here(cli, environment):
     cli.variables["CONSUL_HTTP_TOKEN"] = "t"
-    with foreign_servers.consul({"shop/pool": "5"}, token="t") as server:
+    with stub_servers.consul({"shop/pool": "5"}, token="t") as server:
         server.responses["GET", "/v1/kv/shop/pool"] = 403, "Permission denied"
         source = server.url, "--to", environment, "--from", "consul"
         cli("apply", *source, "--verify")
@@ -245,7 +245,7 @@ def test_a_key_that_needs_a_token_in_consul_must_need_one_here(cli, environment)
 
 
 def test_an_empty_source_proves_nothing(cli, environment):
-    with foreign_servers.consul({}) as server:
+    with stub_servers.consul({}) as server:
         assert (
             "nothing to compare"
             in cli("apply", server.url, "--to", environment, "--verify-only", "--from", "consul", expect=1).stderr

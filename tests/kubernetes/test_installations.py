@@ -11,7 +11,7 @@ import subprocess
 import pytest
 import yaml
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client, config_path
 from harness.cluster.followers import APP
 from harness.errors import has_reason

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client, log_in
 from harness.errors import has_reason
 from harness.ldap.directories import SERVICE_PASSWORD, Slapd, user_password

@@ -14,10 +14,10 @@ import pytest
 from harness import ROOT
 from harness.command import Command
 from harness.errors import has_reason
-from harness.meanwhile import PeriodicTask
 from harness.monitoring import rules
 from harness.monitoring.stack import MonitoringStack, fetch
 from harness.node import BINARY, wait_until
+from harness.periodic_task import PeriodicTask
 from harness.receivers import Endpoint, MailServer
 
 MONITORING = """

@@ -8,11 +8,11 @@ import re
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import Client
 from harness.command import Command
-from harness.own_address import SourceAddressProxy
 from harness.real_proxies import PAGE, PROXIES, Caddy, HAProxy, Nginx, Traefik, replace_setting, three_nodes
+from harness.source_address_proxy import SourceAddressProxy
 
 CLIENT = "127.0.9.9"  # the machine of doctor; the proxies have 127.0.0.1
 

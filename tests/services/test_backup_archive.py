@@ -11,10 +11,10 @@ import pytest
 
 from harness.archive import ADDRESS, SHORT_RETENTION, publish, wait_until_archived, wait_until_purged
 from harness.archive_rows import ArchiveRows
+from harness.backup_storage import data, make_storage, stores
 from harness.client import config_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import format_message, has_reason
-from harness.kept_backups import data, make_storage, stores
 from harness.node import wait_until
 from harness.postgres import DATABASE, PASSWORD, ROLE, SqlError
 

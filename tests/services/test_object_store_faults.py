@@ -4,9 +4,9 @@ import time
 
 import pytest
 
+from harness.backup_storage import data, make_storage, stores
 from harness.errors import has_reason
 from harness.faulty_proxy import FaultyProxy
-from harness.kept_backups import data, make_storage, stores
 from harness.node import TIMEOUT_FACTOR
 
 pytestmark = pytest.mark.long

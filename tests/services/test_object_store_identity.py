@@ -9,8 +9,8 @@ import urllib.parse
 import botocore.session
 import pytest
 
+from harness.backup_storage import data, make_storage, stores
 from harness.errors import has_reason
-from harness.kept_backups import data, make_storage, stores
 from harness.object_stores import FakeAzure, InMemoryStore, Swift
 
 __all__ = ["data", "make_storage", "stores"]  # fixtures: pytest finds them by their names

@@ -4,12 +4,12 @@ import pathlib
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.backup_storage import content, data, make_storage, stores
+from harness.certificates import CertificateAuthority
 from harness.client import log_in
 from harness.command import Command
 from harness.errors import has_reason
 from harness.faulty_proxy import FaultyProxy
-from harness.kept_backups import content, data, make_storage, stores
 from harness.node import wait_until
 from harness.object_stores import BUCKET, FakeAzure, FakeGcs, Swift
 from harness.shifted_clock import DAY, ShiftedClock

@@ -10,7 +10,7 @@ import socket
 
 import pytest
 
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import log_in
 from harness.daemon import Daemon
 from harness.machine import require_program

@@ -5,7 +5,7 @@ import contextlib
 import pytest
 
 from harness.client import log_in
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import readiness, wait_voters, wipe_and_restart
 from harness.cluster.publishing import ADDRESS
 from harness.command import Command

@@ -8,14 +8,14 @@ import re
 import threading
 import time
 
-from harness import ROOT, pasted
+from harness import ROOT, doc_examples
 from harness.client import Client
 from harness.load_balancer import LoadBalancer
 from harness.machine import needs_namespaces, require_program
 
 
 def run(script, directory):
-    status, output = pasted.run(directory, script, at=ROOT, path="/usr/sbin:")
+    status, output = doc_examples.run(directory, script, at=ROOT, path="/usr/sbin:")
     logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(directory.rglob("*.log")))
     assert status == 0, f"it ends with status {status}:\n{output[-6000:]}\n{logs}"
     return output
@@ -24,7 +24,7 @@ def run(script, directory):
 @needs_namespaces
 def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(tmp_path):
     require_program("haproxy")
-    start, publish = pasted.blocks("docs/operators/three-nodes.md", "tour")[:2]
+    start, publish = doc_examples.blocks("docs/operators/three-nodes.md", "tour")[:2]
     output = run(
         start
         + publish

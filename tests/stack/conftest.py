@@ -1,3 +1,3 @@
 """Tests with the servers that an operator may bring."""
 
-from harness.kept_backups import data  # noqa: F401 (a fixture)
+from harness.backup_storage import data  # noqa: F401 (a fixture)

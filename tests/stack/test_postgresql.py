@@ -4,13 +4,13 @@ No node of these tests has a superuser."""
 import pytest
 
 from harness.archive_rows import ArchiveRows
+from harness.backends import PgBouncer
 from harness.client import log_in
-from harness.cluster.archived import SHORT_RETENTION, ArchiveCluster
+from harness.cluster.archive_cluster import SHORT_RETENTION, ArchiveCluster
 from harness.command import Command
 from harness.conda_packages import package_bin_directory
 from harness.node import wait_until
 from harness.postgres import ROLE
-from harness.stack import PgBouncer
 
 ADDRESS = "dev/shop/default/application.yaml"
 

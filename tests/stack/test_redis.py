@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.cluster.edged import RATE_LIMIT_SETTINGS, EdgeCluster
+from harness.cluster.edge_cluster import RATE_LIMIT_SETTINGS, EdgeCluster
 from harness.conda_packages import package_bin_directory
 from harness.node import wait_until
 

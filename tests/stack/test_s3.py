@@ -4,9 +4,9 @@ import datetime
 
 import pytest
 
+from harness.backends import Rclone, SeaweedFS
 from harness.command import Command
 from harness.object_stores import BUCKET
-from harness.stack import Rclone, SeaweedFS
 
 
 @pytest.mark.parametrize("kind", [Rclone, SeaweedFS])

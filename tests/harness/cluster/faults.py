@@ -3,7 +3,7 @@ itself remain."""
 
 import signal
 
-from harness.cluster.group import ELECTION_TIMEOUT
+from harness.cluster.cluster import ELECTION_TIMEOUT
 from harness.cluster.log_tail import last_batch
 from harness.machine import fill_disk
 from harness.node import TIME_SCALE, wait_until

@@ -7,7 +7,7 @@ import time
 
 from harness.cluster import faults
 from harness.cluster.checker import check
-from harness.cluster.group import ELECTION_TIMEOUT
+from harness.cluster.cluster import ELECTION_TIMEOUT
 from harness.cluster.history import save
 from harness.cluster.workload import Workload
 from harness.node import wait_until

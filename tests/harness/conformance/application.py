@@ -7,7 +7,7 @@ from harness.accounts import make_key
 from harness.client import log_in
 from harness.conformance.subjects import values
 from harness.node import wait_until
-from harness.steps import retry_request
+from harness.stepped_rollout import retry_request
 
 _numbers = itertools.count(1)
 

@@ -14,7 +14,7 @@ import time
 import yaml
 
 from harness import ROOT
-from harness.hosts.bed import NETWORK
+from harness.hosts.testbed import NETWORK
 from harness.packages import build_variants, repack_deb
 from harness.upgrade.next_release import NEXT_RELEASE
 

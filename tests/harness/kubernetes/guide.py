@@ -6,9 +6,9 @@ import re
 import yaml
 
 from harness import ROOT
+from harness.doc_examples import blocks
 from harness.kubernetes.kube import CHART, TESTKUBE, run
 from harness.node import BINARY
-from harness.pasted import blocks
 
 PAGE = "docs/operators/kubernetes.md"
 

@@ -4,7 +4,7 @@ import base64
 import subprocess
 
 from harness import machine
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.daemon import Daemon
 from harness.node import environment
 

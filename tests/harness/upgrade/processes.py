@@ -2,9 +2,9 @@
 
 import json
 
-from harness.cluster.bed import LoopbackNetwork
-from harness.cluster.group import Cluster
-from harness.cluster.restoring import latest_comparison
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import LoopbackNetwork
+from harness.cluster.restore import latest_comparison
 from harness.command import Command
 from harness.load_balancer import LoadBalancer
 from harness.node import free_port

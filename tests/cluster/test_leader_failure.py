@@ -8,8 +8,8 @@ import pytest
 
 from harness.client import config_path, releases_path
 from harness.cluster.checker import check
+from harness.cluster.fault_budget import FAULTS
 from harness.cluster.history import OK
-from harness.cluster.promised import FAULTS
 from harness.cluster.publishing import ADDRESS
 from harness.cluster.workload import Watcher, Workload, Writer
 from harness.node import wait_until

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from harness.cluster.bed import PREFIX, NamespaceNetwork, run
+from harness.cluster.network import PREFIX, NamespaceNetwork, run
 from harness.node import free_port, wait_until
 from harness.proxy import Proxy
 

@@ -3,7 +3,7 @@
 import os
 
 from common import CONTENT, Measurement, format_rate, log_progress, ratio, start_nginx, wrk
-from harness.authority import CertificateAuthority
+from harness.certificates import CertificateAuthority
 from harness.client import config_path, log_in
 from harness.node import Node
 

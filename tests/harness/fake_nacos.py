@@ -10,7 +10,7 @@ import hashlib
 import itertools
 import json
 
-from harness.old_server import NOT_FOUND, FakeServer
+from harness.fake_server import NOT_FOUND, FakeServer
 
 # Nacos stores passwords as bcrypt.
 HASHES = {

@@ -3,8 +3,8 @@
 import contextlib
 
 from harness.client import Client
-from harness.old_apollo import FakeApollo, FakePortal, signature_headers
-from harness.old_nacos import FakeNacos
+from harness.fake_apollo import FakeApollo, FakePortal, signature_headers
+from harness.fake_nacos import FakeNacos
 
 PAY_SECRET = "0123456789abcdef0123456789abcdef"
 DISABLED_SECRET = "fedcba9876543210fedcba9876543210"

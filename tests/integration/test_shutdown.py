@@ -9,7 +9,7 @@ import pytest
 
 from harness.client import Client, config_path, log_in
 from harness.node import free_port, wait_until
-from harness.raw import ConnectionClosed, RawConnection, request
+from harness.raw_http import ConnectionClosed, RawConnection, request
 from harness.watchers import BackgroundCall, poll, wait_for_watchers
 
 ADDRESS = "dev/http/default/a.yaml"

@@ -6,8 +6,8 @@ import pytest
 
 from harness.client import config_path, releases_path
 from harness.cluster import faults
+from harness.cluster.fault_budget import FAULTS
 from harness.cluster.nemesis import plan, run_with_faults
-from harness.cluster.promised import FAULTS
 from harness.cluster.publishing import ADDRESS, publish
 
 pytestmark = pytest.mark.disk

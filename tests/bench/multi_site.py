@@ -1,14 +1,14 @@
 """A cluster with distant sites on one machine. Needs root.
 
-Each node has a network namespace (tests/harness/cluster/bed.py). Packets between nodes of different sites are routed through
+Each node has a network namespace (tests/harness/cluster/network.py). Packets between nodes of different sites are routed through
 delay_line, also if the delay is 0. Packets within a site, and those of clients, go directly."""
 
 import contextlib
 import subprocess
 
 from common import build_go
-from harness.cluster.bed import run
-from harness.cluster.group import Cluster
+from harness.cluster.cluster import Cluster
+from harness.cluster.network import run
 from harness.node import wait_until
 
 DELAY = 0.1  # seconds in each direction

@@ -2,8 +2,7 @@
 
 from harness.client import Client, releases_path
 from harness.command import Command
-from harness.node import free_port
-from harness.old_companies import (
+from harness.migration_samples import (
     PAY_SECRET,
     PROD,
     edit,
@@ -12,6 +11,7 @@ from harness.old_companies import (
     sample_apollo,
     sample_nacos,
 )
+from harness.node import free_port
 
 
 def guarded_cluster(make_cluster, tmp_path):

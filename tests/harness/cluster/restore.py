@@ -2,7 +2,7 @@
 
 import json
 
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.command import Command
 
 

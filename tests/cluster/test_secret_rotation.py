@@ -5,7 +5,7 @@ import hashlib
 import hmac
 
 from harness.client import Client, config_path, log_in
-from harness.cluster.group import SECRETS
+from harness.cluster.cluster import SECRETS
 from harness.cluster.members import restart
 from harness.cluster.nemesis import verify_history, wait_for_changes
 from harness.cluster.workload import Workload

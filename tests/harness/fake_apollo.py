@@ -13,7 +13,7 @@ import json
 import time
 import zipfile
 
-from harness.old_server import NOT_FOUND, FakeServer
+from harness.fake_server import NOT_FOUND, FakeServer
 
 BRANCH = "20250101120000-5c0e7f3b2a190d84"  # Apollo keeps a gray release as a cluster with such a name
 

@@ -7,9 +7,9 @@ import pytest
 from harness.client import draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import format_message, has_reason
-from harness.node import free_port
-from harness.old_apollo import FakeApollo
-from harness.old_companies import (
+from harness.fake_apollo import FakeApollo
+from harness.fake_nacos import FakeNacos
+from harness.migration_samples import (
     DEV,
     DISABLED_SECRET,
     PAY_SECRET,
@@ -21,7 +21,7 @@ from harness.old_companies import (
     sample_apollo,
     sample_nacos,
 )
-from harness.old_nacos import FakeNacos
+from harness.node import free_port
 
 pytestmark = pytest.mark.ci
 

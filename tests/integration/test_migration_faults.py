@@ -9,10 +9,10 @@ import pytest
 
 from harness.client import log_in
 from harness.command import Command
+from harness.fake_apollo import FakeApollo, FakePortal
+from harness.fake_nacos import FakeNacos
+from harness.fake_server import FakeServer
 from harness.node import Node, free_port
-from harness.old_apollo import FakeApollo, FakePortal
-from harness.old_nacos import FakeNacos
-from harness.old_server import FakeServer
 from harness.zip_files import make_uncompressed_zip
 
 pytestmark = pytest.mark.ci

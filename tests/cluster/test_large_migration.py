@@ -6,8 +6,8 @@ import pytest
 
 from harness.client import releases_path
 from harness.command import Command
+from harness.fake_apollo import FakeApollo
 from harness.node import TIME_SCALE, wait_until
-from harness.old_apollo import FakeApollo
 
 RELEASES, CONFIGS_PER_APPLICATION = 10, 20
 MAX_MIGRATION_SECONDS = 3600  # seconds

@@ -3,8 +3,8 @@
 import pytest
 
 from harness.cluster import faults
+from harness.cluster.fault_budget import FAULTS
 from harness.cluster.nemesis import plan, run_with_faults
-from harness.cluster.promised import FAULTS
 
 
 @pytest.mark.root
