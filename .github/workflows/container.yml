@@ -33,7 +33,7 @@ jobs:
       # --privileged: tests create namespaces, mounts and firewall rules.
       # --init: tests kill servers and wait until their child processes are gone, so process 1 must reap these.
       # --tmpfs: script/test uses /dev/shm if it has 4 GiB and permits programs. Docker's has 64 MiB and does not.
-      # --volume: the hosts of tests/hosts are overlays, which cannot be stored on the container's own overlay.
+      # --volume: the hosts of tests/deployment are overlays, which cannot be stored on the container's own overlay.
       # --sysctl: tests listen on ::1.
       options: --sysctl net.ipv6.conf.all.disable_ipv6=0 --privileged --init --tmpfs /dev/shm:rw,exec,size=8g --volume /var/tmp
     env:

@@ -21,7 +21,7 @@ jobs:
           - soak
           - simulation
           - under-load
-          - hosts-13
+          - deployment-13
           - kubernetes-ipv6
           - fresh
           - performance

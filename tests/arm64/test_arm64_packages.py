@@ -12,7 +12,7 @@ import tarfile
 import pytest
 
 from harness import ROOT, doc_examples
-from harness.deploy.tour import FIRST, first_tour
+from harness.artifacts.tour import FIRST, first_tour
 from harness.machine import needs_namespaces
 from harness.node import BINARY
 

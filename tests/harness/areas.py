@@ -57,11 +57,11 @@ AREAS = {area.name: area for area in [
     Area("monitoring", "alerts, dashboards and runbooks", "ci release", "services operations"),
     Area("proxies", "real clients behind nginx, Traefik, Caddy and HAProxy", "release", "services clients proxies"),
     Area("clients", "public Apollo, Nacos, Spring and Consul clients", "release", "services clients", PROGRAMS),
-    Area("stack", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients stack"),
-    Area("originals", "the same requests to real Consul and Spring servers", "release", "clients originals"),
+    Area("backends", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients backends"),
+    Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("vault", "the root key in Vault", "release", "vault"),
-    Area("deploy", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
+    Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
     Area("cluster", "real clusters under faults", "ci short stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
     Area("conformance", "our client libraries and the agent", "ci", "libraries"),
@@ -69,7 +69,7 @@ AREAS = {area.name: area for area in [
          targets=f"{PROGRAMS} http_load dies_replay"),
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
     # Linux can share the processors by session, and every service on a host has one: other tests would starve.
-    Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
+    Area("deployment", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
          PROGRAMS, root=True, workers=3),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
          wrapper="tests/ldap/isolated"),
@@ -89,7 +89,7 @@ AREAS = {area.name: area for area in [
            """trap 'kill $(jobs -p)' EXIT
               for _ in $(seq $((2 * $(nproc)))); do while :; do :; done & done
               script/test --short --ci""", root=True),
-    stress("hosts-13", "installations on Debian 13", 'CONFIG_CENTER_TEST_RELEASE=13 script/test hosts "$@"', root=True),
+    stress("deployment-13", "installations on Debian 13", 'CONFIG_CENTER_TEST_RELEASE=13 script/test deployment "$@"', root=True),
     stress("kubernetes-ipv6", "installation, upgrade and the agent with only IPv6",
            'TK_IPV6=1 script/test kubernetes -k "without_values or rolling_update or keeps_objects"', root=True),
     stress("fresh", "the README's commands on a minimal Debian 12 and 13", "tests/fresh/run 12; tests/fresh/run 13",

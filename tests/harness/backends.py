@@ -1,4 +1,4 @@
-"""The programs that script/bootstrap stack installs, and the servers among them that other tests do not have."""
+"""The programs that script/bootstrap backends installs, and the servers among them that other tests do not have."""
 
 import shutil
 import socket
@@ -49,7 +49,7 @@ class PgBouncer(_Server):
 
     def _command(self):
         program = shutil.which("pgbouncer", path="/usr/sbin:/usr/bin")
-        return [program or pytest.fail("PgBouncer is not installed: script/bootstrap stack"), "ini"]
+        return [program or pytest.fail("PgBouncer is not installed: script/bootstrap backends"), "ini"]
 
 
 class _Store(_Server):

@@ -1,4 +1,4 @@
-"""The commands for installations, without hosts: playground, containers, topologies and errors. tests/hosts tests the
+"""The commands for installations, without hosts: playground, containers, topologies and errors. tests/deployment tests the
 rest."""
 
 import io
@@ -14,7 +14,7 @@ import yaml
 from harness.errors import format_message, has_reason
 from harness.node import free_port
 
-# --- playground; more in tests/deploy ---
+# --- playground; more in tests/artifacts ---
 
 
 def test_playground_rejects_an_even_number_of_nodes(command):
@@ -142,7 +142,7 @@ def unreachable(command, tmp_path):
 
 
 def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
-    """tests/hosts tests their effects on hosts."""
+    """tests/deployment tests their effects on hosts."""
     package = tmp_path / "other.deb"
     package.write_bytes(b"no package")
     assert "script/package" in unreachable("deploy", "plan", "--package", package, expect=1).stderr

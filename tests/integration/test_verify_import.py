@@ -1,4 +1,4 @@
-"""apply --verify and --verify-only, with simulated servers. tests/originals has the real server of Spring,
+"""apply --verify and --verify-only, with simulated servers. tests/differential has the real server of Spring,
 and test_migration_faults.py the moves of whole servers."""
 
 import json

@@ -1,1 +1,1 @@
-from harness.deploy.playground import home, start_playground  # noqa: F401 (fixtures)
+from harness.artifacts.playground import home, start_playground  # noqa: F401 (fixtures)

@@ -16,7 +16,9 @@ from harness.monitoring.rule_checks import all_series, find_unknown_names, promt
 # With those that a topology adds, of a second host.
 ALL = {
     f"{path.parts[-8]} {path.stem}": json.loads(path.read_text())
-    for path in sorted((ROOT / "tests/deploy/golden").glob("monitor*/var/lib/grafana/dashboards/config-center/*.json"))
+    for path in sorted(
+        (ROOT / "tests/artifacts/golden").glob("monitor*/var/lib/grafana/dashboards/config-center/*.json")
+    )
 }
 # Of Grafana's, those that are used here.
 UNITS = {"short", "percent", "percentunit", "s", "bytes", "Bps", "reqps", "ops", "bool", "dateTimeFromNow"}

@@ -22,7 +22,7 @@ import urllib.request
 import pytest
 import yaml
 
-from harness.deploy.playground import ADDRESS
+from harness.artifacts.playground import ADDRESS
 from harness.monitoring.dashboards import DASHBOARDS
 from harness.node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 

@@ -91,7 +91,7 @@ def shared_options():
 
 
 def test_commands_in_runbooks_need_only_the_program():
-    """It knows the addresses, certificates and logins of the installation. tests/hosts runs the commands."""
+    """It knows the addresses, certificates and logins of the installation. tests/deployment runs the commands."""
     for command in runbooks.commands():
         assert command.startswith("config-center "), command
         assert not re.search(r"http://|\b(curl|jq|lsof|iostat)\b|postgresql[/@-]\d", command), command

@@ -29,7 +29,7 @@ struct Case {
 };
 
 std::vector<Case> all_cases() {
-  std::ifstream file(source_path("tests/data/readers/cases.json"));
+  std::ifstream file(source_path("tests/data/parsers/cases.json"));
   std::stringstream text;
   text << file.rdbuf();
   std::vector<Case> cases;

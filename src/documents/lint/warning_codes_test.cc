@@ -13,7 +13,7 @@ namespace cc::lint {
 namespace {
 
 TEST(WarningCodes, IncludeAllCodesOfTheCases) {
-  std::ifstream file(source_path("tests/data/readers/cases.json"));
+  std::ifstream file(source_path("tests/data/parsers/cases.json"));
   const std::string text{std::istreambuf_iterator<char>(file), {}};
   std::size_t seen = 0;
   for (const boost::json::value& item : boost::json::parse(text).as_array()) {

@@ -70,7 +70,7 @@ std::string replace_state_dir(std::string script, const Path& directory) {
 }
 
 void expect_golden(std::string_view name, const std::string& content) {
-  const Path golden = source_path("tests/deploy/golden") / name;
+  const Path golden = source_path("tests/artifacts/golden") / name;
   if (std::getenv("WRITE_GOLDEN_FILES") != nullptr) {
     ASSERT_TRUE(make_directories(golden.parent_path()));
     ASSERT_TRUE(write_file(golden, content));

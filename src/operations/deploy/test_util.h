@@ -19,7 +19,7 @@ bool has_file(const RenderedFiles& files, std::string_view path);
 // The script of a step with this folder instead of kKept, so that a test can run it.
 std::string replace_state_dir(std::string script, const Path& directory);
 
-// Compares text with a file in tests/deploy/golden. With WRITE_GOLDEN_FILES=1 in the environment, writes the file
+// Compares text with a file in tests/artifacts/golden. With WRITE_GOLDEN_FILES=1 in the environment, writes the file
 // instead.
 void expect_golden(std::string_view name, const std::string& content);
 // Compares the files of a component on a host with <host>/<path>, and their modes, owners and validators with

@@ -4,7 +4,7 @@ import json
 
 from harness import ROOT
 
-DIRECTORY = ROOT / "tests/deploy/golden/monitor1/var/lib/grafana/dashboards/config-center"
+DIRECTORY = ROOT / "tests/artifacts/golden/monitor1/var/lib/grafana/dashboards/config-center"
 DASHBOARDS = {path.stem: json.loads(path.read_text()) for path in sorted(DIRECTORY.glob("*.json"))}
 PANELS = [(name, panel) for name, dashboard in DASHBOARDS.items() for panel in dashboard["panels"]]
 TARGETS = [(name, panel["title"], target) for name, panel in PANELS for target in panel["targets"]]

@@ -1,0 +1,1 @@
+from harness.artifacts.playground import home, start_playground  # noqa: F401 (fixtures)

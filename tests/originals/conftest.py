@@ -1,3 +1,0 @@
-"""Differential tests, which send the same requests to an original server and to a node."""
-
-from harness.originals.spring_servers import servers  # noqa: F401 (a fixture)
