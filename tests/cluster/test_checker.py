@@ -31,7 +31,7 @@ class HistoryBuilder:
             kind=kind,
             start=start,
             end=end,
-            **{"key": ADDRESS, "outcome": OK, **fields},
+            **{"address": ADDRESS, "outcome": OK, **fields},
         )
         self.operations.append(op)
         return op
@@ -360,7 +360,7 @@ def test_detects_a_node_that_returns_older_data(builder):
     builder.read_at(3, "a", 10, after=0, node=2, run=1)
     builder.passes()
     builder.read_at(4, "a", 10, after=0, node=1, run=1)
-    builder.is_caught("the node had Release(key='dev/shop/default/a', version=2")
+    builder.is_caught("the node had Release(address='dev/shop/default/a', release_number=2")
 
 
 def test_detects_a_node_that_returns_older_data_than_its_watcher_got(builder):
@@ -383,7 +383,7 @@ def test_detects_a_response_that_differs_from_the_history(builder):
 def test_detects_a_gap_in_the_final_history(builder):
     builder.publish(0, "a", 10)
     builder.publish(1, "b", 11, release_number=3)
-    builder.is_caught("comes after version 1: Release(key='dev/shop/default/a', version=3")
+    builder.is_caught("comes after version 1: Release(address='dev/shop/default/a', release_number=3")
 
 
 def test_detects_releases_without_a_publish(builder):
@@ -408,7 +408,7 @@ def test_detects_a_missing_notification(builder):
     builder.publish(0, "a", 10)
     builder.publish(1, "b", 11, address=OTHER)
     builder.watch(2, 0, [11], until=11, address="dev/shop/default/")
-    builder.is_caught("not told of Release(key='dev/shop/default/a'")
+    builder.is_caught("not told of Release(address='dev/shop/default/a'")
 
 
 def test_detects_a_notification_after_the_timeout(builder):

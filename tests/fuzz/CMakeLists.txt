@@ -44,7 +44,7 @@ cc_fuzz(fuzz_consul LINK cc_api)
 cc_fuzz(fuzz_nacos LINK cc_api)
 cc_fuzz(fuzz_api MUTATIONS 2000 LINK cc_api cc_service_testing OpenSSL::SSL)
 
-cc_test(fuzz/seeds_of_api fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
+cc_test(fuzz/api_seeds fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
 
 add_executable(dies_replay dies.cc)  # for tests/integration/test_fuzz_replay.py
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)

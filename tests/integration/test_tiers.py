@@ -158,7 +158,7 @@ def test_area_takes_the_arguments_of_its_runner():
 
 
 @pytest.mark.parametrize(
-    "words", ["moon", "--moon", "-k login", "--short hosts", "cluster/test_moon.py", "asan -x", "--preset moon"]
+    "words", ["moon", "--moon", "-k login", "--short deployment", "cluster/test_moon.py", "asan -x", "--preset moon"]
 )
 def test_selection_that_would_not_run_as_asked_is_a_usage_error(words):
     with pytest.raises(SystemExit, match="2"):

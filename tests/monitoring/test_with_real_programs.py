@@ -77,7 +77,7 @@ def prometheus(start_playground):
     for number in range(3):
         full.publish(f"a: {number}\n")
         full.command("get", "dev/shop/default/application.yaml")
-    found = Prometheus(full.told["prometheus"])
+    found = Prometheus(full.info["prometheus"])
     wait_until(found.are_all_up, "Prometheus reaches all", 60)
 
     def reads_have_a_rate():  # it counts only requests after the first sample of their series
