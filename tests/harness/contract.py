@@ -176,7 +176,7 @@ def _forbid_extra_members(document):
                 # For unevaluatedProperties, jsonschema validates each member again, at every level of nesting.
                 is_composed = node.keys() & {"$ref", "allOf", "anyOf", "oneOf", "if", "dependentSchemas"}
                 node["unevaluatedProperties" if is_composed else "additionalProperties"] = False
-            for name, child in node.items():
+            for name, child in list(node.items()):
                 if name == "allOf":
                     node["unevaluatedProperties"] = False
                     for part in child:  # the whole is closed, its parts are not
