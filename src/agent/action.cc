@@ -16,11 +16,11 @@
 #include <fmt/format.h>
 #include <spawn.h>
 
+#include "agent/errors.h"
+#include "agent/process_lookup.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
-#include "agent/errors.h"
-#include "agent/process_lookup.h"
 #include "net/http/client/client.h"
 #include "net/http/client/url.h"
 
@@ -82,7 +82,8 @@ Result<> send_action_request(const Action& action, std::chrono::milliseconds tim
       http::Client::create({.url = url.server, .timeout = timeout, .max_body_bytes = kMaxActionResponseBytes}));
   TRY(const http::ClientResponse response, client.send({.method = http_method(action), .target = url.target}));
   if (response.status / 100 == 2) return {};
-  return fail(errors::AgentRequestFailed{.status = response.status, .body = escape_unprintable(response.body, kMaxOutputBytes)});
+  return fail(errors::AgentRequestFailed{.status = response.status,
+                                         .body = escape_unprintable(response.body, kMaxOutputBytes)});
 }
 
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
@@ -109,7 +110,8 @@ class CapturedOutput {
   int fd_;
 };
 
-Result<pid_t> start_command(const std::vector<std::string>& command, const EnvironmentVariables& variables, int output) {
+Result<pid_t> start_command(const std::vector<std::string>& command, const EnvironmentVariables& variables,
+                            int output) {
   std::vector<std::string> args = command;
   std::vector<std::string> environment = build_environ(variables);
   posix_spawn_file_actions_t files;
@@ -123,8 +125,8 @@ Result<pid_t> start_command(const std::vector<std::string>& command, const Envir
   posix_spawnattr_setpgroup(&attributes, 0);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
   pid_t child = 0;
-  const int error = ::posix_spawnp(&child, args.front().c_str(), &files, &attributes,
-                                   make_argv(args).data(), make_argv(environment).data());
+  const int error = ::posix_spawnp(&child, args.front().c_str(), &files, &attributes, make_argv(args).data(),
+                                   make_argv(environment).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   if (error == 0) return child;

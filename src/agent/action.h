@@ -36,7 +36,8 @@ std::string signal_name(int signal);  // "SIGHUP"
 
 // Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
 // `timeout`. errors::AgentProcessNotFound: no process has the name.
-Result<> run_action(const Action& action, std::chrono::milliseconds timeout, const EnvironmentVariables& variables = {});
+Result<> run_action(const Action& action, std::chrono::milliseconds timeout,
+                    const EnvironmentVariables& variables = {});
 // Whether a process runs that would get the signal of this action.
 bool has_signal_target(const Action& action);
 

@@ -7,14 +7,14 @@
 #include <optional>
 #include <utility>
 
-#include "base/clock.h"
 #include "agent/config_watcher.h"
+#include "agent/file_manager.h"
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/object_reconciler.h"
 #include "agent/logger.h"
-#include "agent/file_manager.h"
 #include "agent/output_tracker.h"
 #include "agent/status_reporter.h"
+#include "base/clock.h"
 
 namespace cc::agent {
 namespace {
@@ -36,8 +36,8 @@ class RetryBackoff {
   milliseconds delay_ = kInitialRetryDelay;
 };
 
-// All that the agent writes. The settings and the reporter must outlive this. `run_once`: nothing is retried, and nothing
-// is watched after it was applied.
+// All that the agent writes. The settings and the reporter must outlive this. `run_once`: nothing is retried, and
+// nothing is watched after it was applied.
 class OutputManager {
  public:
   OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool run_once)
@@ -120,7 +120,8 @@ class OutputManager {
     if (settings_.objects.empty()) return;
     objects_state_ = objects_.reconcile(configs_, std::exchange(has_new_configs_, false));
     for (const ObjectSettings& object : settings_.objects)
-      tracker_.set_status(object.resource.to_string(), object.all_selectors(), configs_, objects_.object_status(object.resource));
+      tracker_.set_status(object.resource.to_string(), object.all_selectors(), configs_,
+                          objects_.object_status(object.resource));
     reporter_.report(tracker_.reports());
     if (objects_state_.all_written) objects_backoff_.reset();
     const milliseconds resync = settings_.resync_interval;
@@ -149,7 +150,8 @@ bool ready_file_exists(const Path& ready_file) {
   return std::filesystem::exists(ready_file, error);
 }
 
-Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once, int stop_fd) {
+Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once,
+                       int stop_fd) {
   if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
   const std::vector<std::string> selectors = settings.all_selectors();
   auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);

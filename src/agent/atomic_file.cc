@@ -11,8 +11,8 @@
 #include <grp.h>
 #include <pwd.h>
 
-#include "base/text/text.h"
 #include "agent/errors.h"
+#include "base/text/text.h"
 
 namespace cc::agent {
 namespace {
@@ -143,7 +143,8 @@ Result<FileBackup> FileBackup::read(const Path& path) {
 
 Result<> FileBackup::restore() const {
   if (!content_) {
-    if (::unlink(target_path_.c_str()) != 0 && errno != ENOENT) return file_error(errors::AgentFileDelete{}, target_path_, errno);
+    if (::unlink(target_path_.c_str()) != 0 && errno != ENOENT)
+      return file_error(errors::AgentFileDelete{}, target_path_, errno);
     return {};
   }
   if (is_file_up_to_date(target_path_, *content_, permissions_)) return {};
@@ -155,7 +156,9 @@ bool is_file_up_to_date(const Path& path, std::string_view content, const FilePe
   struct stat existing{};
   if (::stat(path.c_str(), &existing) != 0 || !S_ISREG(existing.st_mode)) return false;
   if (permissions.mode && *permissions.mode != (existing.st_mode & kModeBits)) return false;
-  if ((permissions.uid && *permissions.uid != existing.st_uid) || (permissions.gid && *permissions.gid != existing.st_gid)) return false;
+  if ((permissions.uid && *permissions.uid != existing.st_uid) ||
+      (permissions.gid && *permissions.gid != existing.st_gid))
+    return false;
   if (static_cast<std::size_t>(existing.st_size) != content.size()) return false;
   const auto current = read_file(path);
   return current && *current == content;

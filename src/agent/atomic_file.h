@@ -13,8 +13,8 @@
 
 namespace cc::agent {
 
-// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `default_mode`, and the owner that the
-// system gives it: in a set-group-ID folder, the group of the folder.
+// Mode and owner of a file. Values that are not set stay unchanged. A new file gets `default_mode`, and the owner that
+// the system gives it: in a set-group-ID directory, the group of the directory.
 struct FilePermissions {
   std::optional<unsigned> mode;
   std::optional<uid_t> uid;
@@ -27,7 +27,7 @@ Result<unsigned> parse_file_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
 Result<> parse_file_owner(std::string_view text, FilePermissions& permissions);
 
-// The next content of `path`, written and synced in the same folder as ".new-NAME". It has the extension of `path`,
+// The next content of `path`, written and synced in the same directory as ".new-NAME". It has the extension of `path`,
 // because checks choose the format by it. Follows symbolic links. Movable.
 class AtomicFile {
  public:

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/text/text.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
+#include "base/text/text.h"
 #include "model/encrypted_content.h"
 
 namespace cc::agent {
@@ -37,27 +37,30 @@ api_client::DeltaBase delta_base(const ConfigSet& known, const std::string& addr
 }
 
 // Reads a config at `revision` or later.
-Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision, const ConfigSet& known) {
-  const auto request = api_client::with_consistency(api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_config_address(address))}),
-                                       {.consistency = {}, .min_revision = std::to_string(revision)});
-  TRY(http::ClientResponse response, api_client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
+Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision,
+                                  const ConfigSet& known) {
+  const auto request = api_client::with_consistency(
+      api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_config_address(address))}),
+      {.consistency = {}, .min_revision = std::to_string(revision)});
+  TRY(http::ClientResponse response,
+      api_client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
   if (!response.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = address});
   }
   // The program would take it for the password.
   if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
   return FetchedConfig{.address = address,
-                .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
-                .revision = numeric_header(response, "X-Config-Revision"),
-                .release_number = numeric_header(response, "X-Config-Release"),
-                .is_secret = response.header("X-Config-Secret") == "true",
-                .content = std::move(response.body)};
+                       .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                       .revision = numeric_header(response, "X-Config-Revision"),
+                       .release_number = numeric_header(response, "X-Config-Release"),
+                       .is_secret = response.header("X-Config-Secret") == "true",
+                       .content = std::move(response.body)};
 }
 
 // Reads the changed configs, and those that are published meanwhile. So configs that were published together are
 // updated together. The server sends differences from `known`, where it can.
-Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors, api_client::ChangeBatch batch,
-                             const ConfigSet& known) {
+Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors,
+                                api_client::ChangeBatch batch, const ConfigSet& known) {
   ConfigSet configs = known;
   for (int round = 0;; ++round) {
     if (batch.is_snapshot) configs.by_address.clear();
@@ -79,7 +82,8 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
       }
     }
     if (batch.changes.empty() || round == kMaxRounds) break;
-    TRY(batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
+    TRY(batch,
+        api_client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
   }
   if (api_client::has_timeline_changed(known.position, configs.position)) {
     log.warn("the cluster was restored or replaced; all configs were read again",
@@ -117,13 +121,14 @@ std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::
 }
 
 Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
-  TRY(api_client::ChangeBatch snapshot, api_client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
+  TRY(api_client::ChangeBatch snapshot,
+      api_client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
   return apply_changes(servers, selectors, std::move(snapshot), known);
 }
 
 Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
-  TRY(api_client::ChangeBatch batch,
-      api_client::wait_for_changes(make_sender(servers), watch_items(selectors), known.position, api_client::kLongPollTimeout));
+  TRY(api_client::ChangeBatch batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors),
+                                                                  known.position, api_client::kLongPollTimeout));
   return apply_changes(servers, selectors, std::move(batch), known);
 }
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
 #include "agent/server_pool.h"
 #include "api_client/watch.h"
+#include "base/result.h"
 #include "model/types.h"
 
 namespace cc::agent {
@@ -34,12 +34,12 @@ struct ConfigSet {
 bool is_prefix_selector(std::string_view selector);
 Result<> validate_selector(std::string_view selector);
 
-// The configs of `selectors` in this order; those of a prefix are sorted by key. A config that matches several names is at
-// the position of the last one.
+// The configs of `selectors` in this order; those of a prefix are sorted by key. A config that matches several names is
+// at the position of the last one.
 std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors);
 
-// Reads all of `selectors`. Missing configs are not in the result. `known`: the result of an earlier read, or nothing. The
-// result is not older than that (api_client/watch.h), and only differences from it need to be sent.
+// Reads all of `selectors`. Missing configs are not in the result. `known`: the result of an earlier read, or nothing.
+// The result is not older than that (api_client/watch.h), and only differences from it need to be sent.
 Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);
 // Waits for a change of `known`, for at most a minute, and returns the configs after it.
 Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known);

@@ -9,12 +9,12 @@
 #include <random>
 #include <utility>
 
-#include "base/async/backoff.h"
-#include "base/async/interruptible_sleep.h"
-#include "base/clock.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
 #include "api_client/errors.h"
+#include "base/async/backoff.h"
+#include "base/async/interruptible_sleep.h"
+#include "base/clock.h"
 #include "base/mutex.h"
 
 namespace cc::agent {
@@ -43,8 +43,9 @@ bool is_readable(int fd) {
   return ::poll(&polled, 1, 0) > 0;
 }
 
-Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors, const DiskCache& cache,
-                                   std::chrono::milliseconds start_timeout, int stop_fd) {
+Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors,
+                                            const DiskCache& cache, std::chrono::milliseconds start_timeout,
+                                            int stop_fd) {
   const SteadyTime deadline = steady_now() + start_timeout;
   std::minstd_rand random{std::random_device()()};
   const ConfigSet known = cache.load().value_or(ConfigSet{});
@@ -75,8 +76,8 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
   }
 }
 
-ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors, DiskCache cache,
-                             InitialConfigs initial)
+ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors,
+                             DiskCache cache, InitialConfigs initial)
     : servers_(servers),
       reporter_(reporter),
       selectors_(std::move(selectors)),
@@ -120,7 +121,8 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
       backoff.wait(stop);
     }
     const bool full_resync = from_disk || steady_now() >= resynced_at + kFullResyncInterval;
-    auto next = full_resync ? fetch_configs(servers_, selectors_, configs) : wait_for_change(servers_, selectors_, configs);
+    auto next =
+        full_resync ? fetch_configs(servers_, selectors_, configs) : wait_for_change(servers_, selectors_, configs);
     if (stop.stop_requested()) return;
     if (!next) {
       const std::string reason = first_line(next.error());
@@ -134,13 +136,15 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
     from_disk = false;
     last_rejection.clear();
     backoff.reset();
-    const bool changed = next->by_address != configs.by_address || next->position.timeline != configs.position.timeline ||
+    const bool changed = next->by_address != configs.by_address ||
+                         next->position.timeline != configs.position.timeline ||
                          next->is_timeline_confirmed != configs.is_timeline_confirmed;
     configs = *std::move(next);
     if (changed) {
       publish_update(configs);
     } else {
-      reporter_.resend_all();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
+      reporter_
+          .resend_all();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
     }
   }
 }

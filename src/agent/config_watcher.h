@@ -1,4 +1,4 @@
-// Watches configs on its own thread, and gives the program the newest ones.
+// Watches configs on its own thread, and gives the program the latest ones.
 #pragma once
 
 #include <chrono>
@@ -19,12 +19,13 @@ struct InitialConfigs {
   bool from_disk = false;  // no server was reached
 };
 
-// Reads all of `selectors`. If no server answers, or only with older configs than those of the last copy, it retries for
-// `start_timeout` and then uses the last copy. Returns unavailable if there is no copy, and permanent errors, such as a
-// wrong access key, immediately. `stop_fd`: a file descriptor that becomes readable when the program must exit (-1: none).
-// This also returns unavailable. It does not save the copy.
-Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors, const DiskCache& cache,
-                                   std::chrono::milliseconds start_timeout, int stop_fd);
+// Reads all of `selectors`. If no server answers, or only with older configs than those of the last copy, it retries
+// for `start_timeout` and then uses the last copy. Returns unavailable if there is no copy, and permanent errors, such
+// as a wrong access key, immediately. `stop_fd`: a file descriptor that becomes readable when the program must exit
+// (-1: none). This also returns unavailable. It does not save the copy.
+Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors,
+                                            const DiskCache& cache, std::chrono::milliseconds start_timeout,
+                                            int stop_fd);
 
 // Also saves changes in the last copy, and has the reports repeated when a node may have lost them. The servers and the
 // reporter must outlive this.
@@ -37,7 +38,7 @@ class ConfigWatcher {
   ConfigWatcher& operator=(const ConfigWatcher&) = delete;
 
   int change_fd() const { return change_fd_; }  // a file descriptor
-  std::optional<ConfigSet> take_update();                          // the newest configs if they have changed since the last call
+  std::optional<ConfigSet> take_update();       // the latest configs if they have changed since the last call
 
  private:
   void run(const std::stop_token& stop, ConfigSet configs, bool from_disk);

@@ -13,13 +13,15 @@ namespace cc::agent {
 
 Result<> check_configs_exist(const std::vector<std::string>& selectors, const ConfigSet& configs) {
   for (const std::string& selector : selectors) {
-    if (!is_prefix_selector(selector) && !configs.by_address.contains(selector)) return fail(errors::AgentConfigNotFound{.name = selector});
+    if (!is_prefix_selector(selector) && !configs.by_address.contains(selector))
+      return fail(errors::AgentConfigNotFound{.name = selector});
   }
   if (select_configs(configs, selectors).empty()) return fail(errors::AgentPrefixesEmpty{.prefixes = selectors});
   return {};
 }
 
-Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs, const RenderOptions& options) {
+Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs,
+                                   const RenderOptions& options) {
   TRYV(check_configs_exist(settings.selectors, configs));
   if (settings.render_mode == RenderMode::raw) return select_configs(configs, settings.selectors).front()->content;
   std::vector<std::string> selectors = settings.selectors;
@@ -31,7 +33,8 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   TRY(const MergedConfigs merged, merge_configs(configs, selectors, options.profiles));
   for (const std::string& warning : merged.warnings)
     options.on_warning(warning);
-  TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  TRY(const FlatKeyValues keys,
+      settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
   if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
@@ -41,8 +44,10 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
     if (!rendered) return fail(std::move(rendered).error().with_context(settings.template_file.string()));
     return rendered;
   }
-  if (settings.render_mode == RenderMode::json) return render_merged_document(merged.documents, Format::json, merged.keys, keys);
-  if (settings.render_mode == RenderMode::yaml) return render_merged_document(merged.documents, Format::yaml, merged.keys, keys);
+  if (settings.render_mode == RenderMode::json)
+    return render_merged_document(merged.documents, Format::json, merged.keys, keys);
+  if (settings.render_mode == RenderMode::yaml)
+    return render_merged_document(merged.documents, Format::yaml, merged.keys, keys);
   if (settings.render_mode == RenderMode::properties) return format_properties(keys);
   const RenderedVariables variables =
       to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys});

@@ -14,13 +14,14 @@ namespace cc::agent {
 
 struct RenderOptions {
   std::vector<std::string> profiles;
-  PlaceholderResolver resolve_placeholders;                           // replaces placeholders
+  PlaceholderResolver resolve_placeholders;            // replaces placeholders
   std::function<void(const std::string&)> on_warning;  // about configs and keys that are left out
 };
 
 // Returns not_found if a config of `selectors` does not exist, or if they select none.
 Result<> check_configs_exist(const std::vector<std::string>& selectors, const ConfigSet& configs);
 
-Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs, const RenderOptions& options);
+Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs,
+                                   const RenderOptions& options);
 
 }  // namespace cc::agent

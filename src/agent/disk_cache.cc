@@ -15,10 +15,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/crypto/crypto.h"
-#include "base/system/unique_fd.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
+#include "base/crypto/crypto.h"
+#include "base/system/unique_fd.h"
 
 namespace cc::agent {
 namespace {
@@ -43,7 +43,7 @@ std::string hash_identity(std::string_view credential) {
   return sha256_hex(boost::json::serialize(claims->at("iss")) + boost::json::serialize(claims->at("sub")));
 }
 
-// Another user who can write to the folder must not choose the configs of this one.
+// Another user who can write to the directory must not choose the configs of this one.
 Result<std::string> read_owned_file(const Path& file) {
   const UniqueFd fd(::open(file.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   struct stat status{};
@@ -65,14 +65,15 @@ Result<CacheEntry> read_cache_entry(const Path& file) {
     for (const boost::json::value& server : root.at("servers").as_array())
       entry.servers.emplace_back(server.as_string());
     entry.configs.position = {.timeline = std::string(root.at("timeline").as_string()),
-                             .revision = root.at("revision").to_number<Revision>()};
+                              .revision = root.at("revision").to_number<Revision>()};
     for (const boost::json::value& item : root.at("configs").as_array()) {
-      FetchedConfig config{.address = std::string(item.at("key").as_string()),
-                    .format = parse_format(std::string_view(item.at("format").as_string())).value_or(Format::text),
-                    .revision = item.at("revision").to_number<Revision>(),
-                    .release_number = item.at("version").to_number<ReleaseNumber>(),
-                    .is_secret = item.at("secret").as_bool(),
-                    .content = std::string(item.at("content").as_string())};
+      FetchedConfig config{
+          .address = std::string(item.at("key").as_string()),
+          .format = parse_format(std::string_view(item.at("format").as_string())).value_or(Format::text),
+          .revision = item.at("revision").to_number<Revision>(),
+          .release_number = item.at("version").to_number<ReleaseNumber>(),
+          .is_secret = item.at("secret").as_bool(),
+          .content = std::string(item.at("content").as_string())};
       entry.configs.by_address.emplace(config.address, std::move(config));
     }
     return entry;
@@ -86,7 +87,8 @@ std::vector<Path> list_cache_files(const Path& directory, std::string_view prefi
   std::error_code error, ignored;
   for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end; it.increment(error)) {
     const std::string name = it->path().filename().string();
-    if (name.starts_with(prefix) && name.ends_with(".json")) found.emplace_back(it->last_write_time(ignored), it->path());
+    if (name.starts_with(prefix) && name.ends_with(".json"))
+      found.emplace_back(it->last_write_time(ignored), it->path());
   }
   std::ranges::sort(found, std::greater{});
   std::vector<Path> files;
@@ -99,8 +101,10 @@ std::vector<Path> list_cache_files(const Path& directory, std::string_view prefi
 }  // namespace
 
 DiskCache::DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
-                   std::span<const std::string> selectors)
-    : directory_(std::move(directory)), server_urls_(servers.begin(), servers.end()), identity_hash_(hash_identity(credential)) {
+                     std::span<const std::string> selectors)
+    : directory_(std::move(directory)),
+      server_urls_(servers.begin(), servers.end()),
+      identity_hash_(hash_identity(credential)) {
   std::ranges::sort(server_urls_);
   const std::set<std::string> sorted_selectors(selectors.begin(), selectors.end());
   std::string identity = fmt::format("{}", fmt::join(sorted_selectors, "\n"));
@@ -133,10 +137,10 @@ Result<> DiskCache::save(const ConfigSet& configs) const {
                      {"content", config.content}});
   }
   const boost::json::object entry{{"servers", boost::json::array(server_urls_.begin(), server_urls_.end())},
-                                 {"reader_sha256", identity_hash_},
-                                 {"timeline", configs.position.timeline},
-                                 {"revision", configs.position.revision},
-                                 {"configs", std::move(items)}};
+                                  {"reader_sha256", identity_hash_},
+                                  {"timeline", configs.position.timeline},
+                                  {"revision", configs.position.revision},
+                                  {"configs", std::move(items)}};
   TRYV(make_directories(directory_, 0700));
   return write_file(file_path(), boost::json::serialize(entry), 0600);
 }
@@ -149,7 +153,8 @@ Result<ConfigSet> DiskCache::load() const {
     auto entry = read_cache_entry(path);
     if (!entry && path == file_path()) return fail(std::move(entry).error());
     if (!entry) continue;
-    if (std::ranges::find_first_of(entry->servers, server_urls_) != entry->servers.end()) return std::move(entry->configs);
+    if (std::ranges::find_first_of(entry->servers, server_urls_) != entry->servers.end())
+      return std::move(entry->configs);
     if (identity_hash_.empty() || entry->identity_hash != identity_hash_) continue;
     timelines.insert(entry->configs.position.timeline);
     if (!fallback) fallback = std::move(entry->configs);

@@ -13,7 +13,8 @@ class DiskCacheTest : public testing::Test {
     return {directory.path(), servers, credential, std::vector<std::string>{"dev/shop/"}};
   }
   void save(const std::vector<std::string>& servers, std::string_view credential, const std::string& timeline) const {
-    ASSERT_TRUE(copy_for(servers, credential).save({.position = {.timeline = timeline, .revision = 1}, .by_address = {}}));
+    ASSERT_TRUE(
+        copy_for(servers, credential).save({.position = {.timeline = timeline, .revision = 1}, .by_address = {}}));
   }
   std::string loaded(const std::vector<std::string>& servers, std::string_view credential) const {
     const auto configs = copy_for(servers, credential).load();

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "agent/errors.h"
+#include "base/text/text.h"
 #include "documents/formats/env.h"
 #include "documents/keys/nested_keys.h"
 
@@ -112,8 +112,8 @@ RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNami
     const std::string name = naming.to_name(key);
     if (name.empty()) continue;
     if (!is_valid_env_name(std::string_view(name).substr(naming.prefix.size())) && name != naming.prefix) {
-      variables.warnings.push_back(
-          fmt::format("{} is not set: a name can have only letters, digits, \"_\", \".\" and \"-\"", escape_unprintable(name)));
+      variables.warnings.push_back(fmt::format(
+          "{} is not set: a name can have only letters, digits, \"_\", \".\" and \"-\"", escape_unprintable(name)));
       continue;
     }
     if (name.starts_with("LD_")) {

@@ -14,8 +14,8 @@ namespace cc::agent {
 
 // How "my.list[0].max-size" becomes the name of a variable.
 enum class VariableStyle {
-  spring,    // MY_LIST_0_MAXSIZE; all other characters become '_'
-  dotnet,    // my__list__0__max-size; also ':' separates
+  spring,   // MY_LIST_0_MAXSIZE; all other characters become '_'
+  dotnet,   // my__list__0__max-size; also ':' separates
   verbatim  // my.list[0].max-size
 };
 Result<VariableStyle> parse_variable_style(std::string_view text);

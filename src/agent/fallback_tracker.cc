@@ -18,7 +18,8 @@ constexpr std::array kExternalSignals{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1,
 
 }  // namespace
 
-FallbackTracker::FallbackTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good)
+FallbackTracker::FallbackTracker(std::vector<std::string> selectors, DiskCache cache,
+                                 std::optional<Candidate> last_good)
     : selectors_(std::move(selectors)),
       cache_(std::move(cache)),
       running_(std::move(last_good)),
@@ -76,7 +77,8 @@ bool FallbackTracker::is_config_failure(int exit_status, SteadyTime now) const {
   const std::optional<Candidate>& previous = rollback_target();
   if (previous && previous->variables == running_->variables) return false;
   if (stage_ != Stage::starting)
-    return previous && now < started_at_ + kProbationPeriod && exit_status != 0 && exit_status != kSignalExitBase + SIGKILL;
+    return previous && now < started_at_ + kProbationPeriod && exit_status != 0 &&
+           exit_status != kSignalExitBase + SIGKILL;
   // A short job that has succeeded must not run a second time.
   return exit_status != 0 || start_count_ > 1;
 }
@@ -102,7 +104,8 @@ std::vector<ConfigReport> FallbackTracker::reports() {
   if (render_error_)
     outcome = {.state = ApplyState::refused, .reason = "cannot make the variables", .details = render_error_->message};
   // The difference from the content that stays in use is blamed.
-  if (outcome.state == ApplyState::refused && running_) output_tracker_.set_status(output, selectors_, running_->configs, {});
+  if (outcome.state == ApplyState::refused && running_)
+    output_tracker_.set_status(output, selectors_, running_->configs, {});
   output_tracker_.set_status(output, selectors_, latest_configs_, outcome);
   return output_tracker_.reports();
 }

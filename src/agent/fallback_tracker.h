@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
 #include "agent/config_set.h"
 #include "agent/disk_cache.h"
 #include "agent/output_tracker.h"
+#include "base/clock.h"
 
 namespace cc::agent {
 
@@ -30,7 +30,7 @@ class FallbackTracker {
   // The first good content is saved in `cache`, and a later one after kProbationPeriod. `last_good`: what it has now.
   FallbackTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good);
 
-  // The newest configs, and their variables or the reason why they have none. The variables of a refused content are
+  // The latest configs, and their variables or the reason why they have none. The variables of a refused content are
   // not tried again, until there were others in between.
   void submit_candidate(ConfigSet configs, Result<EnvMap> variables);
   bool has_pending_change() const { return pending_.has_value(); }
@@ -63,7 +63,7 @@ class FallbackTracker {
   std::optional<Candidate> running_, pending_;
   std::optional<Candidate> fallback_;  // the last good one before `running_`; without one, the first that has run
   std::optional<Candidate> stable_;    // that of the copy: `fallback_` can still fail
-  Stage stage_;                      // of `running_`
+  Stage stage_;                        // of `running_`
   int start_count_ = 0;
   SteadyTime started_at_{};
   OutputTracker output_tracker_;

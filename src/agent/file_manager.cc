@@ -10,11 +10,11 @@
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "agent/content.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
+#include "base/crypto/crypto.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc::agent {
@@ -46,10 +46,12 @@ unsigned default_file_mode() {
 bool must_update_together(const FileSettings& file, const FileSettings& other, const ConfigSet& configs) {
   if (file.path == other.path || (!file.on_change.empty() && file.on_change == other.on_change)) return true;
   // Files with the same configs are independent: each has all of a revision.
-  const auto file_configs = select_configs(configs, file.selectors), other_configs = select_configs(configs, other.selectors);
+  const auto file_configs = select_configs(configs, file.selectors),
+             other_configs = select_configs(configs, other.selectors);
   return std::ranges::any_of(file_configs, [&](const FetchedConfig* a) {
     return std::ranges::any_of(other_configs, [&](const FetchedConfig* b) {
-      return a->revision == b->revision && (std::ranges::count(other_configs, a) == 0 || std::ranges::count(file_configs, b) == 0);
+      return a->revision == b->revision &&
+             (std::ranges::count(other_configs, a) == 0 || std::ranges::count(file_configs, b) == 0);
     });
   });
 }
@@ -84,8 +86,8 @@ void FileManager::save_pending_commands() const {
 }
 
 // A check or a command can print all files of its program. The command line is not reported: it can contain a token.
-void FileManager::record_refusal(std::map<std::string, OutputStatus>& failures, const FileSettings& file, std::string reason,
-                          const Error& cause) const {
+void FileManager::record_refusal(std::map<std::string, OutputStatus>& failures, const FileSettings& file,
+                                 std::string reason, const Error& cause) const {
   OutputStatus status{.state = ApplyState::refused, .reason = std::move(reason), .details = cause.message};
   for (const FileSettings& other : settings_.files) {
     if (other.path != file.path && (file.on_change.empty() || other.on_change != file.on_change)) continue;
@@ -109,20 +111,23 @@ OutputStatus FileManager::file_status(const FileSettings& file) const {
             .reason = fmt::format("{} was written, but the program ended after the signal", path),
             .applies_to_last_change = true};
   }
-  return target->second.missing_since ? OutputStatus{.state = ApplyState::applying, .applies_to_last_change = true} : OutputStatus{};
+  return target->second.missing_since ? OutputStatus{.state = ApplyState::applying, .applies_to_last_change = true}
+                                      : OutputStatus{};
 }
 
 // Returns nullopt if the file is up to date.
-std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSettings& file, const ConfigSet& configs) {
+std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSettings& file,
+                                                                    const ConfigSet& configs) {
   const auto resolve = [&](const FlatKeyValues& keys) {
     auto resolved = resolve_placeholders_with_env(keys, {});
     const auto plain = resolve_placeholders(keys);
     if (resolved && (!plain || *plain != *resolved)) files_with_env_values_.insert(file.path);
     return resolved;
   };
-  const RenderOptions options{.profiles = settings_.profiles, .resolve_placeholders = resolve, .on_warning = [&](const std::string& warning) {
-                             log.warn(warning, {{"file", file.path.string()}});
-                           }};
+  const RenderOptions options{
+      .profiles = settings_.profiles, .resolve_placeholders = resolve, .on_warning = [&](const std::string& warning) {
+        log.warn(warning, {{"file", file.path.string()}});
+      }};
   auto content = render_content(file, configs, options);
   if (!content) {
     record_refusal(failed_updates_, file, fmt::format("cannot make {}", file.path.string()), content.error());
@@ -134,11 +139,13 @@ std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSe
   if (is_file_up_to_date(file.path, *content, permissions)) return std::nullopt;
   auto staged = AtomicFile::write(file.path, *content, permissions);
   if (staged && !file.check_action.empty()) {
-    const auto check_result =
-        run_action(file.check_action, settings_.command_timeout, {{"CONFIG_CENTER_FILE", staged->temp_path().string()}});
+    const auto check_result = run_action(file.check_action, settings_.command_timeout,
+                                         {{"CONFIG_CENTER_FILE", staged->temp_path().string()}});
     if (!check_result) {
-      record_refusal(failed_updates_, file, fmt::format("the check of {} failed", file.path.string()), check_result.error());
-      return PendingUpdate{&file, fail(errors::AgentCheckRejected{.check = file.check_action.describe(), .cause = check_result.error()})};
+      record_refusal(failed_updates_, file, fmt::format("the check of {} failed", file.path.string()),
+                     check_result.error());
+      return PendingUpdate{&file, fail(errors::AgentCheckRejected{.check = file.check_action.describe(),
+                                                                  .cause = check_result.error()})};
     }
   }
   return PendingUpdate{&file, std::move(staged)};
@@ -156,7 +163,8 @@ void FileManager::report_failure(const std::vector<PendingUpdate>& updates) {
   for (const PendingUpdate& change : updates) {
     const std::string path = change.file->path.string();
     reasons.emplace(path, fmt::format("it is replaced only together with {}", failed));
-    failed_updates_.emplace(path, OutputStatus{.state = ApplyState::refused, .reason = fmt::format("waits for {}", failed)});
+    failed_updates_.emplace(path,
+                            OutputStatus{.state = ApplyState::refused, .reason = fmt::format("waits for {}", failed)});
   }
   for (const auto& [path, reason] : reasons)
     failure_log_.record_failure(kUpdateFailedMessage, path, reason);
@@ -173,7 +181,8 @@ bool FileManager::commit_updates(std::vector<PendingUpdate> updates, Revision re
     if (!change.file->on_change.empty()) pending_command_paths_.insert(change.file->path.string());
   if (pending_command_paths_ != before) save_pending_commands();
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.
-  std::ranges::partition(updates, [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
+  std::ranges::partition(updates,
+                         [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
   std::set<Path> replaced;
   std::vector<FileBackup> backups;
   for (PendingUpdate& change : updates) {
@@ -192,7 +201,8 @@ bool FileManager::commit_updates(std::vector<PendingUpdate> updates, Revision re
     change.staged_file = fail(done.error());
     report_failure(updates);
     for (const FileBackup& backup : backups)
-      if (const auto restored = backup.restore(); !restored) log.error("cannot restore a file", {{"reason", restored.error()}});
+      if (const auto restored = backup.restore(); !restored)
+        log.error("cannot restore a file", {{"reason", restored.error()}});
     pending_command_paths_ = before;
     save_pending_commands();
     return false;
@@ -213,8 +223,8 @@ void FileManager::record_command_result(const FileSettings& file, const Result<>
   if (result || is_process_not_found(result)) {
     if (action.signal == 0) return;
     signal_targets_.insert_or_assign(&file, SignalTarget{.watched_until = now + kSignalTargetWatchPeriod,
-                                                .missing_since = result ? std::nullopt : std::optional(now),
-                                                .must_survive = result && !is_fatal_signal(action.signal)});
+                                                         .missing_since = result ? std::nullopt : std::optional(now),
+                                                         .must_survive = result && !is_fatal_signal(action.signal)});
     return;
   }
   const std::string path = file.path.string();

@@ -7,18 +7,18 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
 #include "agent/config_set.h"
-#include "agent/output_tracker.h"
 #include "agent/failure_log.h"
+#include "agent/output_tracker.h"
 #include "agent/settings.h"
+#include "base/clock.h"
 
 namespace cc::agent {
 
 class FileManager {
  public:
-  // `marker_dir`: a folder that has a mark for each file whose command has not succeeded yet. These commands run again after
-  // a restart, also with other settings. Empty: no marks. The settings must outlive this.
+  // `marker_dir`: a directory that has a mark for each file whose command has not succeeded yet. These commands run
+  // again after a restart, also with other settings. Empty: no marks. The settings must outlive this.
   FileManager(const AgentSettings& settings, Path marker_dir);
 
   // Replaces changed files, each atomically and after its check; their commands are then pending. Files with the same
@@ -51,7 +51,7 @@ class FileManager {
   void record_command_result(const FileSettings& file, const Result<>& result);
   std::optional<PendingUpdate> stage_update(const FileSettings& file, const ConfigSet& configs);
   void record_refusal(std::map<std::string, OutputStatus>& failures, const FileSettings& file, std::string reason,
-              const Error& cause) const;
+                      const Error& cause) const;
   bool commit_updates(std::vector<PendingUpdate> updates, Revision revision);
   void report_failure(const std::vector<PendingUpdate>& updates);
   void save_pending_commands() const;
@@ -60,11 +60,11 @@ class FileManager {
   const AgentSettings& settings_;
   const Path marker_dir_;
   const unsigned default_mode_;
-  std::set<std::string> pending_command_paths_;   // paths of files whose command has not succeeded yet
-  std::set<Path> failed_replacements_;  // files whose last replacement failed
-  std::set<Path> files_with_env_values_;   // files that contain values of environment variables of this process
+  std::set<std::string> pending_command_paths_;  // paths of files whose command has not succeeded yet
+  std::set<Path> failed_replacements_;           // files whose last replacement failed
+  std::set<Path> files_with_env_values_;         // files that contain values of environment variables of this process
   std::map<std::string, OutputStatus> failed_updates_, failed_commands_;  // by path
-  std::map<std::string, SteadyTime> undelivered_since_;                    // of a signal or request; by path
+  std::map<std::string, SteadyTime> undelivered_since_;                   // of a signal or request; by path
   std::map<const FileSettings*, SignalTarget> signal_targets_;
   FailureLog failure_log_;
 };

@@ -20,7 +20,7 @@ constexpr std::string_view kMainStem = "application";
 
 using SelectedDocuments = std::vector<SelectedDocument>;  // the first wins
 
-// "dev/shop/default/" for the prefixes "dev/shop/" and "dev/shop/default/"; a longer prefix is the folder itself.
+// "dev/shop/default/" for the prefixes "dev/shop/" and "dev/shop/default/"; a longer prefix is the directory itself.
 std::string config_directory(std::string_view address, std::string_view prefix) {
   const std::size_t cluster_prefix_size = address.size() - split_config_address(address).name.size();
   return std::string(address.substr(0, std::max(cluster_prefix_size, prefix.size())));
@@ -44,7 +44,7 @@ class DocumentSelector {
     const std::string searched = stem ? address : address + ".yml";
     TRY(SelectedDocuments documents,
         run_query({.application_prefixes = {{""}}, .config_stems = {stem ? std::string(*stem) : address}},
-            [&](const std::string& name) { return name == searched ? find_documents(address) : nullptr; }));
+                  [&](const std::string& name) { return name == searched ? find_documents(address) : nullptr; }));
     for (SelectedDocument& entry : documents)
       entry.address = address;
     return documents;
@@ -101,8 +101,9 @@ class DocumentSelector {
 
   // Leaves out the configs that were taken before.
   Result<SelectedDocuments> select_unvisited(SourceQuery query) {
-    return run_query(std::move(query),
-               [this](const std::string& address) { return visited_.insert(address).second ? find_documents(address) : nullptr; });
+    return run_query(std::move(query), [this](const std::string& address) {
+      return visited_.insert(address).second ? find_documents(address) : nullptr;
+    });
   }
 
   // "db" for "db-prod" if prod is active; otherwise the stem itself.
@@ -113,7 +114,7 @@ class DocumentSelector {
     return stem;
   }
 
-  // The configs of a folder that are not yet taken. The last name in the alphabet wins.
+  // The configs of a directory that are not yet taken. The last name in the alphabet wins.
   Result<SelectedDocuments> select_remaining(const std::string& directory) {
     std::vector<std::pair<std::string, std::optional<std::string_view>>> remaining;  // keys, and stems without profiles
     std::set<std::string_view> stems;
@@ -140,12 +141,13 @@ class DocumentSelector {
       });
       if (base != stems.end()) {
         warnings.push_back(fmt::format(
-            "{} is left out, because it looks like \"{}\" for another profile; to use it, give its full address", address,
-            *base));
+            "{} is left out, because it looks like \"{}\" for another profile; to use it, give its full address",
+            address, *base));
         continue;
       }
       TRY(const SelectedDocuments found,
-          stem ? select_unvisited({.application_prefixes = {{directory}}, .config_stems = {std::string(*stem)}}) : select_by_address(address));
+          stem ? select_unvisited({.application_prefixes = {{directory}}, .config_stems = {std::string(*stem)}})
+               : select_by_address(address));
       visited_.insert(address);
       documents.insert(documents.end(), found.begin(), found.end());
     }
@@ -167,9 +169,10 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
   DocumentSelector selector(configs, profiles);
   SelectedDocuments selected;
   while (!selectors.empty()) {
-    const auto prefixes = static_cast<std::size_t>(std::ranges::find_if_not(selectors, is_prefix_selector) - selectors.begin());
-    TRY(const SelectedDocuments found,
-        prefixes == 0 ? selector.select_by_address(selectors.front()) : selector.select_by_prefixes(selectors.first(prefixes)));
+    const auto prefixes =
+        static_cast<std::size_t>(std::ranges::find_if_not(selectors, is_prefix_selector) - selectors.begin());
+    TRY(const SelectedDocuments found, prefixes == 0 ? selector.select_by_address(selectors.front())
+                                                     : selector.select_by_prefixes(selectors.first(prefixes)));
     selected.insert(selected.begin(), found.begin(), found.end());
     selectors = selectors.subspan(std::max<std::size_t>(prefixes, 1));
   }
@@ -178,7 +181,8 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
   std::vector<FlatDocumentRef> with_formats;
   for (const SelectedDocument& entry : selected) {
     const FetchedConfig& config = configs.by_address.at(entry.address);
-    merged.documents.push_back({.format = config.format, .content = config.content, .document_index = entry.document_index});
+    merged.documents.push_back(
+        {.format = config.format, .content = config.content, .document_index = entry.document_index});
     documents.push_back(entry.document);
     with_formats.push_back({config.format, entry.document});
   }

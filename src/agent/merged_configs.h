@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "agent/config_set.h"
+#include "base/result.h"
 #include "documents/keys/env_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/merge/merged_document.h"
@@ -16,10 +16,10 @@ namespace cc::agent {
 
 // Valid while the configs exist.
 struct MergedConfigs {
-  FlatKeyValues keys;                        // placeholders are not replaced
+  FlatKeyValues keys;                 // placeholders are not replaced
   std::vector<MergeInput> documents;  // the first wins
-  std::vector<std::string> warnings;    // sentences about configs that are left out
-  KeyNames env_keys{};                 // the keys whose values come from the format env
+  std::vector<std::string> warnings;  // sentences about configs that are left out
+  KeyNames env_keys{};                // the keys whose values come from the format env
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;

@@ -15,11 +15,13 @@ std::size_t hash_config(const FetchedConfig& config) {
   return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
 }
 
-std::string redact_reason(const FetchedConfig& config, const OutputStatus& status, const std::vector<const FetchedConfig*>& referenced) {
+std::string redact_reason(const FetchedConfig& config, const OutputStatus& status,
+                          const std::vector<const FetchedConfig*>& referenced) {
   if (status.details.empty()) return status.reason;
   const bool can_read_all = std::ranges::all_of(referenced, [&](const FetchedConfig* other) {
     // Permissions are given for an environment and an application.
-    const ConfigAddressParts own_parts = split_config_address(config.address), other_parts = split_config_address(other->address);
+    const ConfigAddressParts own_parts = split_config_address(config.address),
+                             other_parts = split_config_address(other->address);
     return (config.is_secret || !other->is_secret) && other_parts.environment == own_parts.environment &&
            other_parts.application == own_parts.application;
   });
@@ -29,8 +31,8 @@ std::string redact_reason(const FetchedConfig& config, const OutputStatus& statu
 
 }  // namespace
 
-void OutputTracker::set_status(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs,
-                   const OutputStatus& status) {
+void OutputTracker::set_status(const std::string& output, const std::vector<std::string>& selectors,
+                               const ConfigSet& configs, const OutputStatus& status) {
   OutputState& tracked = outputs_[output];
   const std::vector<const FetchedConfig*> used = select_configs(configs, selectors);
   std::map<std::string, std::size_t> hashes;
@@ -58,14 +60,16 @@ void OutputTracker::set_status(const std::string& output, const std::vector<std:
   referenced.insert(referenced.end(), used.begin(), used.end());
   tracked.reports.clear();
   for (const FetchedConfig* config : used) {
-    ConfigReport& report = tracked.reports.emplace_back(ConfigReport{.address = config->address, .revision = config->revision});
+    ConfigReport& report =
+        tracked.reports.emplace_back(ConfigReport{.address = config->address, .revision = config->revision});
     if (!tracked.affected_addresses.contains(config->address)) continue;
     report.state = status.state;
     report.reason = redact_reason(*config, status, referenced);
   }
 }
 
-void OutputTracker::mark_applying(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs) {
+void OutputTracker::mark_applying(const std::string& output, const std::vector<std::string>& selectors,
+                                  const ConfigSet& configs) {
   const auto matches = [](const ConfigReport& report, const FetchedConfig* config) {
     return report.address == config->address && report.revision == config->revision;
   };

@@ -8,7 +8,8 @@ namespace {
 class OutputTrackerTest : public testing::Test {
  protected:
   void publish(const std::string& key, const std::string& content, bool secret = false) {
-    configs.by_address[key] = {.address = key, .revision = ++configs.position.revision, .is_secret = secret, .content = content};
+    configs.by_address[key] = {
+        .address = key, .revision = ++configs.position.revision, .is_secret = secret, .content = content};
   }
   ConfigReport report_on(const std::string& key) const {
     for (const ConfigReport& report : outcomes.reports())

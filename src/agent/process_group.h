@@ -22,8 +22,8 @@ class ProcessGroup {
   ProcessGroup(const ProcessGroup&) = delete;
   ProcessGroup& operator=(const ProcessGroup&) = delete;
 
-  // Starts the program with the signal mask `signal_mask`. It is killed if the calling thread ends. The error is an errno.
-  // requires: is_empty(), or the old group is given up
+  // Starts the program with the signal mask `signal_mask`. It is killed if the calling thread ends. The error is an
+  // errno. requires: is_empty(), or the old group is given up
   std::expected<void, int> start(std::vector<std::string> command, std::vector<std::string> environment,
                                  const sigset_t& signal_mask);
 

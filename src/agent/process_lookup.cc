@@ -13,7 +13,7 @@
 namespace cc::agent {
 namespace {
 
-// The parent of the process with this folder in /proc, if it is running and has this name.
+// The parent of the process with this directory in /proc, if it is running and has this name.
 std::optional<pid_t> find_parent_pid_if_named(const Path& directory, std::string_view name) {
   // "ID (NAME) STATE PARENT ...". NAME can contain any character, and is cut after 15 bytes.
   const std::string status = read_file(directory / "stat").value_or("");

@@ -11,17 +11,17 @@
 #include <random>
 #include <utility>
 
-#include "base/clock.h"
-#include "base/system/exec_arguments.h"
 #include "agent/action.h"
 #include "agent/config_watcher.h"
-#include "agent/fallback_tracker.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
+#include "agent/fallback_tracker.h"
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
 #include "agent/process_group.h"
 #include "agent/status_reporter.h"
+#include "base/clock.h"
+#include "base/system/exec_arguments.h"
 
 namespace cc::agent {
 namespace {
@@ -31,8 +31,8 @@ using EnvMap = FallbackTracker::EnvMap;
 
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
-constexpr milliseconds kGroupPollInterval{20};     // only the end of a child process causes a signal
-constexpr milliseconds kKillTimeout{5'000};  // a process that waits for a device, or is not reaped, survives SIGKILL
+constexpr milliseconds kGroupPollInterval{20};  // only the end of a child process causes a signal
+constexpr milliseconds kKillTimeout{5'000};     // a process that waits for a device, or is not reaped, survives SIGKILL
 
 int report_start_failure(const std::string& program, int error) {
   std::string reason = std::system_category().message(error);
@@ -201,7 +201,8 @@ class Supervisor {
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
     tracker_.submit_candidate(std::move(configs), std::move(variables));
     report();
-    if (!tracker_.has_pending_change() || is_restarting_ || is_shutting_down_) return;  // the next start uses the new values
+    if (!tracker_.has_pending_change() || is_restarting_ || is_shutting_down_)
+      return;  // the next start uses the new values
     std::uniform_int_distribution<milliseconds::rep> delay(0, settings_.splay.count());
     std::random_device random;
     if (!change_due_) change_due_ = steady_now() + milliseconds(delay(random));
@@ -232,7 +233,7 @@ class Supervisor {
 
 // Reports why the program cannot start.
 Error refuse_initial_configs(const ProgramSettings& settings, const ServerPool& servers, const InitialConfigs& initial,
-                           Error error) {
+                             Error error) {
   if (initial.from_disk) return std::move(error).with_advice(errors::AgentFromLastCopy{});
   FallbackTracker tracker(settings.selectors, {}, std::nullopt);
   tracker.submit_candidate(initial.configs, fail(error));
@@ -242,7 +243,8 @@ Error refuse_initial_configs(const ProgramSettings& settings, const ServerPool& 
 
 // The program replaces this process, so there is no report that it works.
 Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
-  TRY(const InitialConfigs initial, load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
+  TRY(const InitialConfigs initial,
+      load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
   if (!initial.from_disk) save_or_warn(cache, initial.configs);
   const auto variables = build_program_env(settings, initial.configs);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
@@ -254,7 +256,7 @@ Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, c
 
 // `variables`: those of `initial`, whose warnings need not be logged again.
 std::optional<FallbackTracker::Candidate> load_last_good(const ProgramSettings& settings, const DiskCache& cache,
-                                                       const ConfigSet& initial, const Result<EnvMap>& variables) {
+                                                         const ConfigSet& initial, const Result<EnvMap>& variables) {
   auto configs = cache.load();
   if (!configs) return std::nullopt;
   auto cached_env = configs->by_address == initial.by_address ? variables : build_program_env(settings, *configs);
@@ -275,11 +277,13 @@ Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSe
     log.warn(warning);
   // A placeholder has the value that the program gets for that key.
   PlaceholderOptions options{.use_relaxed_binding = true};
-  const VariableNaming naming{
-      .prefix = settings.variable_prefix, .style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys};
+  const VariableNaming naming{.prefix = settings.variable_prefix,
+                              .style = settings.key_options.variable_style,
+                              .verbatim_keys = merged.env_keys};
   if (!settings.override_existing_env) options.override_naming = naming;
   const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
-  TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
+  TRY(const FlatKeyValues keys,
+      settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
   RenderedVariables variables = to_env_variables(keys, naming);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
@@ -299,11 +303,12 @@ Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, co
   if (settings.change_mode == ChangeMode::none) return exec_program(settings, servers, cache);
   // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
   const bool can_roll_back = settings.change_mode == ChangeMode::restart;
-  const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(), latest_cache = can_roll_back ? DiskCache() : cache;
+  const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(),
+                  latest_cache = can_roll_back ? DiskCache() : cache;
   SignalQueue signals;
   const auto load_initial = [&] {
-    return load_initial_configs(servers, settings.selectors, can_roll_back ? good_cache : latest_cache, settings.start_timeout,
-                         signals.fd());
+    return load_initial_configs(servers, settings.selectors, can_roll_back ? good_cache : latest_cache,
+                                settings.start_timeout, signals.fd());
   };
   auto initial = load_initial();
   while (!initial) {

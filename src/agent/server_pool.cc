@@ -35,13 +35,14 @@ ServerPool::ServerPool(ServerPoolOptions options, api_client::Failover::StaleCal
 
 Result<http::Client*> ServerPool::connection() {
   if (client_) return &*client_;
-  TRY(http::Client created, http::Client::create({.url = options_.urls[failover_.current_server_index(options_.urls.size())],
-                                             .token_provider = options_.token_source,
-                                             .ca_file = options_.ca_file,
-                                             .certificate_file = options_.cert_file,
-                                             .key_file = options_.key_file,
-                                             .timeout = options_.timeout,
-                                             .headers = options_.instance_headers}));
+  TRY(http::Client created,
+      http::Client::create({.url = options_.urls[failover_.current_server_index(options_.urls.size())],
+                            .token_provider = options_.token_source,
+                            .ca_file = options_.ca_file,
+                            .certificate_file = options_.cert_file,
+                            .key_file = options_.key_file,
+                            .timeout = options_.timeout,
+                            .headers = options_.instance_headers}));
   const MutexLock lock(mutex_);
   if (interrupted_) return fail(errors::AgentStopped{});
   return &client_.emplace(std::move(created));
@@ -67,9 +68,12 @@ Result<http::ClientResponse> ServerPool::send(http::ClientRequest request) {
     return http_client->send(request);
   };
   TRY(http::ClientResponse response,
-      failover_.send(request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll, options_.urls.size(),
-                    {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
-  if (response.status >= 400) return fail(api_client::downgrade_stale_auth_error(response, http::parse_response_error(response)));
+      failover_.send(
+          request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll,
+          options_.urls.size(),
+          {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
+  if (response.status >= 400)
+    return fail(api_client::downgrade_stale_auth_error(response, http::parse_response_error(response)));
   return response;
 }
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "api_client/failover.h"
 #include "base/mutex.h"
 #include "base/result.h"
-#include "api_client/failover.h"
 #include "net/http/client/client.h"
 
 namespace cc::agent {
@@ -19,9 +19,9 @@ namespace cc::agent {
 struct ServerPoolOptions {
   std::vector<std::string> urls;
   std::function<Result<std::string>()> token_source;  // called for each request, because it may be replaced
-  std::string ca_file, cert_file, key_file;    // as in http::ClientOptions
-  std::string user_agent;                      // who asks: "config-center-agent/1.2.3"
-  std::chrono::milliseconds timeout{5'000};    // of a request, in addition to the time of a long poll
+  std::string ca_file, cert_file, key_file;           // as in http::ClientOptions
+  std::string user_agent;                             // who asks: "config-center-agent/1.2.3"
+  std::chrono::milliseconds timeout{5'000};           // of a request, in addition to the time of a long poll
   std::vector<std::pair<std::string, std::string>> instance_headers{};  // the name and the labels of this instance
 };
 

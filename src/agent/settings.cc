@@ -24,8 +24,10 @@ void read_command(YamlFieldReader& fields, std::string_view name, Action& action
 }
 
 Result<RenderMode> parse_render_mode(std::string_view text) {
-  constexpr std::pair<std::string_view, RenderMode> kModes[] = {
-      {"env", RenderMode::env}, {"properties", RenderMode::properties}, {"json", RenderMode::json}, {"yaml", RenderMode::yaml}};
+  constexpr std::pair<std::string_view, RenderMode> kModes[] = {{"env", RenderMode::env},
+                                                                {"properties", RenderMode::properties},
+                                                                {"json", RenderMode::json},
+                                                                {"yaml", RenderMode::yaml}};
   for (const auto& [name, render_mode] : kModes)
     if (text == name) return render_mode;
   return fail(errors::AgentSettingNotFormat{.text = text});
@@ -49,7 +51,8 @@ Result<> validate_content_settings(const ContentSettings& content) {
   if (content.selectors.empty()) return fail(errors::AgentConfigMissing{});
   for (const std::string& name : content.selectors)
     TRYV(validate_selector(name));
-  if (content.render_mode == RenderMode::raw && (content.selectors.size() != 1 || is_prefix_selector(content.selectors.front())))
+  if (content.render_mode == RenderMode::raw &&
+      (content.selectors.size() != 1 || is_prefix_selector(content.selectors.front())))
     return fail(errors::AgentSeveralConfigs{});
   return {};
 }
@@ -66,10 +69,11 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
   fields.read("path", file.path);
   read_content_settings(fields, file);
   fields.read_with_parser<decltype(FilePermissions::mode)>("mode", file.permissions.mode, parse_file_mode);
-  fields.read_with_parser<FilePermissions>("owner", file.permissions, [&](std::string_view text) -> Result<FilePermissions> {
-    TRYV(parse_file_owner(text, file.permissions));
-    return file.permissions;
-  });
+  fields.read_with_parser<FilePermissions>("owner", file.permissions,
+                                           [&](std::string_view text) -> Result<FilePermissions> {
+                                             TRYV(parse_file_owner(text, file.permissions));
+                                             return file.permissions;
+                                           });
   read_command(fields, "check", file.check_action);
   read_command(fields, "command", file.on_change);
   fields.read_with_parser<int>("signal", file.on_change.signal, parse_signal);
@@ -141,8 +145,10 @@ void read_agent_settings(YamlFieldReader& root, AgentSettings& settings) {
   if (settings.resync_interval < kMinResyncInterval || settings.resync_interval > kMaxResyncInterval)
     root.add_error("resync_interval", errors::AgentIntervalInvalid{});
   root.read("profiles", settings.profiles);
-  root.read_list("files", make_item_reader([&](YamlFieldReader& item) { return add_file_settings(item, settings.files); }));
-  root.read_list("objects", make_item_reader([&](YamlFieldReader& item) { return add_object_settings(item, settings.objects); }));
+  root.read_list("files",
+                 make_item_reader([&](YamlFieldReader& item) { return add_file_settings(item, settings.files); }));
+  root.read_list("objects",
+                 make_item_reader([&](YamlFieldReader& item) { return add_object_settings(item, settings.objects); }));
   if (settings.files.empty() && settings.objects.empty()) root.add_error(errors::AgentFilesMissing{});
 }
 
@@ -185,7 +191,7 @@ Result<AgentSettings> parse_agent_settings(const std::string& text, const std::s
   AgentSettings settings;
   YamlErrorCollector yaml_errors(file_name);
   TRYV(YamlFieldReader::read_document(text, yaml_errors, {.allow_empty = true},
-                             [&](YamlFieldReader& root) { read_agent_settings(root, settings); }));
+                                      [&](YamlFieldReader& root) { read_agent_settings(root, settings); }));
   TRYV(yaml_errors.to_result());
   return settings;
 }

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "base/system/file.h"
 #include "agent/action.h"
 #include "agent/atomic_file.h"
 #include "agent/environment_variables.h"
 #include "agent/kubernetes/resource.h"
+#include "base/result.h"
+#include "base/system/file.h"
 
 namespace cc::agent {
 
@@ -26,8 +26,8 @@ struct KeyOptions {
 };
 
 struct ContentSettings {
-  std::vector<std::string> selectors;  // config keys or prefixes; a later one wins
-  RenderMode render_mode = RenderMode::raw;            // copy: the unchanged content of a single config
+  std::vector<std::string> selectors;        // config keys or prefixes; a later one wins
+  RenderMode render_mode = RenderMode::raw;  // copy: the unchanged content of a single config
   Path template_file;
   KeyOptions key_options{};
 };
@@ -35,8 +35,8 @@ struct ContentSettings {
 struct FileSettings : ContentSettings {
   Path path;
   FilePermissions permissions;
-  Action check_action;      // must succeed before the file is replaced
-  Action on_change;  // after the file was replaced
+  Action check_action;  // must succeed before the file is replaced
+  Action on_change;     // after the file was replaced
 };
 
 struct ObjectFileSettings : ContentSettings {
@@ -48,7 +48,7 @@ struct ObjectSettings {
   ResourceRef resource;
   std::string secret_type;  // of a Secret; empty: any, and Opaque for a new one
   std::map<std::string, std::string>
-      labels;                          // not of its snapshots, which their readers would take for further objects
+      labels;  // not of its snapshots, which their readers would take for further objects
   std::vector<std::string> variable_selectors;  // config keys or prefixes, which are merged: one key for each variable
   std::string variable_prefix;
   KeyOptions key_options{};  // of `variables`
@@ -62,7 +62,7 @@ struct AgentSettings {
   std::vector<std::string> servers;                 // empty: from the command line
   std::string ca_file, cert_file, key_file;         // empty: from the command line
   Path token_file;                                  // contains the access key; empty: from the command line
-  Path cache_dir;                                      // folder for the last copy; empty: the default one
+  Path cache_dir;                                   // directory for the last copy; empty: the default one
   std::chrono::milliseconds start_timeout{10'000};  // if no server answers at the start
   std::chrono::milliseconds command_timeout{60'000};
   std::vector<std::string> profiles;  // of Spring: they select configs below a prefix, and documents

@@ -62,11 +62,12 @@ TEST(AgentSettings, ReportsTheLineOfEachError) {
 }
 
 TEST(AgentSettings, RejectsTwoFilesWithTheSamePath) {
-  EXPECT_THAT(parse_errors("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
-                          "- {path: /a, config: dev/shop/default/b}\n"),
-              HasSubstr("agent.yaml line 4: /a is listed twice"));
+  EXPECT_THAT(
+      parse_errors("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
+                   "- {path: /a, config: dev/shop/default/b}\n"),
+      HasSubstr("agent.yaml line 4: /a is listed twice"));
   EXPECT_EQ(parse_errors("files:\n- {path: /a, config: dev/shop/default/a, command: x}\n"
-                        "- {path: /a, config: dev/shop/default/a, command: y}\n"),
+                         "- {path: /a, config: dev/shop/default/a, command: y}\n"),
             "");
 }
 

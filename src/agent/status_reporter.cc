@@ -42,7 +42,9 @@ std::string truncate_reason(std::string_view reason) {
   constexpr std::string_view kEllipsis = " ... ";
   constexpr std::size_t kMaxBytes = contract::InstanceReport::kMaxReasonBytes;
   if (reason.size() <= kMaxBytes) return std::string(reason);
-  const auto is_inside_character = [&](std::size_t offset) { return (static_cast<unsigned char>(reason[offset]) >> 6) == 2; };
+  const auto is_inside_character = [&](std::size_t offset) {
+    return (static_cast<unsigned char>(reason[offset]) >> 6) == 2;
+  };
   std::size_t head = kMaxBytes / 3, tail = reason.size() - (kMaxBytes - head - kEllipsis.size());
   while (head > 0 && is_inside_character(head))
     --head;
@@ -61,7 +63,8 @@ StatusReporter::~StatusReporter() {
     MutexLock lock(mutex_);
     is_closing_ = true;
     state_changed_.notify_all();
-    state_changed_.wait_for(lock, kReportTimeout, [this]() REQUIRES(mutex_) { return is_stopped_ || !has_unsent_result(); });
+    state_changed_.wait_for(lock, kReportTimeout,
+                            [this]() REQUIRES(mutex_) { return is_stopped_ || !has_unsent_result(); });
   }
   servers_.interrupt();
   thread_.join();
@@ -73,8 +76,10 @@ void StatusReporter::report(const std::vector<ConfigReport>& reports) {
   std::map<std::string, QueuedReport> next;
   for (const ConfigReport& item : reports) {
     const auto known = reports_by_address_.find(item.address);
-    const QueuedReport fresh{.report = item, .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
-    next.emplace(item.address, known != reports_by_address_.end() && known->second.report == item ? known->second : fresh);
+    const QueuedReport fresh{.report = item,
+                             .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
+    next.emplace(item.address,
+                 known != reports_by_address_.end() && known->second.report == item ? known->second : fresh);
   }
   reports_by_address_ = std::move(next);
   state_changed_.notify_all();

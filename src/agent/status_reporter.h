@@ -6,9 +6,9 @@
 #include <thread>
 #include <vector>
 
-#include "base/clock.h"
 #include "agent/output_tracker.h"
 #include "agent/server_pool.h"
+#include "base/clock.h"
 #include "base/mutex.h"
 
 namespace cc::agent {

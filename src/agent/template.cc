@@ -9,10 +9,10 @@
 #include <boost/json.hpp>
 #include <kainjow/mustache.hpp>
 
-#include "base/errors.h"
-#include "base/text/text.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
+#include "base/errors.h"
+#include "base/text/text.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc::agent {

@@ -12,10 +12,10 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 
 const FlatKeyValues kShop = {{"server.port", "8080"},    {"server.name", "a & b"}, {"ratio", "1.50"},
-                        {"hosts[0]", "one"},        {"hosts[1]", "two"},      {"nodes[0].host", "n1"},
-                        {"nodes[0].port", "1"},     {"nodes[1].host", "n2"},  {"nodes[1].port", "2"},
-                        {"debug", "false"},         {"cache", "true"},        {"logging.level.root", "info"},
-                        {"logging.level.org.x", ""}};
+                             {"hosts[0]", "one"},        {"hosts[1]", "two"},      {"nodes[0].host", "n1"},
+                             {"nodes[0].port", "1"},     {"nodes[1].host", "n2"},  {"nodes[1].port", "2"},
+                             {"debug", "false"},         {"cache", "true"},        {"logging.level.root", "info"},
+                             {"logging.level.org.x", ""}};
 
 std::string render_text(std::string_view text) {
   const auto out = render_template(text, kShop, {{"dev/shop/default/motd.txt", "hello {{x}}"}});

@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "api_client/errors.h"
+#include "base/text/text.h"
 
 namespace cc::api_client {
 
@@ -47,10 +47,11 @@ http::ClientRequest encode_request(const contract::OperationInfo& operation, con
   return out;
 }
 
-Result<boost::json::value> decode_response(const contract::OperationInfo& operation, const http::ClientResponse& response,
-                                         void* out) {
+Result<boost::json::value> decode_response(const contract::OperationInfo& operation,
+                                           const http::ClientResponse& response, void* out) {
   if (response.status >= 400) return fail(http::parse_response_error(response));
-  if (operation.response_codec == nullptr || response.status == 204 || response.status == 304) return boost::json::value();
+  if (operation.response_codec == nullptr || response.status == 204 || response.status == 304)
+    return boost::json::value();
   boost::system::error_code parse_error;
   boost::json::value body = boost::json::parse(response.body, parse_error);
   if (parse_error) return fail(errors::ResponseIsNoJson{.path = operation.path});

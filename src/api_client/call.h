@@ -16,8 +16,8 @@ struct ParsedResponse : Response {
 
 http::ClientRequest encode_request(const contract::OperationInfo& operation, const void* request);
 // Errors: that of the response, if its status is 400 or more; corruption if its body is not of this operation.
-Result<boost::json::value> decode_response(const contract::OperationInfo& operation, const http::ClientResponse& response,
-                                         void* out);
+Result<boost::json::value> decode_response(const contract::OperationInfo& operation,
+                                           const http::ClientResponse& response, void* out);
 
 // Requires: the request is of an operation that accepts kConsistency.
 http::ClientRequest with_consistency(http::ClientRequest request, const contract::ReadConsistency& consistency);
@@ -25,14 +25,14 @@ http::ClientRequest with_consistency(http::ClientRequest request, const contract
 // With the path, query, headers and body that the request's table gives.
 template <class Request, class Response>
 http::ClientRequest make_request(const contract::Operation<Request, Response>& operation,
-                               const std::type_identity_t<Request>& request) {
+                                 const std::type_identity_t<Request>& request) {
   return encode_request(operation, &request);
 }
 
 // A response without a body, such as that of a dry run, gives default values.
 template <class Request, class Response>
 Result<ParsedResponse<Response>> parse_response(const contract::Operation<Request, Response>& operation,
-                                       const http::ClientResponse& response) {
+                                                const http::ClientResponse& response) {
   static_assert(!std::same_as<Response, contract::RawResponse>, "read the body of a raw response yourself");
   ParsedResponse<Response> parsed{};
   TRY(parsed.json, decode_response(operation, response, static_cast<Response*>(&parsed)));
@@ -41,7 +41,7 @@ Result<ParsedResponse<Response>> parse_response(const contract::Operation<Reques
 
 template <class Request, class Response>
 Result<ParsedResponse<Response>> call(http::Client& client, const contract::Operation<Request, Response>& operation,
-                                const std::type_identity_t<Request>& request) {
+                                      const std::type_identity_t<Request>& request) {
   TRY(const http::ClientResponse response, client.send(make_request(operation, request)));
   return parse_response(operation, response);
 }

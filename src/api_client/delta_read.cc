@@ -10,7 +10,7 @@
 namespace cc::api_client {
 namespace {
 
-// Limits the memory that a damaged difference can take. A larger content is read whole.
+// Limits the memory that a corrupt difference can take. A larger content is read whole.
 constexpr std::size_t kMaxDecodedBytes = 64u << 20;
 
 }  // namespace
@@ -24,7 +24,8 @@ Result<http::ClientResponse> read_with_delta(const RequestSender& send, http::Cl
   TRY(http::ClientResponse response, send(std::move(with_base)));
   // A proxy may have removed Content-Encoding, so the checksum decides what the body is.
   const std::string_view checksum = response.header("X-Config-Md5");
-  if (checksum.empty() ? response.header("Content-Encoding").empty() : md5_hex(response.body) == checksum) return response;
+  if (checksum.empty() ? response.header("Content-Encoding").empty() : md5_hex(response.body) == checksum)
+    return response;
   auto content = http::decode_dcz(response.body, base.content, kMaxDecodedBytes);
   if (!content || md5_hex(*content) != checksum) return send(std::move(request));
   response.body = *std::move(content);

@@ -24,8 +24,10 @@ std::optional<Revision> response_revision(const http::ClientResponse& response) 
   return revision ? std::optional<Revision>(*revision) : std::nullopt;
 }
 
-Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count, const ConnectionCallbacks& connection) {
-  const std::size_t max_attempts = server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
+Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count,
+                                        const ConnectionCallbacks& connection) {
+  const std::size_t max_attempts =
+      server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
   std::optional<http::ClientResponse> stale;
   std::size_t stale_server = 0;
   std::optional<ResponseResult> failure;

@@ -27,10 +27,11 @@ class Failover {
   enum class RequestKind {
     read,       // the request is sent to the other servers
     long_poll,  // it is returned, and the next request goes to another server
-    write,     // it is returned
+    write,      // it is returned
   };
   struct ConnectionCallbacks {
-    // Sends the request to the server current_server_index(). `has_fallback`: there is a stale response, so do not wait long.
+    // Sends the request to the server current_server_index(). `has_fallback`: there is a stale response, so do not wait
+    // long.
     std::function<ResponseResult(bool has_fallback)> send;
     std::function<void()> close;
     std::function<bool(const ResponseResult&)> should_fail_over;  // whether another server may do better
@@ -42,8 +43,8 @@ class Failover {
   Failover(std::size_t first_server_index, StaleCallback on_stale, std::function<SteadyTime()> now = steady_now)
       : current_server_index_(first_server_index), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
 
-  // Tries each of the `server_count` once, and returns the first response that is current. Otherwise it returns the stale
-  // one with the highest revision, or else the last failure, preferably one with a response.
+  // Tries each of the `server_count` once, and returns the first response that is current. Otherwise it returns the
+  // stale one with the highest revision, or else the last failure, preferably one with a response.
   ResponseResult send(RequestKind kind, std::size_t server_count, const ConnectionCallbacks& connection);
 
   std::size_t current_server_index(std::size_t server_count) const { return current_server_index_ % server_count; }
@@ -60,9 +61,9 @@ class Failover {
   StaleCallback on_stale_;
   std::function<SteadyTime()> now_;
   SteadyTime retry_at_{};
-  SteadyTime next_search_at_{};               // until then, stale responses are accepted: all servers were stale
+  SteadyTime next_search_at_{};            // until then, stale responses are accepted: all servers were stale
   std::optional<SteadyTime> stale_since_;  // the first stale response after the last current one
-  std::size_t failed_attempts_ = 0;            // failures and stale responses since the last current one
+  std::size_t failed_attempts_ = 0;        // failures and stale responses since the last current one
   bool has_seen_fresh_ = false, has_reported_stale_ = false;
 };
 

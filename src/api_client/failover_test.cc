@@ -17,7 +17,9 @@ class FailoverTest : public testing::Test {
  protected:
   using Kind = Failover::RequestKind;
 
-  static Failover::ResponseResult current() { return http::ClientResponse{.status = 200, .headers = {}, .body = "current"}; }
+  static Failover::ResponseResult current() {
+    return http::ClientResponse{.status = 200, .headers = {}, .body = "current"};
+  }
   static Failover::ResponseResult stale(const std::string& revision, unsigned status = 200) {
     return http::ClientResponse{
         .status = status, .headers = {{"X-Config-Stale", "true"}, {"X-Config-Revision", revision}}, .body = revision};
@@ -30,11 +32,11 @@ class FailoverTest : public testing::Test {
       ++requests;
       return nodes[single_endpoint ? closed % nodes.size() : failover.current_server_index(nodes.size())];
     };
-    const auto response =
-        failover.send(kind, single_endpoint ? 1 : nodes.size(),
-                     {.send = node_response,
-                      .close = [&] { ++closed; },
-                      .should_fail_over = [](const Failover::ResponseResult& result) { return !result || result->status == 503; }});
+    const auto response = failover.send(
+        kind, single_endpoint ? 1 : nodes.size(),
+        {.send = node_response,
+         .close = [&] { ++closed; },
+         .should_fail_over = [](const Failover::ResponseResult& result) { return !result || result->status == 503; }});
     return response ? response->body : response.error().message;
   }
 

@@ -9,11 +9,11 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "api_client/errors.h"
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/text/text.h"
-#include "api_client/errors.h"
 #include "net/http/client/client.h"
 #include "net/http/client/url.h"
 
@@ -35,7 +35,8 @@ boost::json::value token_claim(std::string_view token, std::string_view name) {
 
 bool is_same_server(std::string_view left, std::string_view right) {
   const auto a = http::parse_server_url(left), b = http::parse_server_url(right);
-  return a && b && a->use_tls == b->use_tls && equals_ignore_case(a->authority(), b->authority()) && a->base_path == b->base_path;
+  return a && b && a->use_tls == b->use_tls && equals_ignore_case(a->authority(), b->authority()) &&
+         a->base_path == b->base_path;
 }
 
 // Does not depend on the clock of this machine.
@@ -117,9 +118,10 @@ Result<TokenSource> make_github_actions_token_source(const std::string& audience
   if (bearer == nullptr || path == std::string::npos) return fail(errors::GithubTokenNotPermitted{});
   constexpr std::chrono::seconds kTimeout{10};
   constexpr std::size_t kMaxResponseBytes = 64u << 10;
-  TRY(http::Client runner,
-      http::Client::create(
-          {.url = url.substr(0, path), .bearer_token = bearer, .timeout = kTimeout, .max_body_bytes = kMaxResponseBytes}));
+  TRY(http::Client runner, http::Client::create({.url = url.substr(0, path),
+                                                 .bearer_token = bearer,
+                                                 .timeout = kTimeout,
+                                                 .max_body_bytes = kMaxResponseBytes}));
   std::string target =
       fmt::format("{}{}audience={}", url.substr(path), url.contains('?') ? '&' : '?', percent_encode(audience));
   return [token = std::make_shared<GitHubTokenCache>(std::move(runner), std::move(target))] { return token->get(); };

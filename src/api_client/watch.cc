@@ -7,9 +7,9 @@
 
 #include <boost/json.hpp>
 
-#include "base/text/text.h"
 #include "api_client/errors.h"
 #include "api_client/failover.h"
+#include "base/text/text.h"
 
 namespace cc::api_client {
 namespace {
@@ -18,7 +18,7 @@ constexpr std::size_t kMaxBodyExcerptBytes = 80;
 
 struct WatchResponse {
   ChangeBatch batch;
-  WatchPosition node;      // what the node has
+  WatchPosition node;            // what the node has
   Revision purged_revision = 0;  // it no longer has the deletions up to this revision
 
   bool includes(const WatchPosition& known) const {
@@ -31,8 +31,9 @@ contract::ReadConsistency min_revision_consistency(Revision revision) {
   return {.consistency = {}, .min_revision = std::to_string(revision)};
 }
 
-Result<WatchResponse> watch_once(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchPosition& after,
-                                 std::chrono::milliseconds max_wait, const contract::ReadConsistency& consistency) {
+Result<WatchResponse> watch_once(const RequestSender& send, std::vector<contract::WatchItem>& items,
+                                 const WatchPosition& after, std::chrono::milliseconds max_wait,
+                                 const contract::ReadConsistency& consistency) {
   for (contract::WatchItem& item : items)
     item.revision = after.revision;
   contract::WatchRequest watch_request{.wait_timeout = format_duration(max_wait), .items = items};
@@ -68,10 +69,12 @@ void keep_latest_per_config(std::vector<ParsedResponse<contract::WatchEvent>>& c
 }
 
 // Continues after the first page of a read from revision 0.
-Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<contract::WatchItem>& items, WatchResponse first) {
+Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<contract::WatchItem>& items,
+                                         WatchResponse first) {
   ChangeBatch snapshot = std::move(first.batch);
   for (bool has_more = !snapshot.changes.empty(); has_more && snapshot.position.revision < first.node.revision;) {
-    TRY(WatchResponse page, watch_once(send, items, snapshot.position, {}, min_revision_consistency(first.node.revision)));
+    TRY(WatchResponse page,
+        watch_once(send, items, snapshot.position, {}, min_revision_consistency(first.node.revision)));
     if (!page.includes(first.node)) return fail(errors::ServerOlderThanClient{});
     has_more = !page.batch.changes.empty();
     snapshot.position = page.batch.position;
@@ -83,7 +86,8 @@ Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<
 }
 
 // For a node that lacks what the client has. It may only be behind, or not yet restored: the leader decides.
-Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchResponse& previous) {
+Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items,
+                                         const WatchResponse& previous) {
   if (previous.batch.is_stale) return fail(errors::ServerOlderThanClient{});
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {.consistency = "strong", .min_revision = {}}));
   return read_remaining_pages(send, items, std::move(first));
@@ -92,16 +96,18 @@ Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<
 }  // namespace
 
 Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                    const WatchPosition& known) {
+                                  const WatchPosition& known) {
   TRY(WatchResponse first, watch_once(send, items, {}, {}, {}));
   if (!first.includes(known)) return read_strong_snapshot(send, items, first);
   return read_remaining_pages(send, items, std::move(first));
 }
 
-Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
-                                  std::chrono::milliseconds max_wait, Revision min_revision) {
+Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
+                                     const WatchPosition& after, std::chrono::milliseconds max_wait,
+                                     Revision min_revision) {
   TRY(WatchResponse response, watch_once(send, items, after, max_wait, min_revision_consistency(min_revision)));
-  if (after.revision != 0 && after.revision < response.purged_revision) return read_snapshot(send, std::move(items), after);
+  if (after.revision != 0 && after.revision < response.purged_revision)
+    return read_snapshot(send, std::move(items), after);
   // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
   if (response.includes(after) || (response.batch.is_stale && response.node.timeline == after.timeline))
     return std::move(response.batch);

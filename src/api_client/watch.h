@@ -24,10 +24,10 @@ struct WatchPosition {
 };
 
 struct ChangeBatch {
-  WatchPosition position;                           // after these changes
+  WatchPosition position;                                     // after these changes
   std::vector<ParsedResponse<contract::WatchEvent>> changes;  // oldest first
-  bool is_snapshot = false;                       // configs that are not among them do not exist
-  bool is_stale = false;                            // other nodes may have newer changes
+  bool is_snapshot = false;                                   // configs that are not among them do not exist
+  bool is_stale = false;                                      // other nodes may have newer changes
 };
 
 // `send` returns a status of 400 or more as an error. The revisions in `items` are ignored. Further errors: unavailable
@@ -35,12 +35,13 @@ struct ChangeBatch {
 
 // The latest release or deletion of each config.
 Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
-                                    const WatchPosition& known);
+                                  const WatchPosition& known);
 
 // The changes after a position, from a node that has at least the revision `min_revision`. Waits for one, at most for
 // `max_wait`. Returns everything if the position is not in the history of the cluster.
-Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
-                                  std::chrono::milliseconds max_wait, Revision min_revision = 0);
+Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items,
+                                     const WatchPosition& after, std::chrono::milliseconds max_wait,
+                                     Revision min_revision = 0);
 
 // `error`, which `response` carries. It is `unavailable` if a stale node has refused the credential: that node may only
 // lack a new key or grant.

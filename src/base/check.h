@@ -21,7 +21,7 @@
 namespace cc {
 
 [[noreturn]] void log_and_abort(std::source_location location, const char* condition, const char* value_names,
-                                    std::initializer_list<std::string> values);
+                                std::initializer_list<std::string> values);
 
 template <typename... Values>
 [[noreturn, gnu::cold, gnu::noinline]] void check_failed(std::source_location location, const char* condition,

@@ -7,7 +7,7 @@
 
 namespace cc {
 
-using SteadyTime = std::chrono::steady_clock::time_point;             // deadlines
+using SteadyTime = std::chrono::steady_clock::time_point;            // deadlines
 using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;  // history, audit, times shown to users
 
 // Thread-safe.

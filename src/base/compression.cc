@@ -56,7 +56,8 @@ std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t m
   if (!context) context.reset(ZSTD_createDCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_DCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
-  if (!dictionary.empty() && ZSTD_isError(ZSTD_DCtx_refPrefix(context.get(), dictionary.data(), dictionary.size())) != 0)
+  if (!dictionary.empty() &&
+      ZSTD_isError(ZSTD_DCtx_refPrefix(context.get(), dictionary.data(), dictionary.size())) != 0)
     throw std::bad_alloc();
 
   std::string bytes(size, '\0');

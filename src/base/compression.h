@@ -16,7 +16,7 @@ namespace cc {
 [[nodiscard]] std::string zstd_compress(std::string_view bytes, std::string_view dictionary = {});
 
 // Nothing if `frame` is not exactly one frame that tells its size, or if that size exceeds `max_bytes`.
-// A damaged frame or another prefix can give wrong bytes without an error: check the result against a checksum.
+// A corrupt frame or another prefix can give wrong bytes without an error: check the result against a checksum.
 [[nodiscard]] std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes,
                                                          std::string_view dictionary = {});
 

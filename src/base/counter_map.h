@@ -36,8 +36,7 @@ class CounterMap {
   }
 
  private:
-  mutable Mutex
-      mutex_;  // guards insertions and removals against readers on other threads; the owner reads without it
+  mutable Mutex mutex_;  // guards insertions and removals against readers on other threads; the owner reads without it
   std::map<std::string, std::atomic<std::uint64_t>, std::less<>> counts_;
 };
 

@@ -39,7 +39,7 @@ const CatalogEntry* find_catalog_entry(std::string_view reason) {
 }
 
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
-                                         ErrorLanguage language);
+                                          ErrorLanguage language);
 
 std::optional<std::string> render_value(const boost::json::value& value, ErrorLanguage language, bool quoted = false) {
   const bool english = language == ErrorLanguage::english;
@@ -64,7 +64,8 @@ std::optional<std::string> render_value(const boost::json::value& value, ErrorLa
 }
 
 // `field`: the text between the braces.
-std::optional<std::string> render_placeholder(std::string_view field, const boost::json::value& value, ErrorLanguage language) {
+std::optional<std::string> render_placeholder(std::string_view field, const boost::json::value& value,
+                                              ErrorLanguage language) {
   if (!field.contains('|')) return render_value(value, language, field.ends_with(":q"));
   const auto forms = split(field, '|');
   return std::string(forms.at(value == 1 ? 1 : 2));
@@ -72,7 +73,7 @@ std::optional<std::string> render_placeholder(std::string_view field, const boos
 
 // nullopt: the reason is unknown or a value is missing, since they come from another release.
 std::optional<std::string> render_message(std::string_view reason, const boost::json::object& values,
-                                         ErrorLanguage language) {
+                                          ErrorLanguage language) {
   const CatalogEntry* const entry = find_catalog_entry(reason);
   if (entry == nullptr) return std::nullopt;
   const bool english = language == ErrorLanguage::english;
@@ -157,7 +158,8 @@ std::size_t max_field_repeats(const boost::json::value& localized) {
 }
 
 // A field can occur several times in a sentence, so each level of causes could multiply its length.
-bool fits_size_budget(const boost::json::value& value, std::size_t& budget, std::size_t repeats, std::size_t depth = 0) {
+bool fits_size_budget(const boost::json::value& value, std::size_t& budget, std::size_t repeats,
+                      std::size_t depth = 0) {
   constexpr std::size_t kMaxDepth = 20;
   const std::size_t size = repeats * (1 + (value.is_string() ? value.get_string().size() : 0));
   if (depth > kMaxDepth || size > budget) return false;
@@ -221,7 +223,8 @@ ErrorValue::ErrorValue(const LocalizedMessage& message)
     : json_(boost::json::object{{"reason", message.reason}, {"values", message.values}}) {}
 
 ErrorValue::ErrorValue(const Error& cause)
-    : ErrorValue(cause.reason.empty() ? ErrorValue(cause.message) : ErrorValue(LocalizedMessage{cause.reason, cause.values})) {}
+    : ErrorValue(cause.reason.empty() ? ErrorValue(cause.message)
+                                      : ErrorValue(LocalizedMessage{cause.reason, cause.values})) {}
 
 std::string format_message(const Error& error, ErrorLanguage language) {
   return render_message(error.reason, error.values, language).value_or(error.message);
@@ -281,7 +284,7 @@ boost::json::object error_to_problem_json(const Error& error) {
 
 Error error_from_problem_json(const boost::json::value& problem) {
   return decode_untrusted_error(Code::invalid_argument, member_or_null(problem, "message"),
-                        member_or_null(problem, "localized_message"));
+                                member_or_null(problem, "localized_message"));
 }
 
 LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values) {

@@ -1,6 +1,6 @@
 // The one error type of the product: a code, a reason, and the named values that its sentence needs.
 //
-// Each reason is declared once, in the errors.toml of a folder, below its code and with its sentences:
+// Each reason is declared once, in the errors.toml of a directory, below its code and with its sentences:
 //
 //   [not_found]
 //   no_environment.en = 'there is no environment {name:q}; there are: {names}'
@@ -33,7 +33,7 @@ enum class Code {
   invalid_argument,
   not_found,
   already_exists,
-  conflict,  // the writer has not seen the newest version (If-Match)
+  conflict,  // the writer has not seen the latest version (If-Match)
   unauthenticated,
   permission_denied,
   unavailable,  // nothing was done, or the result is unknown: retry with the same idempotency key
@@ -74,7 +74,7 @@ struct Error {
   // Change it only by with_context() and with_advice(), which keep the values in step.
   std::string message;
   std::string details_json = {};  // for programs: a JSON object as text, or empty
-  bool replayed = false;     // the error of an earlier request with the same idempotency key
+  bool replayed = false;          // the error of an earlier request with the same idempotency key
   // A name of the catalog, valid forever. Empty: there is only the message, e.g. of a library or of a newer server.
   std::string_view reason = {};
   // By the names of the sentence's fields: texts, numbers, lists, and {"reason","values"} for phrases and causes.
@@ -106,7 +106,9 @@ class ErrorValue {
   template <class Reason>
     requires requires { Reason::kReason; }
   ErrorValue(const Reason& reason)
-      : ErrorValue(static_cast<std::conditional_t<std::convertible_to<Reason, LocalizedMessage>, LocalizedMessage, Error>>(reason)) {}
+      : ErrorValue(
+            static_cast<std::conditional_t<std::convertible_to<Reason, LocalizedMessage>, LocalizedMessage, Error>>(
+                reason)) {}
   // Written with the comma of the language.
   template <std::ranges::input_range List>
     requires(!std::convertible_to<List, std::string_view> && !std::same_as<std::ranges::range_value_t<List>, char> &&

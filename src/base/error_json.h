@@ -22,8 +22,8 @@ boost::json::object error_to_json(const Error& error);
 // or too deep for a sentence, only the message is kept.
 std::optional<Error> error_from_json(const boost::json::value& json);
 
-// An error as a problem of a file or a draft: {"message","localized_message":{"reason","values"}} and the members of its
-// details. These have a "reason" of their own, which is the message without name and position.
+// An error as a problem of a file or a draft: {"message","localized_message":{"reason","values"}} and the members of
+// its details. These have a "reason" of their own, which is the message without name and position.
 boost::json::object error_to_problem_json(const Error& error);
 // The reverse, without code and details.
 Error error_from_problem_json(const boost::json::value& problem);

@@ -72,7 +72,8 @@ bool HasReason::matches_text(std::string_view text) const {
 bool HasReason::matches_json(const boost::json::value& value) const {
   if (value.is_string()) return matches_text(value.get_string());
   if (value.is_array())
-    return std::ranges::any_of(value.get_array(), [this](const boost::json::value& item) { return matches_json(item); });
+    return std::ranges::any_of(value.get_array(),
+                               [this](const boost::json::value& item) { return matches_json(item); });
   if (!value.is_object()) return false;
   const std::string_view reason = value.at("reason").as_string();
   const boost::json::object& values = value.at("values").as_object();

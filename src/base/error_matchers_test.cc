@@ -1,8 +1,9 @@
+#include "base/error_matchers.h"
+
 #include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
 #include "base/errors.h"
-#include "base/error_matchers.h"
 
 namespace cc {
 namespace {

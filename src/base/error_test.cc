@@ -26,7 +26,8 @@ TEST(Error, WritesListsAndCausesInTheSameLanguage) {
 }
 
 TEST(Error, MakesTheTextOfAUserPrintableAndShort) {
-  EXPECT_EQ(format_message(errors::DidYouMean{.name = "a\"\n"}, ErrorLanguage::english), R"(; did you mean "a\"\x0A"?)");
+  EXPECT_EQ(format_message(errors::DidYouMean{.name = "a\"\n"}, ErrorLanguage::english),
+            R"(; did you mean "a\"\x0A"?)");
   EXPECT_LT(format_message(errors::DidYouMean{.name = std::string(1000, 'a')}, ErrorLanguage::english).size(), 110U);
 }
 

@@ -35,7 +35,7 @@ spdlog::logger& sink() {
 }
 
 std::string format_json_line(std::string_view time, LogLevel level, std::string_view module, std::string_view message,
-                      Logger::Fields fields) {
+                             Logger::Fields fields) {
   boost::json::object line{{"time", time},
                            {"level", kLevelNames.at(static_cast<std::size_t>(level))},
                            {"module", module},
@@ -55,7 +55,7 @@ std::string format_json_line(std::string_view time, LogLevel level, std::string_
 }
 
 std::string format_text_line(std::string_view time, LogLevel level, std::string_view module, std::string_view message,
-                      Logger::Fields fields) {
+                             Logger::Fields fields) {
   std::string line =
       fmt::format("{} {:5} {}: {}", time, kLevelNames.at(static_cast<std::size_t>(level)), module, message);
   for (const LogField& field : fields) {
@@ -102,7 +102,7 @@ void Logger::write(LogLevel level, std::string_view message, Fields fields) cons
   if (!is_enabled(level)) return;
   const std::string time = format_timestamp(SystemClock{}.wall_time());
   const std::string line = is_json_log_format() ? format_json_line(time, level, module_, message, fields)
-                                         : format_text_line(time, level, module_, message, fields);
+                                                : format_text_line(time, level, module_, message, fields);
   sink().log(spdlog::level::info, spdlog::string_view_t(line));
 }
 

@@ -1,6 +1,6 @@
 // Logging: a fixed sentence and fields. Text on a terminal, otherwise JSON lines (spdlog).
 //
-//   inline const Logger log{"consensus"};      one per folder
+//   inline const Logger log{"consensus"};      one per directory
 //   log.info("became leader", {{"term", term}, {"index", index}});
 //
 // error: an operator must act. warn: degraded, recovers automatically. info: state changes, never per request. debug:
@@ -27,13 +27,15 @@ void set_log_format(LogFormat format);  // once, at start
 bool is_json_log_format();
 
 struct LogField {
-  LogField(std::string_view field_name, std::string_view field_value) : name(field_name), value(std::string(field_value)) {}
+  LogField(std::string_view field_name, std::string_view field_value)
+      : name(field_name), value(std::string(field_value)) {}
   LogField(std::string_view field_name, const char* field_value) : name(field_name), value(std::string(field_value)) {}
   LogField(std::string_view field_name, const std::string& field_value) : name(field_name), value(field_value) {}
   LogField(std::string_view field_name, bool field_value) : name(field_name), value(field_value) {}
   LogField(std::string_view field_name, double field_value) : name(field_name), value(field_value) {}
   template <std::integral T>
-  LogField(std::string_view field_name, T field_value) : name(field_name), value(static_cast<std::int64_t>(field_value)) {}
+  LogField(std::string_view field_name, T field_value)
+      : name(field_name), value(static_cast<std::int64_t>(field_value)) {}
   LogField(std::string_view field_name, const Error& error) : name(field_name), value(error.message) {}
 
   std::string_view name;

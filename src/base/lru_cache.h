@@ -30,8 +30,8 @@ class LruCache {
     return &it->second->value;
   }
 
-  // `size_bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half of it
-  // and needs the room of other owners.
+  // `size_bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half
+  // of it and needs the room of other owners.
   void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view owner = {}) {
     if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
     if (size_bytes > max_bytes_) return;
@@ -39,12 +39,16 @@ class LruCache {
       const auto owner_partition = partitions_.find(owner);
       if (owner_partition == partitions_.end() && size_bytes > max_bytes_ / 2) return;
       const auto [largest_bytes, largest_owner] = *owners_by_size_.rbegin();
-      const auto victim = owner_partition != partitions_.end() && owner_partition->second.used_bytes + size_bytes >= largest_bytes ? owner_partition : partitions_.find(largest_owner);
+      const auto victim =
+          owner_partition != partitions_.end() && owner_partition->second.used_bytes + size_bytes >= largest_bytes
+              ? owner_partition
+              : partitions_.find(largest_owner);
       remove(std::prev(victim->second.entries.end()));
     }
     const auto partition = partitions_.try_emplace(std::string(owner)).first;
     Entries& entries = partition->second.entries;
-    entries.push_front({.key = std::string(key), .value = std::move(value), .size_bytes = size_bytes, .partition = partition});
+    entries.push_front(
+        {.key = std::string(key), .value = std::move(value), .size_bytes = size_bytes, .partition = partition});
     entries_by_key_.emplace(entries.front().key, entries.begin());
     set_partition_size(partition, partition->second.used_bytes + size_bytes);
   }
@@ -87,7 +91,7 @@ class LruCache {
 
   std::size_t max_bytes_, used_bytes_ = 0;
   Partitions partitions_;
-  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;               // of partitions_
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;                // of partitions_
   std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // points into the entries
 };
 

@@ -1,6 +1,6 @@
 // Errors as values.
 //
-// Functions that can fail return Result<T>. The folder that wraps a library catches its exceptions. Context is added
+// Functions that can fail return Result<T>. The directory that wraps a library catches its exceptions. Context is added
 // once, where an error crosses a layer; it is logged once, where it is handled.
 #pragma once
 

@@ -34,7 +34,8 @@ class SharedSortedList {
     items_ = std::make_shared<const Items>(std::move(items));
   }
 
-  // The list without the items of these `removed_names`, and with `added`. requires: `removed_names` has the names of `added`
+  // The list without the items of these `removed_names`, and with `added`. requires: `removed_names` has the names of
+  // `added`
   SharedSortedList with_changes(std::span<const std::string> removed_names, std::vector<T> added) const {
     if (removed_names.empty()) return *this;
     Items items = *items_;

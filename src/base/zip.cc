@@ -153,7 +153,9 @@ Result<std::vector<ZipEntry>> read_zip(std::string_view bytes, std::uint64_t max
     }
     for (;;) {
       const la_ssize_t bytes_read = archive_read_data(zip.get(), chunk.data(), chunk.size());
-      if (bytes_read < 0) return invalid_zip_error(errors::ZipEntryUnreadable{.name = file.name, .cause = archive_error_message(zip.get())});
+      if (bytes_read < 0)
+        return invalid_zip_error(
+            errors::ZipEntryUnreadable{.name = file.name, .cause = archive_error_message(zip.get())});
       if (bytes_read == 0) break;
       total += static_cast<std::uint64_t>(bytes_read);
       if (total > max_uncompressed_bytes) {

@@ -23,7 +23,7 @@ class ZipWriter {
   ZipWriter();
   ~ZipWriter();
   Result<> add(const std::string& name, std::string_view content);
-  std::string take_output();            // the bytes written since the last call
+  std::string take_output();     // the bytes written since the last call
   Result<std::string> finish();  // the remaining bytes; call it once, at the end
 
  private:
@@ -31,7 +31,8 @@ class ZipWriter {
   std::unique_ptr<Impl> impl_;
 };
 
-// Refuses entries outside of the target folder, and archives that unpack to more than `max_uncompressed_bytes` bytes.
+// Refuses entries outside of the target directory, and archives that unpack to more than `max_uncompressed_bytes`
+// bytes.
 Result<std::vector<ZipEntry>> read_zip(std::string_view bytes, std::uint64_t max_uncompressed_bytes);
 
 }  // namespace cc

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/suggestion.h"
 #include "cli/i18n.h"
+#include "cli/suggestion.h"
 
 namespace cc::cli {
 namespace {
@@ -40,8 +40,7 @@ Result<AddressFilter> parse_address_filter(std::string_view text) {
     const std::size_t slash = rest.find('/');
     *member = rest.substr(0, slash);
     if (member->empty()) {
-      return usage_error(
-          tr("\"{}\" is not a config address prefix; use dev, dev/shop or dev/shop/default", text));
+      return usage_error(tr("\"{}\" is not a config address prefix; use dev, dev/shop or dev/shop/default", text));
     }
     rest = slash == std::string_view::npos ? "" : rest.substr(slash + 1);
   }
@@ -56,9 +55,9 @@ Result<ReleaseRange> parse_release_range(std::string_view text) {
                            ? ReleaseRange{std::string(text), "published"}
                            : ReleaseRange{std::string(text.substr(0, dots)), std::string(text.substr(dots + 2))};
   if (!is_release_ref(range.from) || !is_release_ref(range.to)) {
-    return usage_error(tr(
-        "\"{}\" is not a range of releases; use 3..5, 3 (compared with the published release) or published..draft",
-        text));
+    return usage_error(
+        tr("\"{}\" is not a range of releases; use 3..5, 3 (compared with the published release) or published..draft",
+           text));
   }
   return range;
 }

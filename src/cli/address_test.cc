@@ -22,7 +22,8 @@ TEST(ParseWhere, AcceptsTheBeginningOfAKey) {
   EXPECT_EQ(parse_address_filter("prod/").value(), (AddressFilter{"prod", "", "", ""}));
   EXPECT_EQ(parse_address_filter("prod/shop").value(), (AddressFilter{"prod", "shop", "", ""}));
   EXPECT_EQ(parse_address_filter("prod/shop/default").value(), (AddressFilter{"prod", "shop", "default", ""}));
-  EXPECT_EQ(parse_address_filter("prod/shop/default/conf.d/a").value(), (AddressFilter{"prod", "shop", "default", "conf.d/a"}));
+  EXPECT_EQ(parse_address_filter("prod/shop/default/conf.d/a").value(),
+            (AddressFilter{"prod", "shop", "default", "conf.d/a"}));
 }
 
 TEST(ParseWhere, RejectsAMissingSegment) {
@@ -50,7 +51,8 @@ TEST(ParseRange, RejectsOtherText) {
 }
 
 TEST(ParseKey, SuggestsTheDefaultCluster) {
-  EXPECT_TRUE(parse_config_address("dev/shop/a.yaml").error().message.ends_with("did you mean \"dev/shop/default/a.yaml\"?"));
+  EXPECT_TRUE(
+      parse_config_address("dev/shop/a.yaml").error().message.ends_with("did you mean \"dev/shop/default/a.yaml\"?"));
   for (const char* text : {"dev/shop/default", "dev/shop/", "dev/shop"})
     EXPECT_FALSE(parse_config_address(text).error().message.contains("did you mean")) << text;
 }

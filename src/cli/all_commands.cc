@@ -76,10 +76,10 @@ int run_cli(int argc, char** argv) {
       argc, argv,
       {.description = "A distributed configuration center: server, command-line client and operations tool.",
        .quick_start = "Start here:\n"
-                "  config-center demo                     try it with sample data; leaves nothing behind\n"
-                "  config-center serve                    or run your own node\n"
-                "  config-center login --username admin\n"
-                "  config-center publish dev/shop/default/application.yaml --file application.yaml",
+                      "  config-center demo                     try it with sample data; leaves nothing behind\n"
+                      "  config-center serve                    or run your own node\n"
+                      "  config-center login --username admin\n"
+                      "  config-center publish dev/shop/default/application.yaml --file application.yaml",
        .groups = kCommandGroups,
        .options_footer =
            "Verbs: add, list, show, set, delete. Also accepted: create, put, ls, get, update, remove, rm, revoke.\n"

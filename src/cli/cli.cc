@@ -11,12 +11,12 @@
 #include "base/text/table.h"
 #include "cli/completion.h"
 #include "cli/help_formatter.h"
+#include "cli/i18n.h"
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "cli/usage_errors.h"
 #include "cli/verb_aliases.h"
 
@@ -63,7 +63,8 @@ bool has_structured_output(const std::vector<std::string>& args) {
 // Libraries throw on unexpected input, such as a response with another structure. No caller can handle these exceptions
 // better.
 Result<int> invoke_command(const CLI::App& command, Session& session, const ProgramSpec& program) {
-  if (program.validate_scopes != nullptr) session.validate_scopes = [&] { return program.validate_scopes(session, command); };
+  if (program.validate_scopes != nullptr)
+    session.validate_scopes = [&] { return program.validate_scopes(session, command); };
   try {
     Result<int> status = session.command_handler();
     if (status || program.add_name_suggestion == nullptr) return status;
@@ -71,8 +72,7 @@ Result<int> invoke_command(const CLI::App& command, Session& session, const Prog
   } catch (const std::exception& e) {
     if (!session.has_sent_request()) return fail(Code::internal, e.what());
     TRY(const std::string url, session.current_server_url());
-    return fail(Code::internal,
-                tr("unexpected response from {}: is it a config-center server? ({})", url, e.what()));
+    return fail(Code::internal, tr("unexpected response from {}: is it a config-center server? ({})", url, e.what()));
   }
 }
 

@@ -29,7 +29,8 @@ struct CommandGroup {
 struct ProgramSpec {
   std::string description, quick_start;  // for the top of --help
   std::span<const CommandGroup> groups;
-  std::string options_footer{}, help_footer{};   // for `help options`, and for the end of --help; each line ends with "\n"
+  std::string options_footer{},
+      help_footer{};              // for `help options`, and for the end of --help; each line ends with "\n"
   std::string default_command{};  // the default command, if the first word is an option; empty: none
   // See cli/name_validation.h. nullptr: names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;

@@ -25,7 +25,7 @@ struct NamedItem {
 };
 contract::RecordDescriptor describe(contract::TypeTag<NamedItem> tag) {
   return make_record(tag, {}, contract::member<&NamedItem::name>("name").omit_empty(),
-                contract::member<&NamedItem::address>("address").omit_empty());
+                     contract::member<&NamedItem::address>("address").omit_empty());
 }
 template <class Request>
 using NameListOperation = contract::Operation<Request, Page<NamedItem>>;
@@ -44,11 +44,11 @@ class CompletionClient {
     const auto files = session.tls_files();
     if (!url || !token || !files) return;
     auto client = http::Client::create({.url = *url,
-                                      .bearer_token = *token,
-                                      .ca_file = files->ca_file,
-                                      .certificate_file = files->cert_file,
-                                      .key_file = files->key_file,
-                                      .timeout = kCompletionTimeout});
+                                        .bearer_token = *token,
+                                        .ca_file = files->ca_file,
+                                        .certificate_file = files->cert_file,
+                                        .key_file = files->key_file,
+                                        .timeout = kCompletionTimeout});
     if (client) client_ = *std::move(client);
   }
 
@@ -136,8 +136,9 @@ void add_completion_command(CLI::App& root, Session& session) {
       "config-center completion bash > /etc/bash_completion.d/config-center       all bash sessions",
       "config-center completion zsh > /usr/local/share/zsh/site-functions/_config-center",
   }));
-  set_handler(*command, session,
-         [shell]() -> Result<> { return write_stdout(*shell == "bash" ? bash_completion_script() : zsh_completion_script()); });
+  set_handler(*command, session, [shell]() -> Result<> {
+    return write_stdout(*shell == "bash" ? bash_completion_script() : zsh_completion_script());
+  });
 }
 
 }  // namespace cc::cli

@@ -15,11 +15,16 @@ namespace {
 
 // The completion for options and arguments, by the value name in --help.
 const std::map<std::string_view, CompletionResult::Source> kCompletionSources = {
-    {"CONFIG", CompletionResult::Source::config_addresses}, {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
-    {"WHERE", CompletionResult::Source::config_addresses},  {"SCOPE", CompletionResult::Source::config_addresses},
-    {"FILE", CompletionResult::Source::files},         {"DIR|ZIP", CompletionResult::Source::files},
-    {"ENV", CompletionResult::Source::environments},   {"APP", CompletionResult::Source::applications},
-    {"USER", CompletionResult::Source::users},         {"SCOPE|A..B", CompletionResult::Source::config_addresses},
+    {"CONFIG", CompletionResult::Source::config_addresses},
+    {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
+    {"WHERE", CompletionResult::Source::config_addresses},
+    {"SCOPE", CompletionResult::Source::config_addresses},
+    {"FILE", CompletionResult::Source::files},
+    {"DIR|ZIP", CompletionResult::Source::files},
+    {"ENV", CompletionResult::Source::environments},
+    {"APP", CompletionResult::Source::applications},
+    {"USER", CompletionResult::Source::users},
+    {"SCOPE|A..B", CompletionResult::Source::config_addresses},
     {"DIR|ZIP|URL", CompletionResult::Source::files}};
 const std::map<std::string_view, std::vector<std::string>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
@@ -52,13 +57,15 @@ std::string short_description(const std::string& description) {
   return text.substr(0, std::min(text.find(';'), text.find("；")));
 }
 
-void add_if_prefix_matches(std::vector<CompletionCandidate>& out, std::string text, std::string description, std::string_view prefix) {
+void add_if_prefix_matches(std::vector<CompletionCandidate>& out, std::string text, std::string description,
+                           std::string_view prefix) {
   if (text.starts_with(prefix)) out.push_back({std::move(text), std::move(description)});
 }
 
 void complete_value(CompletionResult& completion, const CLI::Option& option, std::string_view prefix) {
   const std::string type = option_value_name(option);
-  if (const auto source = kCompletionSources.find(type); source != kCompletionSources.end()) completion.source = source->second;
+  if (const auto source = kCompletionSources.find(type); source != kCompletionSources.end())
+    completion.source = source->second;
   if (const auto choices = kChoices.find(type); choices != kChoices.end())
     for (const std::string_view choice : choices->second)
       add_if_prefix_matches(completion.candidates, std::string(choice), "", prefix);
@@ -71,12 +78,14 @@ void complete_options(CompletionResult& completion, const CLI::App& command, std
       if (current != &command && option->get_group() != "Global options") continue;
       for (const std::string& name : option->get_lnames())
         if (seen.insert(name).second)
-          add_if_prefix_matches(completion.candidates, "--" + name, short_description(option->get_description()), prefix);
+          add_if_prefix_matches(completion.candidates, "--" + name, short_description(option->get_description()),
+                                prefix);
     }
   }
 }
 
-void complete_argument(CompletionResult& completion, const CLI::App& command, std::size_t position, std::string_view prefix) {
+void complete_argument(CompletionResult& completion, const CLI::App& command, std::size_t position,
+                       std::string_view prefix) {
   std::vector<const CLI::Option*> arguments;
   for (const CLI::Option* option : command.get_options())
     if (option->get_positional()) arguments.push_back(option);
@@ -113,7 +122,8 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
         record_option(*option, std::string_view(word).substr(equals + 1));
       }
     } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
-      const auto found = std::ranges::find_if(subcommands, [&](const CLI::App* subcommand) { return subcommand->check_name(word); });
+      const auto found =
+          std::ranges::find_if(subcommands, [&](const CLI::App* subcommand) { return subcommand->check_name(word); });
       if (found == subcommands.end()) return completion;
       command = *found;
     } else {
@@ -125,7 +135,8 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
   std::string& partial_word = completion.partial_word;
   if (pending_option != nullptr) {
     complete_value(completion, *pending_option, partial_word);
-  } else if (const std::size_t equals = partial_word.find('='); partial_word.starts_with("--") && equals != std::string::npos) {
+  } else if (const std::size_t equals = partial_word.find('=');
+             partial_word.starts_with("--") && equals != std::string::npos) {
     const CLI::Option* option = find_option(command, partial_word.substr(0, equals));
     completion.option_prefix = partial_word.substr(0, equals + 1);
     partial_word.erase(0, equals + 1);
@@ -134,14 +145,16 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
     complete_options(completion, *command, partial_word);
   } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
     for (const CLI::App* subcommand : subcommands)
-      add_if_prefix_matches(completion.candidates, subcommand->get_name(), short_description(subcommand->get_description()), partial_word);
+      add_if_prefix_matches(completion.candidates, subcommand->get_name(),
+                            short_description(subcommand->get_description()), partial_word);
   } else {
     complete_argument(completion, *command, arguments, partial_word);
   }
   return completion;
 }
 
-std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word, const std::vector<std::string>& paths) {
+std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word,
+                                                       const std::vector<std::string>& paths) {
   std::set<CompletionCandidate> segments;
   for (const std::string& path : paths) {
     if (!path.starts_with(partial_word)) continue;

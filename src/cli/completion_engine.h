@@ -24,8 +24,8 @@ struct CompletionResult {
   enum class Source { none, files, config_addresses, environments, applications, users };
   std::vector<CompletionCandidate> candidates;  // known without a request
   Source source = Source::none;             // what the shell or the server must complete: files, or names on the server
-  std::string option_prefix, partial_word;          // of --format=ya: "--format=", which candidates begin with, and "ya"
-  std::string server;                 // server options that were typed before
+  std::string option_prefix, partial_word;  // of --format=ya: "--format=", which candidates begin with, and "ya"
+  std::string server;                       // server options that were typed before
   TlsFiles tls;
 };
 
@@ -33,7 +33,8 @@ struct CompletionResult {
 CompletionResult compute_completions(const CLI::App& root, const std::vector<std::string>& words);
 
 // The next path segment after `partial_word` for each of `paths`: "dev/", then "dev/shop/", as for files.
-std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word, const std::vector<std::string>& paths);
+std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word,
+                                                       const std::vector<std::string>& paths);
 
 // The scripts that `completion` prints.
 std::string_view bash_completion_script();

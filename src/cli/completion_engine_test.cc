@@ -40,7 +40,9 @@ class Complete : public testing::Test {
       out.push_back(candidate.text);
     return out;
   }
-  CompletionResult::Source completion_source(const std::vector<std::string>& words) const { return compute_completions(root, words).source; }
+  CompletionResult::Source completion_source(const std::vector<std::string>& words) const {
+    return compute_completions(root, words).source;
+  }
 
   CLI::App root{"", "config-center"};
   std::string text;
@@ -86,8 +88,10 @@ TEST_F(Complete, RequestsConfigKeysWhereTheyAreExpected) {
   EXPECT_EQ(completion_source({"get", ""}), CompletionResult::Source::config_addresses);
   EXPECT_EQ(completion_source({"get", "-o", "json", "dev/"}), CompletionResult::Source::config_addresses);
   EXPECT_EQ(completion_source({"draft", "save", "--dry-run", ""}), CompletionResult::Source::config_addresses);
-  EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::Source::none) << "get takes one key";
-  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::Source::config_addresses) << "watch takes many";
+  EXPECT_EQ(completion_source({"get", "dev/shop/default/a", ""}), CompletionResult::Source::none)
+      << "get takes one key";
+  EXPECT_EQ(completion_source({"watch", "dev/shop/", "dev/mail/", ""}), CompletionResult::Source::config_addresses)
+      << "watch takes many";
 }
 
 TEST_F(Complete, FindsTheServerOnTheCommandLine) {
@@ -99,10 +103,12 @@ TEST_F(Complete, FindsTheServerOnTheCommandLine) {
 TEST(NextSteps, StopAtTheNextSlash) {
   const std::vector<std::string> keys = {"dev/shop/default/a.yaml", "dev/shop/default/conf.d/b.yaml",
                                          "dev/shop/beijing/a.yaml", "dev/mail/default/a.yaml"};
-  EXPECT_THAT(complete_path_segment("dev/", keys), ElementsAre(CompletionCandidate{"dev/mail/", ""}, CompletionCandidate{"dev/shop/", ""}));
+  EXPECT_THAT(complete_path_segment("dev/", keys),
+              ElementsAre(CompletionCandidate{"dev/mail/", ""}, CompletionCandidate{"dev/shop/", ""}));
   EXPECT_THAT(complete_path_segment("dev/s", keys), ElementsAre(CompletionCandidate{"dev/shop/", ""}));
   EXPECT_THAT(complete_path_segment("dev/shop/default/", keys),
-              ElementsAre(CompletionCandidate{"dev/shop/default/a.yaml", ""}, CompletionCandidate{"dev/shop/default/conf.d/", ""}));
+              ElementsAre(CompletionCandidate{"dev/shop/default/a.yaml", ""},
+                          CompletionCandidate{"dev/shop/default/conf.d/", ""}));
   EXPECT_THAT(complete_path_segment("prod/", keys), IsEmpty());
 }
 

@@ -26,21 +26,22 @@ namespace json = boost::json;
 
 contract::RecordDescriptor describe(contract::TypeTag<TlsFiles> tag) {
   using contract::member;
-  return make_record(tag, {}, member<&TlsFiles::ca_file>("ca_file").omit_empty(), member<&TlsFiles::cert_file>("cert_file").omit_empty(),
-                member<&TlsFiles::key_file>("key_file").omit_empty());
+  return make_record(tag, {}, member<&TlsFiles::ca_file>("ca_file").omit_empty(),
+                     member<&TlsFiles::cert_file>("cert_file").omit_empty(),
+                     member<&TlsFiles::key_file>("key_file").omit_empty());
 }
 
 contract::RecordDescriptor describe(contract::TypeTag<Credential> tag) {
   using contract::member;
-  return make_record(tag, {}, member<&Credential::username>("username").defaulted(),
-                member<&Credential::token>("token").defaulted(),
-                member<&Credential::expires_at>("expires_at").defaulted(), contract::flattened_member<&Credential::tls>());
+  return make_record(
+      tag, {}, member<&Credential::username>("username").defaulted(), member<&Credential::token>("token").defaulted(),
+      member<&Credential::expires_at>("expires_at").defaulted(), contract::flattened_member<&Credential::tls>());
 }
 
 contract::RecordDescriptor describe(contract::TypeTag<SavedCredentials> tag) {
   using contract::member;
   return make_record(tag, {}, member<&SavedCredentials::current_server>("current").defaulted(),
-                member<&SavedCredentials::by_server>("servers").defaulted());
+                     member<&SavedCredentials::by_server>("servers").defaulted());
 }
 
 Path home_directory() {
@@ -79,8 +80,7 @@ Result<> CredentialStore::save(const SavedCredentials& credentials) const {
 
 Result<std::string> normalize_server_url(std::string_view url) {
   const auto invalid_url = [&] {
-    return fail(Code::invalid_argument,
-                tr("\"{}\" is not a valid server address; use http://127.0.0.1:8848", url));
+    return fail(Code::invalid_argument, tr("\"{}\" is not a valid server address; use http://127.0.0.1:8848", url));
   };
   std::string_view rest = url;
   const std::size_t separator = rest.find("://");

@@ -10,12 +10,12 @@
 
 namespace cc::cli {
 
-// The user's home folder: $HOME, or the one in the system's user database.
+// The user's home directory: $HOME, or the one in the system's user database.
 Path home_directory();
 
 // PEM files for https. Saved with absolute paths; empty: none.
 struct TlsFiles {
-  std::string ca_file;                // CA certificates for the server
+  std::string ca_file;              // CA certificates for the server
   std::string cert_file, key_file;  // client certificate
   bool operator==(const TlsFiles&) const = default;
 };

@@ -32,7 +32,8 @@ void on_signal(int signal, siginfo_t* info, void*) {
 }  // namespace
 
 DeferredSignals::DeferredSignals(std::initializer_list<int> signals) {
-  if (::pipe2(pipe_, O_CLOEXEC | O_NONBLOCK) != 0) pipe_[0] = pipe_[1] = -1;  // without the pipe, pending_signal() still works
+  if (::pipe2(pipe_, O_CLOEXEC | O_NONBLOCK) != 0)
+    pipe_[0] = pipe_[1] = -1;  // without the pipe, pending_signal() still works
   g_pending_signal = 0;
   g_pipe = pipe_[1];
   struct sigaction handler{};

@@ -71,8 +71,9 @@ std::string format_command_group(const CommandGroup& group) {
   std::string out = translate(std::string(group.heading) + ":") + "\n";
   const std::size_t rows = (group.commands.size() + 1) / 2;
   for (std::size_t row = 0; row < rows; ++row)
-    out +=
-        (rows + row < group.commands.size() ? pad_to_width(entry(row), kHelpWidth / 2) + entry(rows + row) : entry(row)) + "\n";
+    out += (rows + row < group.commands.size() ? pad_to_width(entry(row), kHelpWidth / 2) + entry(rows + row)
+                                               : entry(row)) +
+           "\n";
   return out;
 }
 
@@ -94,7 +95,8 @@ class HelpFormatter final : public CLI::Formatter {
     for (const CommandGroup& group : program_->groups)
       out += format_command_group(group);
     return out + "\n" +
-           translate_help_lines("More help: config-center COMMAND --help, config-center help options\n" + program_->help_footer);
+           translate_help_lines("More help: config-center COMMAND --help, config-center help options\n" +
+                                program_->help_footer);
   }
 
   std::string make_description(const CLI::App* command) const override {
@@ -104,13 +106,16 @@ class HelpFormatter final : public CLI::Formatter {
 
   std::string make_group(std::string group, bool is_positional,
                          std::vector<const CLI::Option*> options) const override {
-    std::string out = translate_heading(CLI::Formatter::make_group(group, is_positional, std::move(options)), group + ":");
+    std::string out =
+        translate_heading(CLI::Formatter::make_group(group, is_positional, std::move(options)), group + ":");
     while (out.ends_with("\n\n"))
       out.pop_back();
     return out;
   }
 
-  std::string make_footer(const CLI::App* command) const override { return translate_help_lines(command->get_footer()); }
+  std::string make_footer(const CLI::App* command) const override {
+    return translate_help_lines(command->get_footer());
+  }
 
   std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
     return is_positional ? option_value_name(*option) : CLI::Formatter::make_option_name(option, false);
@@ -129,7 +134,8 @@ class HelpFormatter final : public CLI::Formatter {
   std::string make_subcommand(const CLI::App* command) const override {
     std::stringstream out;
     const std::string description = translate(command->get_description());
-    CLI::detail::format_help(out, command->get_name(), wrap_text(description, kHelpWidth - kFirstColumnWidth), kFirstColumnWidth);
+    CLI::detail::format_help(out, command->get_name(), wrap_text(description, kHelpWidth - kFirstColumnWidth),
+                             kFirstColumnWidth);
     return out.str();
   }
 

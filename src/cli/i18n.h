@@ -54,7 +54,7 @@ std::string tr(fmt::format_string<Values...> text, Values&&... values) {
 // `count` selects the form. It is printed only if it is also one of the values.
 template <class... Values>
 std::string tr_plural(std::uint64_t count, fmt::format_string<Values...> singular_text,
-                              fmt::format_string<Values...> plural_text, Values&&... values) {
+                      fmt::format_string<Values...> plural_text, Values&&... values) {
   const fmt::string_view singular(singular_text), plural(plural_text);
   return fmt::vformat(translate_plural(count, {singular.data(), singular.size()}, {plural.data(), plural.size()}),
                       fmt::make_format_args(values...));

@@ -99,9 +99,9 @@ void set_language(const std::string& language) {
 
 void set_language_from_env() {
   set_language(detect_language({.language = getenv_or_empty("LANGUAGE"),
-                            .lc_all = getenv_or_empty("LC_ALL"),
-                            .lc_messages = getenv_or_empty("LC_MESSAGES"),
-                            .lang = getenv_or_empty("LANG")}));
+                                .lc_all = getenv_or_empty("LC_ALL"),
+                                .lc_messages = getenv_or_empty("LC_MESSAGES"),
+                                .lang = getenv_or_empty("LANG")}));
 }
 
 }  // namespace cc::cli

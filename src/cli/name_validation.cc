@@ -11,17 +11,17 @@
 #include "cli/address.h"
 #include "cli/configs/address_glob.h"
 #include "cli/help_formatter.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
-#include "cli/i18n.h"
 #include "contract/gray/gray.h"
 #include "contract/identity/access_keys.h"
 #include "contract/identity/login.h"
 #include "contract/identity/teams.h"
 #include "contract/identity/users.h"
+#include "contract/schemas/schemas.h"
 #include "contract/scopes/applications.h"
 #include "contract/scopes/environments.h"
-#include "contract/schemas/schemas.h"
 #include "contract/subscriptions/subscriptions.h"
 #include "model/errors.h"
 
@@ -57,7 +57,7 @@ KnownNames fetch_user_names(Session& session) {
 
 KnownNames fetch_config_names(Session& session, const AddressFilter& filter) {
   return extract_names(session.list_all(contract::kListConfigs, {.filter = filter}),
-                      [](const contract::ConfigInfo& item) { return cc::split_config_address(item.address).name; });
+                       [](const contract::ConfigInfo& item) { return cc::split_config_address(item.address).name; });
 }
 
 KnownNames fetch_gray_release_names(Session& session) {
@@ -71,16 +71,15 @@ bool is_unknown_name(const KnownNames& known, const std::string& name) {
 }
 
 struct UnknownName {
-  std::string name;      // "shpo"
-  std::string message;  // says what it should have named
-  std::string suggestion;     // the whole word with the right name, "prod/shop"; "" if no name is near
+  std::string name;        // "shpo"
+  std::string message;     // says what it should have named
+  std::string suggestion;  // the whole word with the right name, "prod/shop"; "" if no name is near
 };
 
 std::optional<UnknownName> find_unknown_application(Session& session, const std::string& name) {
   const KnownNames known = fetch_application_names(session);
   if (!is_unknown_name(known, name)) return std::nullopt;
-  return UnknownName{name, tr("there is no application \"{}\" that you can read", name),
-                     suggest_name(name, *known)};
+  return UnknownName{name, tr("there is no application \"{}\" that you can read", name), suggest_name(name, *known)};
 }
 
 enum class ValidationDepth {
@@ -99,7 +98,8 @@ std::optional<UnknownName> find_unknown_cluster(Session& session, const AddressF
                       tr("{}/{} has no cluster \"{}\"", filter.environment, filter.application, filter.cluster),
                       suggest_name(filter.cluster, *known)};
   // The cluster may have been left out.
-  const KnownNames configs = fetch_config_names(session, {filter.environment, filter.application, "default", filter.cluster});
+  const KnownNames configs =
+      fetch_config_names(session, {filter.environment, filter.application, "default", filter.cluster});
   if (configs && !configs->empty()) unknown.suggestion = "default/" + filter.cluster;
   return unknown;
 }
@@ -108,11 +108,12 @@ std::optional<UnknownName> find_unknown_config(Session& session, const AddressFi
   const std::string& name = filter.name_prefix;
   const KnownNames known = fetch_config_names(session, {filter.environment, filter.application, filter.cluster});
   if (!is_unknown_name(known, name)) return std::nullopt;
-  if (depth == ValidationDepth::prefix && std::ranges::any_of(*known, [&](const auto& item) { return item.starts_with(name); }))
+  if (depth == ValidationDepth::prefix &&
+      std::ranges::any_of(*known, [&](const auto& item) { return item.starts_with(name); }))
     return std::nullopt;
-  return UnknownName{
-      name, tr("{}/{}/{} has no config \"{}\"", filter.environment, filter.application, filter.cluster, name),
-      suggest_name(name, *known)};
+  return UnknownName{name,
+                     tr("{}/{}/{} has no config \"{}\"", filter.environment, filter.application, filter.cluster, name),
+                     suggest_name(name, *known)};
 }
 
 // Checks the parts of a key from the left, up to the first pattern.
@@ -121,7 +122,8 @@ std::optional<UnknownName> find_unknown_segment(Session& session, const std::str
   if (!filter) return std::nullopt;
   std::size_t begin = 0;  // of the part that is checked
   const auto with_full_path = [&](UnknownName unknown) {
-    if (!unknown.suggestion.empty()) unknown.suggestion = std::string(scope).replace(begin, unknown.name.size(), unknown.suggestion);
+    if (!unknown.suggestion.empty())
+      unknown.suggestion = std::string(scope).replace(begin, unknown.name.size(), unknown.suggestion);
     return unknown;
   };
   const auto is_name = [](const std::string& part) { return !part.empty() && !is_glob(part); };
@@ -130,8 +132,8 @@ std::optional<UnknownName> find_unknown_segment(Session& session, const std::str
   const KnownNames environments = extract_names(session.list_all(contract::kListEnvironments), kGetItemName);
   if (is_unknown_name(environments, filter->environment)) {
     return with_full_path({filter->environment,
-                     tr("there is no environment \"{}\" that you can read", filter->environment),
-                     suggest_name(filter->environment, *environments)});
+                           tr("there is no environment \"{}\" that you can read", filter->environment),
+                           suggest_name(filter->environment, *environments)});
   }
   begin += filter->environment.size() + 1;
   if (!environments || !is_name(filter->application)) return std::nullopt;
@@ -182,7 +184,8 @@ std::string suggest_for_arg(Session& session, const NameArg& arg, const Error& e
   if (arg.kind == NameKind::scope || arg.kind == NameKind::prefix) {
     const std::vector<std::string_view> parts = split(arg.text, '/');
     if (std::ranges::none_of(parts, [&](std::string_view part) { return error.message.contains(part); })) return "";
-    const auto unknown = find_unknown_segment(session, arg.text, is_denied ? ValidationDepth::application : ValidationDepth::config);
+    const auto unknown =
+        find_unknown_segment(session, arg.text, is_denied ? ValidationDepth::application : ValidationDepth::config);
     return unknown && error.message.contains(unknown->name) ? unknown->suggestion : "";
   }
   if (is_denied || !error.message.contains(arg.text)) return "";
@@ -194,7 +197,8 @@ std::string suggest_for_arg(Session& session, const NameArg& arg, const Error& e
     case NameKind::team:
       return suggest_from(extract_names(session.list_all(contract::kListTeams), kGetItemName));
     case NameKind::access_key:
-      return suggest_from(extract_names(session.list_all(contract::kListAccessKeys), [](const auto& item) { return item.key.id; }));
+      return suggest_from(
+          extract_names(session.list_all(contract::kListAccessKeys), [](const auto& item) { return item.key.id; }));
     case NameKind::subscription:
       return suggest_from(extract_names(session.list_all(contract::kListSubscriptions), kGetItemName));
     case NameKind::schema:
@@ -268,19 +272,21 @@ Result<> validate_actor_name(Session& session, const std::string& name, std::vec
   const KnownNames users = fetch_user_names(session);
   if (users) known_names.insert(known_names.begin(), users->begin(), users->end());
   if (users && name.starts_with("key:")) {
-    const KnownNames keys = extract_names(session.list_all(contract::kListAccessKeys),
-                                         [](const auto& item) { return format_access_key_actor(item.key.id, item.key.name); });
+    const KnownNames keys = extract_names(session.list_all(contract::kListAccessKeys), [](const auto& item) {
+      return format_access_key_actor(item.key.id, item.key.name);
+    });
     if (keys) known_names.insert(known_names.end(), keys->begin(), keys->end());
   }
   if (!is_unknown_name(known_names, name)) return {};
-  return fail(Code::not_found,
-              tr("there is no user or access key \"{}\" in the records that you can read", name) +
-                  format_suggestion(suggest_name(name, known_names)));
+  return fail(Code::not_found, tr("there is no user or access key \"{}\" in the records that you can read", name) +
+                                   format_suggestion(suggest_name(name, known_names)));
 }
 
-Result<> validate_merged_scope(Session& session, const std::string& scope, const std::vector<std::string>& source_addresses) {
+Result<> validate_merged_scope(Session& session, const std::string& scope,
+                               const std::vector<std::string>& source_addresses) {
   const std::string prefix = scope.ends_with('/') ? scope : scope + '/';
-  if (std::ranges::any_of(source_addresses, [&](const std::string& source) { return source.starts_with(prefix); })) return {};
+  if (std::ranges::any_of(source_addresses, [&](const std::string& source) { return source.starts_with(prefix); }))
+    return {};
   Result<> known = validate_scope(session, scope);
   if (known || source_addresses.empty()) return known;
   session.add_notice(tr("warning: {}", localize_error(known.error())));

@@ -24,9 +24,10 @@ Result<> validate_scope_args(Session& session, const CLI::App& command);
 // The same for one place: "prod/shop", or "prod/shop/default/app" for all configs that begin with it.
 Result<> validate_scope(Session& session, const std::string& scope);
 
-// For an answer that is merged from the configs `source_addresses`. An unknown place is an error if there are none, and else a
-// notice: the answer is then that of the default cluster or of the shared application.
-Result<> validate_merged_scope(Session& session, const std::string& scope, const std::vector<std::string>& source_addresses);
+// For an answer that is merged from the configs `source_addresses`. An unknown place is an error if there are none, and
+// else a notice: the answer is then that of the default cluster or of the shared application.
+Result<> validate_merged_scope(Session& session, const std::string& scope,
+                               const std::vector<std::string>& source_addresses);
 
 // Adds what was probably meant to an error of the parsed `command`, if the error is about a mistyped name.
 Error add_name_suggestion(Session& session, const CLI::App& command, Error error);

@@ -16,12 +16,14 @@ TEST(WithOptionAdvice, FollowsTheReasonInBothLanguages) {
 }
 
 TEST(WithOptionAdvice, FollowsTheAdviceOfTheServer) {
-  const Error sent = Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
+  const Error sent =
+      Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
   EXPECT_THAT(add_option_advice(sent).message, testing::EndsWith("--change-request TITLE"));
 }
 
 TEST(WithOptionAdvice, IsAddedOnlyOnce) {
-  const Error sent = Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
+  const Error sent =
+      Error(Code::permission_denied, "no").with_advice(make_localized_message("propose_instead_advice", {}));
   EXPECT_EQ(add_option_advice(add_option_advice(sent)).message, add_option_advice(sent).message);
 }
 

@@ -7,8 +7,8 @@
 
 #include "base/text/text.h"
 #include "cli/help_formatter.h"
-#include "cli/suggestion.h"
 #include "cli/i18n.h"
+#include "cli/suggestion.h"
 
 namespace cc::cli {
 namespace {
@@ -18,8 +18,7 @@ bool accepts_empty_value(const CLI::Option& option) {
   const bool is_setting = type.starts_with('[');  // of a node, which checks its settings
   const bool is_command_arg = type == "COMMAND" && option.get_positional();
   const bool is_first_page = type == "CURSOR";
-  return type == "TEXT" || is_setting || is_command_arg || is_first_page ||
-         option.get_description().contains("\"\"");
+  return type == "TEXT" || is_setting || is_command_arg || is_first_page || option.get_description().contains("\"\"");
 }
 
 }  // namespace
@@ -65,8 +64,7 @@ std::vector<std::string> split_empty_option_values(const std::vector<std::string
   bool options_end = false;
   for (const std::string& arg : args) {
     options_end = options_end || arg == "--";
-    const bool is_empty =
-        !options_end && arg.size() > 3 && arg.starts_with("--") && arg.find('=') == arg.size() - 1;
+    const bool is_empty = !options_end && arg.size() > 3 && arg.starts_with("--") && arg.find('=') == arg.size() - 1;
     out.push_back(is_empty ? arg.substr(0, arg.size() - 1) : arg);
     if (is_empty) out.emplace_back();
   }

@@ -13,12 +13,12 @@
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
+#include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "cli/structured_output.h"
 #include "contract/configs/check.h"
 #include "contract/configs/watch.h"
 #include "contract/gray/rollouts.h"
@@ -56,7 +56,8 @@ bool is_issuer_keys_pending(const Result<http::ClientResponse>& response) {
 Failover::RequestKind failover_kind(const http::ClientRequest& request) {
   if (request.target.starts_with(contract::kWatch.path))
     return request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll;
-  return request.method == "GET" || request.method == "HEAD" ? Failover::RequestKind::read : Failover::RequestKind::write;
+  return request.method == "GET" || request.method == "HEAD" ? Failover::RequestKind::read
+                                                             : Failover::RequestKind::write;
 }
 
 bool is_unreachable(const Failover::ResponseResult& response) {
@@ -81,8 +82,8 @@ Result<http::ClientResponse> add_connection_advice(Result<http::ClientResponse> 
   if (!response && response.error().code == Code::unavailable) {
     return fail(std::move(response).error().with_advice(
         tr("\n"
-                   "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
-                   "CONFIG_CENTER_SERVER")));
+           "To start a server: config-center serve. To use another server, or several: --server URL,URL, or "
+           "CONFIG_CENTER_SERVER")));
   }
   return response;
 }
@@ -135,7 +136,8 @@ Result<api_client::TokenSource> Session::token_source() {
     TRYV(api_client::validate_token_audience(env_token, urls));
     return [token = std::string(env_token)] { return token; };
   }
-  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE")) return api_client::make_file_token_source(file, std::move(urls));
+  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE"))
+    return api_client::make_file_token_source(file, std::move(urls));
   std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server_index(urls.size())));
   return [credentials = credential_store_, urls = std::move(urls)]() -> Result<std::string> {
     TRY(const SavedCredentials saved, credentials.load());
@@ -162,20 +164,22 @@ Result<TlsFiles> Session::tls_files() {
   };
   return TlsFiles{
       .ca_file = first_non_empty(tls_option.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"), saved_files.ca_file),
-      .cert_file = first_non_empty(tls_option.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
-      .key_file = first_non_empty(tls_option.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
+      .cert_file =
+          first_non_empty(tls_option.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"), saved_files.cert_file),
+      .key_file =
+          first_non_empty(tls_option.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
 }
 
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
-                                        http::TokenSelector token_selector) {
+                                          http::TokenSelector token_selector) {
   TRY(const TlsFiles files, tls_files());
   auto http_client = http::Client::create({.url = url,
-                                  .token_selector = std::move(token_selector),
-                                  .token_provider = std::move(bearer),
-                                  .ca_file = files.ca_file,
-                                  .certificate_file = files.cert_file,
-                                  .key_file = files.key_file,
-                                  .headers = http::instance_headers_from_env()});
+                                           .token_selector = std::move(token_selector),
+                                           .token_provider = std::move(bearer),
+                                           .ca_file = files.ca_file,
+                                           .certificate_file = files.cert_file,
+                                           .key_file = files.key_file,
+                                           .headers = http::instance_headers_from_env()});
   if (!http_client) return usage_error(std::move(http_client).error());
   return http_client;
 }
@@ -202,15 +206,17 @@ Result<http::TokenSelector> Session::make_cluster_token_selector(const std::stri
   if (last == saved.by_server.end() || last->second.token.empty()) return http::TokenSelector();
   // A login over TLS is not sent over plain HTTP.
   if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::TokenSelector();
-  return [token = last->second.token](const http::UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
+  return [token = last->second.token](const http::UnauthenticatedSender& send_request,
+                                      const std::string& channel) -> std::string {
     if (channel.empty()) return "";
     const std::string challenge = to_base64url(random_bytes(18));
-    const auto response =
-        send_request(api_client::make_request(contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
+    const auto response = send_request(api_client::make_request(
+        contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
     if (!response) return "";
     const auto proof_response = api_client::parse_response(contract::kProveClusterIdentity, *response);
     const bool proved =
-        proof_response && constant_time_equals(proof_response->proof, identity::expected_secret_proof(token, challenge + "\n" + channel));
+        proof_response &&
+        constant_time_equals(proof_response->proof, identity::expected_secret_proof(token, challenge + "\n" + channel));
     return proved ? token : "";
   };
 }
@@ -218,18 +224,20 @@ Result<http::TokenSelector> Session::make_cluster_token_selector(const std::stri
 void Session::report_staleness(bool all_stale) {
   fmt::print(stderr, "{}\n",
              all_stale ? tr("warning: all servers that respond are stale, so their data may be out of date; "
-                                    "to see why: config-center cluster status")
+                            "to see why: config-center cluster status")
                        : tr("a server is up to date again"));
 }
 
-Session::SendResult Session::send_with_failover(Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
-                                     const std::function<bool(const SendResult&)>& has_failed) {
+Session::SendResult Session::send_with_failover(Failover::RequestKind kind,
+                                                const std::function<SendResult(http::Client&)>& send_request,
+                                                const std::function<bool(const SendResult&)>& has_failed) {
   TRY(const std::vector<std::string> urls, server_urls());
   const auto send_once = [&](bool has_fallback) -> SendResult {
     TRY(http::Client * http_client, current_client());
     http_client->set_timeout(has_fallback ? kTimeoutWithFallback : http::ClientOptions().timeout);
     auto response = send_request(*http_client);
-    for (const SteadyTime deadline = steady_now() + kIssuerKeysTimeout; is_issuer_keys_pending(response) && steady_now() < deadline;) {
+    for (const SteadyTime deadline = steady_now() + kIssuerKeysTimeout;
+         is_issuer_keys_pending(response) && steady_now() < deadline;) {
       std::this_thread::sleep_for(kRetryDelays.at(1));
       response = send_request(*http_client);
     }
@@ -239,7 +247,8 @@ Session::SendResult Session::send_with_failover(Failover::RequestKind kind, cons
       kind, urls.size(), {.send = send_once, .close = [this] { client_.reset(); }, .should_fail_over = has_failed}));
 }
 
-Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_token, const http::ClientRequest& request) {
+Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_token,
+                                                      const http::ClientRequest& request) {
   const auto send_request = [&](http::Client&) -> Result<http::ClientResponse> {
     TRY(const std::string url, current_server_url());
     TRY(http::Client http_client, make_client(url, [&] { return bearer_token; }));
@@ -247,7 +256,8 @@ Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_
   };
   // For a health check, status 503 is the answer.
   const bool is_write = failover_kind(request) == Failover::RequestKind::write;
-  return send_with_failover(Failover::RequestKind::write, send_request, is_write ? is_server_unavailable : is_unreachable);
+  return send_with_failover(Failover::RequestKind::write, send_request,
+                            is_write ? is_server_unavailable : is_unreachable);
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {
@@ -269,24 +279,30 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
   if (is_write && request.target != contract::kCheckConfig.path)
     request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
-  if (is_write && !emergency_reason.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
+  if (is_write && !emergency_reason.empty())
+    request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency_reason));
   if (is_write && !pipeline_header.empty()) request.headers.emplace_back(kPipelineHeader, pipeline_header);
   const SteadyTime started_at = steady_now();
   const auto has_failed = [&](const SendResult& response) {
-    return is_server_unavailable(response) || (has_timed_out(response) && (!is_write || steady_now() - started_at < kRetryWindow));
+    return is_server_unavailable(response) ||
+           (has_timed_out(response) && (!is_write || steady_now() - started_at < kRetryWindow));
   };
   for (std::size_t retries = 0;;) {
-    auto response = send_with_failover(kind, [&](http::Client& http_client) { return http_client.send(request); }, has_failed);
-    const bool expired = steady_now() - started_at >= (is_rejected_by_lagging_node(response) ? kLaggingNodeRetryWindow : kRetryWindow);
+    auto response =
+        send_with_failover(kind, [&](http::Client& http_client) { return http_client.send(request); }, has_failed);
+    const bool expired =
+        steady_now() - started_at >= (is_rejected_by_lagging_node(response) ? kLaggingNodeRetryWindow : kRetryWindow);
     milliseconds delay = retry_after();
-    if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size()) delay = kRetryDelays.at(retries++);
-    if (kind == Failover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay) return response;
+    if (delay.count() == 0 && is_write && has_failed(response) && retries < kRetryDelays.size())
+      delay = kRetryDelays.at(retries++);
+    if (kind == Failover::RequestKind::long_poll || expired || delay.count() == 0 || delay > kMaxRetryDelay)
+      return response;
     std::this_thread::sleep_for(delay);
   }
 }
 
 Result<http::ClientResponse> Session::send_streaming(http::ClientRequest request,
-                                             const std::function<bool(std::string_view)>& on_chunk) {
+                                                     const std::function<bool(std::string_view)>& on_chunk) {
   // Bytes that were passed on cannot be taken back, so a small read chooses the server.
   TRYV(send(api_client::make_request(contract::kWhoAmI, {})));
   bool started = false;
@@ -295,7 +311,8 @@ Result<http::ClientResponse> Session::send_streaming(http::ClientRequest request
     return on_chunk(bytes);
   };
   return send_with_failover(
-      Failover::RequestKind::write, [&](http::Client& http_client) { return http_client.send_streaming(request, forward); },
+      Failover::RequestKind::write,
+      [&](http::Client& http_client) { return http_client.send_streaming(request, forward); },
       [&](const SendResult& response) { return !started && is_server_unavailable(response); });
 }
 
@@ -338,8 +355,8 @@ void Session::warn_if_login_overridden() {
 void Session::warn_about_gray_release(const std::string& address, const std::string& gray_name) {
   add_notice(
       tr("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
-                 "gray abandon {} {}",
-                 gray_name, address, address, gray_name));
+         "gray abandon {} {}",
+         gray_name, address, address, gray_name));
 }
 
 Result<> Session::send_dry_run(http::ClientRequest request) {
@@ -392,12 +409,12 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     const json::value* const remaining = body.get_object().if_contains("remaining");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) {
       if (body.get_object().contains("skips_secrets"))
-        add_notice(
-            tr("the contents of secret configs were not searched; to include them, specify an application"));
+        add_notice(tr("the contents of secret configs were not searched; to include them, specify an application"));
       return items;
     }
     page.cursor = next->get_string();
-    if (remaining != nullptr && remaining->is_int64()) progress.set_remaining(static_cast<std::uint64_t>(remaining->get_int64()));
+    if (remaining != nullptr && remaining->is_int64())
+      progress.set_remaining(static_cast<std::uint64_t>(remaining->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
       notice_text = tr("more results available; to continue: --cursor {}", page.cursor);
       return items;
@@ -406,7 +423,8 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
 }
 
 Result<> Session::print_table(const json::value& items, const TextTable& table, std::string_view empty_message) {
-  return print(items, [&] { return items.as_array().empty() ? std::string(empty_message) + "\n" : render_table(table); });
+  return print(items,
+               [&] { return items.as_array().empty() ? std::string(empty_message) + "\n" : render_table(table); });
 }
 
 Result<> Session::print(const json::value& value, const std::function<std::string()>& format_text) {
@@ -435,8 +453,7 @@ Result<> Session::confirm(std::string_view action) {
 }
 
 Result<> Session::print_dry_run(std::string_view action) {
-  return print({{"dry_run", true}, {"would", action}},
-               [&] { return tr("would {}; nothing was changed\n", action); });
+  return print({{"dry_run", true}, {"would", action}}, [&] { return tr("would {}; nothing was changed\n", action); });
 }
 
 Result<> Session::validate_and_print_dry_run(http::ClientRequest request, std::string_view action) {
@@ -454,7 +471,9 @@ void add_global_options(CLI::App& root, Session& session) {
   root.add_option_function<std::string>(
           "-o,--output",
           [&session](const std::string& text) {
-            session.output_format = text == "json" ? OutputFormat::json : text == "yaml" ? OutputFormat::yaml : OutputFormat::table;
+            session.output_format = text == "json"   ? OutputFormat::json
+                                    : text == "yaml" ? OutputFormat::yaml
+                                                     : OutputFormat::table;
           },
           "Output format: table, json or yaml")
       ->check(one_of({"table", "json", "yaml"}))
@@ -482,9 +501,8 @@ void add_emergency_option(CLI::App& command, Session& session) {
   command
       .add_option("--emergency", session.emergency_reason,
                   "Bypass approvals, steps and freeze times; the reason is recorded in the history")
-      ->check(OptionValidator([](const std::string& text) {
-        return trim(text).empty() ? tr("give a reason for the emergency") : "";
-      }))
+      ->check(OptionValidator(
+          [](const std::string& text) { return trim(text).empty() ? tr("give a reason for the emergency") : ""; }))
       ->type_name("TEXT");
 }
 

@@ -12,13 +12,13 @@
 
 #include <boost/json/value.hpp>
 
+#include "api_client/call.h"
+#include "api_client/failover.h"
+#include "api_client/token_source.h"
 #include "base/result.h"
 #include "base/text/table.h"
 #include "cli/credential_store.h"
 #include "cli/table_output.h"
-#include "api_client/call.h"
-#include "api_client/failover.h"
-#include "api_client/token_source.h"
 #include "contract/common.h"
 #include "model/page.h"
 #include "net/http/client/client.h"
@@ -52,9 +52,9 @@ class Session {
   TlsFiles tls_option;          // --ca-file, --cert-file, --cert-key-file
   std::string idempotency_key;  // --idempotency-key; empty: each change has its own
   OutputFormat output_format = OutputFormat::table;
-  bool assume_yes = false;      // --yes: destructive commands do not ask
-  bool dry_run = false;  // --dry-run: say what would change
-  bool no_wait = false;  // --no-wait: do not wait for a rollout
+  bool assume_yes = false;  // --yes: destructive commands do not ask
+  bool dry_run = false;     // --dry-run: say what would change
+  bool no_wait = false;     // --no-wait: do not wait for a rollout
 
   std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
   std::string pipeline_header;   // the header X-Config-Pipeline of changes; empty: none
@@ -96,7 +96,7 @@ class Session {
   Result<http::ClientResponse> send_with_token(const std::string& bearer_token, const http::ClientRequest& request);
   // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
   Result<http::ClientResponse> send_streaming(http::ClientRequest request,
-                                      const std::function<bool(std::string_view)>& on_chunk);
+                                              const std::function<bool(std::string_view)>& on_chunk);
   // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each rollout that a change has
   // abandoned.
   Result<http::ClientResponse> call(http::ClientRequest request);
@@ -114,7 +114,8 @@ class Session {
   // Prints `items`, an array, or the table of them.
   Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
 
-  // Asks for confirmation of `action` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no terminal.
+  // Asks for confirmation of `action` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no
+  // terminal.
   Result<> confirm(std::string_view action);
   // For --dry-run: prints what would be done.
   Result<> print_dry_run(std::string_view action);
@@ -125,15 +126,15 @@ class Session {
 
   template <class Request, class Response>
   Result<api_client::ParsedResponse<Response>> call(const contract::Operation<Request, Response>& operation,
-                                          const std::type_identity_t<Request>& request = {}) {
+                                                    const std::type_identity_t<Request>& request = {}) {
     TRY(const http::ClientResponse response, call(api_client::make_request(operation, request)));
     return api_client::parse_response(operation, response);
   }
 
   // Like call(); nullopt for not_found.
   template <class Request, class Response>
-  Result<std::optional<api_client::ParsedResponse<Response>>> call_if_found(const contract::Operation<Request, Response>& operation,
-                                                         const std::type_identity_t<Request>& request) {
+  Result<std::optional<api_client::ParsedResponse<Response>>> call_if_found(
+      const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request) {
     auto found = call(operation, request);
     if (found) return *std::move(found);
     if (found.error().code == Code::not_found) return std::nullopt;
@@ -143,10 +144,9 @@ class Session {
   // The items of all pages; `json` is the array of them. If there are more than options.limit, prints to standard error
   // how to continue. Leave the request's own page as it is.
   template <class Request, class Item>
-  Result<api_client::ParsedResponse<std::vector<Item>>> list_all(const contract::Operation<Request, Page<Item>>& operation,
-                                                   std::type_identity_t<Request> request = {},
-                                                   const ListOptions& options = {},
-                                                   const ReadConsistency& consistency = {}) {
+  Result<api_client::ParsedResponse<std::vector<Item>>> list_all(
+      const contract::Operation<Request, Page<Item>>& operation, std::type_identity_t<Request> request = {},
+      const ListOptions& options = {}, const ReadConsistency& consistency = {}) {
     api_client::ParsedResponse<std::vector<Item>> items{};
     TRY(items.json, read_pages(operation, &request, page_request(request), options, consistency));
     TRY(static_cast<std::vector<Item>&>(items),
@@ -154,11 +154,12 @@ class Session {
     return items;
   }
 
-  // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints that it would do
-  // `action`.
+  // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints that
+  // it would do `action`.
   template <class Request, class Response>
-  Result<> apply_change(const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request,
-                  std::string_view action, const std::string& success_message) {
+  Result<> apply_change(const contract::Operation<Request, Response>& operation,
+                        const std::type_identity_t<Request>& request, std::string_view action,
+                        const std::string& success_message) {
     if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
     TRY(const auto response, call(operation, request));
     return print(response.json, [&] { return success_message; });
@@ -166,8 +167,8 @@ class Session {
 
   // Prints a list; as a table with these `headers`, `to_row` returns the make_row() of an item.
   template <class Item, class ToRow>
-  Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items, const std::vector<std::string>& headers,
-                      const ToRow& to_row, std::string_view empty_message) {
+  Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items,
+                      const std::vector<std::string>& headers, const ToRow& to_row, std::string_view empty_message) {
     TextTable table(headers);
     for (const Item& item : items)
       table.add_row(to_row(item));
@@ -182,7 +183,7 @@ class Session {
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
   Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
-                                 http::TokenSelector token_selector = {});
+                                   http::TokenSelector token_selector = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::TokenSelector> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
@@ -190,8 +191,9 @@ class Session {
   std::string next_idempotency_key();
   using SendResult = api_client::Failover::ResponseResult;
   // Calls `send_request` for the server, and for the next ones while `has_failed` is true or the response is stale.
-  SendResult send_with_failover(api_client::Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
-                     const std::function<bool(const SendResult&)>& has_failed);
+  SendResult send_with_failover(api_client::Failover::RequestKind kind,
+                                const std::function<SendResult(http::Client&)>& send_request,
+                                const std::function<bool(const SendResult&)>& has_failed);
 
   CredentialStore credential_store_ = CredentialStore::for_current_user();
   std::optional<http::Client> client_;
@@ -218,9 +220,9 @@ template <class Handler>
   requires std::is_same_v<std::invoke_result_t<Handler&>, Result<>>
 void set_handler(CLI::App& command, Session& session, Handler handler) {
   set_handler(command, session, std::function<Result<int>()>([handler]() -> Result<int> {
-           TRYV(handler());
-           return 0;
-         }));
+                TRYV(handler());
+                return 0;
+              }));
 }
 
 // The examples in --help, below the options.

@@ -37,13 +37,16 @@ std::string suggest_name(std::string_view word, const std::vector<std::string>& 
     return found == candidates.end() ? std::string() : *found;
   };
   std::string match = find_first([&](std::string_view candidate) { return equals_ignore_case(word, candidate); });
-  if (match.empty()) match = find_first([&](std::string_view candidate) { return has_swapped_letters(word, candidate); });
+  if (match.empty())
+    match = find_first([&](std::string_view candidate) { return has_swapped_letters(word, candidate); });
   if (length_without_dashes(word) < kMinFuzzyMatchLength) return match;
   if (match.empty()) match = find_first([&](std::string_view candidate) { return candidate.starts_with(word); });
   if (match.empty()) match = find_first([&](std::string_view candidate) { return is_last_segment(word, candidate); });
   if (match.empty()) match = find_closest_match(word, {candidates.begin(), candidates.end()});
   if (!match.empty()) return match;
-  return find_first([&](std::string_view candidate) { return length_without_dashes(candidate) >= kMinFuzzyMatchLength && word.starts_with(candidate); });
+  return find_first([&](std::string_view candidate) {
+    return length_without_dashes(candidate) >= kMinFuzzyMatchLength && word.starts_with(candidate);
+  });
 }
 
 std::string format_suggestion(std::string_view suggestion) {

@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 

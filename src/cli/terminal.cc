@@ -62,7 +62,7 @@ class ControllingTerminal {
     std::string out;
     for (char c = 0;;) {
       std::array<pollfd, 2> fds{pollfd{.fd = fd_, .events = POLLIN, .revents = 0},
-                                   pollfd{.fd = signals.wakeup_fd(), .events = POLLIN, .revents = 0}};
+                                pollfd{.fd = signals.wakeup_fd(), .events = POLLIN, .revents = 0}};
       if (::poll(fds.data(), fds.size(), -1) < 0 && errno != EINTR) return std::nullopt;
       if (DeferredSignals::pending_signal() != 0) return std::nullopt;
       if (fds[0].revents == 0) continue;
@@ -172,7 +172,10 @@ std::string escape_if_tty(std::string content) {
 }
 
 ProgressBar::ProgressBar(std::string label, std::uint64_t total)
-    : label_(std::move(label)), total_(total), last_drawn_at_(std::chrono::steady_clock::now()), is_tty_(is_stderr_tty()) {
+    : label_(std::move(label)),
+      total_(total),
+      last_drawn_at_(std::chrono::steady_clock::now()),
+      is_tty_(is_stderr_tty()) {
   if (is_tty_ && total_ > 0) draw();
 }
 
@@ -183,8 +186,8 @@ ProgressBar::~ProgressBar() {
 void ProgressBar::advance(std::uint64_t count) {
   completed_ = std::min(completed_ + count, total_);
   const auto now = std::chrono::steady_clock::now();
-  const bool throttled =
-      is_tty_ ? completed_ < total_ && now - last_drawn_at_ < std::chrono::milliseconds(50) : now - last_drawn_at_ < kProgressLineInterval;
+  const bool throttled = is_tty_ ? completed_ < total_ && now - last_drawn_at_ < std::chrono::milliseconds(50)
+                                 : now - last_drawn_at_ < kProgressLineInterval;
   if (throttled) return;
   last_drawn_at_ = now;
   draw();

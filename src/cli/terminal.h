@@ -82,7 +82,7 @@ class WaitIndicator {
   void draw(std::chrono::seconds elapsed) const;
   const std::string label_;
   const bool is_tty_;  // on a terminal: a single line, which is removed at the end
-  Mutex mutex_;  // only for waits on stop_cv_
+  Mutex mutex_;        // only for waits on stop_cv_
   StoppableCondVar stop_cv_;
   std::jthread thread_;
 };

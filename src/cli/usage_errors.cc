@@ -6,8 +6,8 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text/text.h"
-#include "cli/suggestion.h"
 #include "cli/i18n.h"
+#include "cli/suggestion.h"
 
 namespace cc::cli {
 namespace {
@@ -129,7 +129,8 @@ std::string suggest_command(const CLI::App& group, const std::vector<std::string
   // `approve` for `change approve`
   for (const CLI::App* noun : list_subcommands(group)) {
     const CLI::App* verb = find_subcommand(*noun, word);
-    if (verb != nullptr && verb->get_name() == word) return extend_command_path(group, noun->get_name() + " " + word, args);
+    if (verb != nullptr && verb->get_name() == word)
+      return extend_command_path(group, noun->get_name() + " " + word, args);
   }
   const CLI::App* closest = find_closest_subcommand(group, word);
   return closest == nullptr ? "" : closest->get_name();
@@ -141,13 +142,11 @@ std::string format_ambiguity_hint(const std::string& word) {
   if (word == "config")
     line = tr("This command is for node settings. For configs: config-center get, set, list, publish");
   if (word == "status")
-    line =
-        tr("This command is for the node cluster. For an installation on hosts: config-center deploy verify");
+    line = tr("This command is for the node cluster. For an installation on hosts: config-center deploy verify");
   if (word == "logs")
     line = tr("This command is for an installation on hosts. For changes: config-center history, audit");
   if (word == "check")
-    line =
-        tr("This command is for an installation on hosts. For files: config-center lint, node settings check");
+    line = tr("This command is for an installation on hosts. For files: config-center lint, node settings check");
   if (word == "maintenance")
     line = tr("This command is for an installation on hosts. For one node: config-center node maintenance");
   if (word == "start")
@@ -163,7 +162,8 @@ std::string format_available_commands(const CLI::App& group) {
 std::string unknown_command_message(const CLI::App& group, const std::vector<std::string>& args) {
   const std::string unknown = tr("unknown command \"{}\"", args.front()), suggestion = suggest_command(group, args);
   if (suggestion.empty()) return unknown + format_available_commands(group);
-  return unknown + format_suggestion(suggestion) + (group.get_parent() == nullptr ? format_ambiguity_hint(args.front()) : "");
+  return unknown + format_suggestion(suggestion) +
+         (group.get_parent() == nullptr ? format_ambiguity_hint(args.front()) : "");
 }
 
 std::string unknown_option_message(const CLI::App& command, const std::string& word) {
@@ -176,7 +176,8 @@ std::string unknown_option_message(const CLI::App& command, const std::string& w
   // `-file` for `--file`
   const std::string suggestion = name.starts_with("--") || name.size() == 2 ? name : "-" + name;
   const bool missing_dash = suggestion != name && std::ranges::find(known, suggestion) != known.end();
-  return tr("unknown option \"{}\"", word) + format_suggestion(missing_dash ? suggestion : suggest_name(suggestion, known));
+  return tr("unknown option \"{}\"", word) +
+         format_suggestion(missing_dash ? suggestion : suggest_name(suggestion, known));
 }
 
 // Rewords the errors of CLI11, which are cryptic and only in English.
@@ -186,23 +187,19 @@ std::string format_parse_error(const CLI::App& command, const CLI::ParseError& e
     const std::size_t pos = text.find(separator);
     return pos == std::string::npos ? text : make(text.substr(0, pos), text.substr(pos + separator.size()));
   };
-  if (text == "A subcommand is required")
-    return tr("a subcommand is required") + format_available_commands(command);
+  if (text == "A subcommand is required") return tr("a subcommand is required") + format_available_commands(command);
   if (kind == "RequiredError")
     return rewrite(" is required", [](const auto& name, const auto&) { return tr("{} is required", name); });
   if (kind == "RequiresError")
     return rewrite(" requires ", [](const auto& a, const auto& b) { return tr("{} requires {}", a, b); });
   if (kind == "ExcludesError")
-    return rewrite(" excludes ",
-                  [](const auto& a, const auto& b) { return tr("{} cannot be used with {}", a, b); });
+    return rewrite(" excludes ", [](const auto& a, const auto& b) { return tr("{} cannot be used with {}", a, b); });
   if (constexpr std::string_view kNoFile = ": File does not exist: "; text.contains(kNoFile))
     return rewrite(kNoFile, [](const auto& a, const auto& b) { return tr("{}: file not found: {}", a, b); });
   if (constexpr std::string_view kDirectory = ": File is actually a directory: "; text.contains(kDirectory))
-    return rewrite(kDirectory,
-                  [](const auto& a, const auto& b) { return tr("{}: {} is a folder, not a file", a, b); });
+    return rewrite(kDirectory, [](const auto& a, const auto& b) { return tr("{}: {} is a folder, not a file", a, b); });
   if (constexpr std::string_view kRepeated = ": At Most 1 required"; text.contains(kRepeated))
-    return rewrite(kRepeated,
-                  [](const auto& name, const auto&) { return tr("{} can be used only once", name); });
+    return rewrite(kRepeated, [](const auto& name, const auto&) { return tr("{} can be used only once", name); });
   if (constexpr std::string_view kNotConverted = "Could not convert: "; text.starts_with(kNotConverted))
     return rewrite(" = ", [&](const auto& a, const auto& b) {
       return tr("{}: invalid value \"{}\"", a.substr(kNotConverted.size()), b);

@@ -18,7 +18,7 @@ std::string command_path(const CLI::App& command);
 const CLI::App& leaf_command(const CLI::App& root);
 
 struct UnknownArgs {
-  const CLI::App* command;         // the last one before them
+  const CLI::App* command;        // the last one before them
   std::vector<std::string> args;  // from the first unknown one to the end; empty: all are known
   // Whether the first is at a position where only a command can be.
   bool is_unknown_command() const;

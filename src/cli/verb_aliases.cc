@@ -35,8 +35,8 @@ constexpr VerbAliases kTopLevelAliases[] = {{"list", "ls"}, {"get", "show"}, {"d
 void add_aliases(CLI::App& group, std::span<const VerbAliases> verbs) {
   const std::vector<CLI::App*> commands = group.get_subcommands([](CLI::App*) { return true; });
   for (const VerbAliases& verb : verbs) {
-    const auto command =
-        std::ranges::find_if(commands, [&](const CLI::App* subcommand) { return subcommand->get_name() == verb.canonical; });
+    const auto command = std::ranges::find_if(
+        commands, [&](const CLI::App* subcommand) { return subcommand->get_name() == verb.canonical; });
     if (command == commands.end()) continue;
     for (const std::string_view alias : split(verb.aliases, ' ')) {
       const std::string word(alias);

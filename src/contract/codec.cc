@@ -98,12 +98,13 @@ LocalizedMessage describe_kind(Codec::Kind kind) {
 }
 
 Result<> decode_value(const Codec& codec, const json::value& input, void* out, std::string_view name, DecodeMode mode) {
-  if (!matches_kind(input, codec.kind)) return fail(errors::MemberOfWrongType{.name = name, .type = describe_kind(codec.kind)});
+  if (!matches_kind(input, codec.kind))
+    return fail(errors::MemberOfWrongType{.name = name, .type = describe_kind(codec.kind)});
   return codec.decode(input, out, name, mode);
 }
 
-Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void*), std::string_view name,
-                    DecodeMode mode) {
+Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void*),
+                      std::string_view name, DecodeMode mode) {
   for (const json::value& element : input.get_array()) {
     const auto position = [&] { return fmt::format("{}[{}]", name, &element - input.get_array().begin()); };
     if (!matches_kind(element, item_codec.kind))
@@ -115,8 +116,8 @@ Result<> decode_array(const Codec& item_codec, const json::value& input, void* o
   return {};
 }
 
-Result<> decode_map(const Codec& value_codec, const json::value& input, void* out, void* (*append)(void*, std::string_view),
-                      DecodeMode mode) {
+Result<> decode_map(const Codec& value_codec, const json::value& input, void* out,
+                    void* (*append)(void*, std::string_view), DecodeMode mode) {
   for (const auto& entry : input.get_object())
     TRYV(decode_value(value_codec, entry.value(), append(out, entry.key()), entry.key(), mode));
   return {};
@@ -127,7 +128,7 @@ json::object make_collection_schema(std::string_view type, std::string_view keyw
 }
 
 json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
-                          const std::vector<std::string_view>& value_names) {
+                              const std::vector<std::string_view>& value_names) {
   json::object schema{{"type", "string"}, {"enum", json::array(value_names.begin(), value_names.end())}};
   if (!description.empty()) schema["description"] = description;
   return name.empty() ? schema : add_named_schema(named_schemas, name, std::move(schema));
@@ -135,33 +136,33 @@ json::object make_enum_schema(json::object& named_schemas, std::string_view name
 
 const Codec& get_codec(TypeTag<std::string>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::string,
-                              .encode = encode_primitive<std::string>,
-                              .decode = decode_primitive<std::string>,
-                              .make_schema = [](json::object&) { return json::object{{"type", "string"}}; }};
+                                .encode = encode_primitive<std::string>,
+                                .decode = decode_primitive<std::string>,
+                                .make_schema = [](json::object&) { return json::object{{"type", "string"}}; }};
   return kCodec;
 }
 
 const Codec& get_codec(TypeTag<bool>) {
-  static constexpr Codec kCodec{
-      .kind = Codec::Kind::boolean, .encode = encode_primitive<bool>, .decode = decode_primitive<bool>, .make_schema = [](json::object&) {
-        return json::object{{"type", "boolean"}};
-      }};
+  static constexpr Codec kCodec{.kind = Codec::Kind::boolean,
+                                .encode = encode_primitive<bool>,
+                                .decode = decode_primitive<bool>,
+                                .make_schema = [](json::object&) { return json::object{{"type", "boolean"}}; }};
   return kCodec;
 }
 
 const Codec& get_codec(TypeTag<json::value>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::any,
-                              .encode = encode_primitive<json::value>,
-                              .decode = decode_primitive<json::value>,
-                              .make_schema = [](json::object&) { return json::object(); }};
+                                .encode = encode_primitive<json::value>,
+                                .decode = decode_primitive<json::value>,
+                                .make_schema = [](json::object&) { return json::object(); }};
   return kCodec;
 }
 
 const Codec& get_codec(TypeTag<json::object>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::object,
-                              .encode = encode_primitive<json::object>,
-                              .decode = decode_primitive<json::object>,
-                              .make_schema = [](json::object&) { return json::object{{"type", "object"}}; }};
+                                .encode = encode_primitive<json::object>,
+                                .decode = decode_primitive<json::object>,
+                                .make_schema = [](json::object&) { return json::object{{"type", "object"}}; }};
   return kCodec;
 }
 

@@ -1,7 +1,7 @@
 // How the values of a C++ type are written as JSON, read from it, and described by a schema.
 //
-// get_codec(Of<T>) exists for texts, numbers, times, JSON, and for optionals, lists and maps of these. A struct gets one
-// from its table (record.h); another type from converting_codec(). All of it is immutable, and thread-safe.
+// get_codec(Of<T>) exists for texts, numbers, times, JSON, and for optionals, lists and maps of these. A struct gets
+// one from its table (record.h); another type from converting_codec(). All of it is immutable, and thread-safe.
 #pragma once
 
 #include <concepts>
@@ -34,7 +34,17 @@ enum class DecodeMode : unsigned char { strict, lenient };
 
 // Without templates, so that all loops over values are compiled once. The pointers are to values of the one C++ type.
 struct Codec {
-  enum class Kind : unsigned char { string, unsigned_integer, number, string_or_number, boolean, array, string_array, object, any };
+  enum class Kind : unsigned char {
+    string,
+    unsigned_integer,
+    number,
+    string_or_number,
+    boolean,
+    array,
+    string_array,
+    object,
+    any
+  };
   Kind kind;
   json::value (*encode)(const void* value);
   // `name`: of the member or parameter, for errors. Requires: `input` is of this kind; decode_value() checks that.
@@ -42,7 +52,7 @@ struct Codec {
   // Adds the named schemas that it refers to.
   json::object (*make_schema)(json::object& named_schemas);
   bool (*is_set)(const void* value) = nullptr;  // null: it is not false, 0 or empty
-  json::value (*make_example)() = nullptr;           // for the description; may be null
+  json::value (*make_example)() = nullptr;      // for the description; may be null
 };
 
 // Errors: invalid_argument, with the name.
@@ -80,9 +90,9 @@ const Codec& get_codec(TypeTag<std::optional<T>>) {
 
 // `append` appends an item to `out`, and returns it.
 Result<> decode_array(const Codec& item_codec, const json::value& input, void* out, void* (*append)(void* out),
-                    std::string_view name, DecodeMode mode);
+                      std::string_view name, DecodeMode mode);
 Result<> decode_map(const Codec& value_codec, const json::value& input, void* out,
-                      void* (*append)(void* out, std::string_view key), DecodeMode mode);
+                    void* (*append)(void* out, std::string_view key), DecodeMode mode);
 json::object make_collection_schema(std::string_view type, std::string_view keyword, json::object item_schema);
 
 template <class T>
@@ -102,7 +112,9 @@ const Codec& get_codec(TypeTag<std::vector<T>>) {
             return decode_array(get_codec(TypeTag<T>()), input, out, append, name, mode);
           },
       .make_schema =
-          [](json::object& named_schemas) { return make_collection_schema("array", "items", get_codec(TypeTag<T>()).make_schema(named_schemas)); }};
+          [](json::object& named_schemas) {
+            return make_collection_schema("array", "items", get_codec(TypeTag<T>()).make_schema(named_schemas));
+          }};
   return kCodec;
 }
 
@@ -113,26 +125,26 @@ using OrderedEntries = std::vector<std::pair<std::string, T>>;
 template <class Map, class T>
 const Codec& map_codec() {
   static const Codec kCodec{.kind = Codec::Kind::object,
-                          .encode =
-                              [](const void* value) {
-                                json::object out;
-                                for (const auto& [key, item] : *static_cast<const Map*>(value))
-                                  out[key] = get_codec(TypeTag<T>()).encode(&item);
-                                return json::value(std::move(out));
-                              },
-                          .decode =
-                              [](const json::value& input, void* out, std::string_view, DecodeMode mode) {
-                                const auto append = [](void* map, std::string_view key) -> void* {
-                                  Map& entries = *static_cast<Map*>(map);
-                                  return &entries.insert(entries.end(), {std::string(key), T{}})->second;
-                                };
-                                return decode_map(get_codec(TypeTag<T>()), input, out, append, mode);
-                              },
-                          .make_schema =
-                              [](json::object& named_schemas) {
-                                return make_collection_schema("object", "additionalProperties",
-                                                         get_codec(TypeTag<T>()).make_schema(named_schemas));
-                              }};
+                            .encode =
+                                [](const void* value) {
+                                  json::object out;
+                                  for (const auto& [key, item] : *static_cast<const Map*>(value))
+                                    out[key] = get_codec(TypeTag<T>()).encode(&item);
+                                  return json::value(std::move(out));
+                                },
+                            .decode =
+                                [](const json::value& input, void* out, std::string_view, DecodeMode mode) {
+                                  const auto append = [](void* map, std::string_view key) -> void* {
+                                    Map& entries = *static_cast<Map*>(map);
+                                    return &entries.insert(entries.end(), {std::string(key), T{}})->second;
+                                  };
+                                  return decode_map(get_codec(TypeTag<T>()), input, out, append, mode);
+                                },
+                            .make_schema =
+                                [](json::object& named_schemas) {
+                                  return make_collection_schema("object", "additionalProperties",
+                                                                get_codec(TypeTag<T>()).make_schema(named_schemas));
+                                }};
   return kCodec;
 }
 template <class T>
@@ -179,7 +191,7 @@ const Codec& codec_with_schema() {
 
 // The schema of a text that is one of these words. With a `name`, it is added to `named_schemas`, and referred to.
 json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
-                          const std::vector<std::string_view>& value_names);
+                              const std::vector<std::string_view>& value_names);
 
 // The words of an enum that begins at 0, by its to_string().
 template <class Enum>

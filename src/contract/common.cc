@@ -18,21 +18,22 @@ Result<> validate_page(const PageRequest& page) {
 }  // namespace
 
 const Codec& get_codec(TypeTag<ConfigAddress>) {
-  return converting_codec<ConfigAddress, std::string, [](const ConfigAddress& address) { return address.to_string(); }, ConfigAddress::parse>();
+  return converting_codec<ConfigAddress, std::string, [](const ConfigAddress& address) { return address.to_string(); },
+                          ConfigAddress::parse>();
 }
 
 const Codec& get_codec(TypeTag<Format>) {
   return open_enum_codec<parse_format, Format::text>([](json::object& named_schemas) {
     return make_enum_schema(named_schemas, "Format",
-                        "The format of the content. All formats except text are validated before publishing.",
-                        enum_names(Format::env));
+                            "The format of the content. All formats except text are validated before publishing.",
+                            enum_names(Format::env));
   });
 }
 
 const Codec& get_codec(TypeTag<std::chrono::milliseconds>) {
   using std::chrono::milliseconds;
   return converting_codec<milliseconds, std::int64_t, [](milliseconds duration) { return duration.count(); },
-                   [](std::int64_t count) { return Result<milliseconds>(count); }>();
+                          [](std::int64_t count) { return Result<milliseconds>(count); }>();
 }
 
 const RecordDescriptor& address_path_descriptor() {
@@ -51,10 +52,10 @@ RecordDescriptor describe(TypeTag<ConfigRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<Precondition> tag) {
-  return make_record(
-      tag, {}, if_match_header<&Precondition::if_match>(),
-      header_param<&Precondition::if_none_match>("If-None-Match", "*: only if it does not exist, otherwise 412", R"("*")")
-          .schema(R"({"enum": ["*"]})"));
+  return make_record(tag, {}, if_match_header<&Precondition::if_match>(),
+                     header_param<&Precondition::if_none_match>("If-None-Match",
+                                                                "*: only if it does not exist, otherwise 412", R"("*")")
+                         .schema(R"({"enum": ["*"]})"));
 }
 
 Precondition make_precondition(std::optional<Revision> expected_revision) {
@@ -65,15 +66,15 @@ Precondition make_precondition(std::optional<Revision> expected_revision) {
 
 RecordDescriptor describe(TypeTag<ReadConsistency> tag) {
   return make_record(tag, {}, query_param<&ReadConsistency::consistency>("consistency", {}),
-                query_param<&ReadConsistency::min_revision>("min_revision", {}));
+                     query_param<&ReadConsistency::min_revision>("min_revision", {}));
 }
 
 RecordDescriptor describe(TypeTag<PageRequest> tag) {
   return with_validator<PageRequest, validate_page>(
       make_record(tag, {},
-             query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
-                 .schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
-             query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
+                  query_param<&PageRequest::limit>("limit", "Maximum number of items on a page", "100")
+                      .schema(R"({"minimum": 1, "maximum": 1000, "default": 100})"),
+                  query_param<&PageRequest::cursor>("cursor", "The value of next on the previous page")));
 }
 
 RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
@@ -87,7 +88,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
 
 RecordDescriptor describe(TypeTag<DeleteResponse> tag) {
   return make_record(tag, {.name = "RemoveResult", .example = R"({"name": "staging", "revision": 50})"},
-                member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
+                     member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
 }
 
 }  // namespace cc::contract

@@ -36,9 +36,9 @@ auto application_path_param() {
 }
 template <auto pointer>
 auto cluster_path_param() {
-  return path_param<pointer>("cluster",
-                          "The cluster: a variant of the configuration, for example of a site; default is the fallback",
-                          R"("default")")
+  return path_param<pointer>(
+             "cluster", "The cluster: a variant of the configuration, for example of a site; default is the fallback",
+             R"("default")")
       .schema(R"({"minLength": 1, "maxLength": 128})");
 }
 template <auto pointer>
@@ -62,10 +62,11 @@ auto force_query_param() {
 // The headers of a conditional change, as they are sent. Empty: not sent.
 template <auto pointer>
 auto if_match_header() {
-  return header_param<pointer>("If-Match",
-                            "The expected revision, in quotation marks; 412 if the current one is different. * matches "
-                            "any revision, but not a missing object.",
-                            R"("\"42\"")");
+  return header_param<pointer>(
+      "If-Match",
+      "The expected revision, in quotation marks; 412 if the current one is different. * matches "
+      "any revision, but not a missing object.",
+      R"("\"42\"")");
 }
 struct Precondition {
   std::string if_match, if_none_match;
@@ -89,8 +90,8 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item);
 template <HasDescriptor T>
 RecordDescriptor describe(TypeTag<Page<T>> tag) {
   return make_record(tag, make_page_metadata(get_descriptor<T>()), member<&Page<T>::items>("items"),
-                member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(), ignored_member<&Page<T>::unscanned_count>(),
-                ignored_member<&Page<T>::secrets_skipped>());
+                     member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(),
+                     ignored_member<&Page<T>::unscanned_count>(), ignored_member<&Page<T>::secrets_skipped>());
 }
 
 // The result of a deletion.

@@ -26,8 +26,9 @@ json::object make_component_ref(std::string_view kind, std::string_view name) {
 
 json::array build_parameters(const OperationInfo& operation, json::object& named_schemas) {
   json::array parameters;
-  for (const auto& [location, location_name] : {std::pair(FieldDescriptor::Location::path, "path"), std::pair(FieldDescriptor::Location::query, "query"),
-                                 std::pair(FieldDescriptor::Location::header, "header")}) {
+  for (const auto& [location, location_name] :
+       {std::pair(FieldDescriptor::Location::path, "path"), std::pair(FieldDescriptor::Location::query, "query"),
+        std::pair(FieldDescriptor::Location::header, "header")}) {
     for (const auto& [field, value] : bind_fields(location, operation.request_descriptor(), nullptr)) {
       json::object parameter{{"name", field.name}, {"in", location_name}, {"description", field.description}};
       if (field.presence == FieldDescriptor::Presence::required) parameter["required"] = true;
@@ -57,19 +58,24 @@ json::value build_request_body(const OperationInfo& operation, json::object& nam
   if (!operation.raw_body_spec.empty()) return json::parse(operation.raw_body_spec);
   if (!has_json_body(operation)) return nullptr;
   const RecordDescriptor& request = operation.request_descriptor();
-  const bool required = std::ranges::any_of(bind_fields(FieldDescriptor::Location::body, request, nullptr), [](const BoundField& bound) {
-    return bound.field.presence == FieldDescriptor::Presence::required || bound.field.presence == FieldDescriptor::Presence::nullable;
-  });
-  return json::object{{"required", required},
-                      {"content", json_content(make_record_schema(request, named_schemas), make_record_example(request))}};
+  const bool required =
+      std::ranges::any_of(bind_fields(FieldDescriptor::Location::body, request, nullptr), [](const BoundField& bound) {
+        return bound.field.presence == FieldDescriptor::Presence::required ||
+               bound.field.presence == FieldDescriptor::Presence::nullable;
+      });
+  return json::object{
+      {"required", required},
+      {"content", json_content(make_record_schema(request, named_schemas), make_record_example(request))}};
 }
 
-json::object build_success_response(const OperationInfo& operation, const ResponseSpec& success, json::object& named_schemas) {
+json::object build_success_response(const OperationInfo& operation, const ResponseSpec& success,
+                                    json::object& named_schemas) {
   json::object headers;
   std::string names = "X-Request-Id ";
   if ((operation.features & kIdempotencyKey) != 0) names += "X-Config-Repeated ";
   if ((operation.features & kEmergency) != 0) names += "X-Config-Abandoned ";
-  if ((operation.features & kConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale) names += "X-Config-Stale ";
+  if ((operation.features & kConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale)
+    names += "X-Config-Stale ";
   names += success.header_names;
   for (const std::string_view name : split(trim(names), ' '))
     headers[name] = make_component_ref("headers", name);
@@ -80,8 +86,8 @@ json::object build_success_response(const OperationInfo& operation, const Respon
   } else if (body_codec != nullptr && success.status != 204 && success.status != 304) {
     const Codec& codec = body_codec();
     const json::value default_example = codec.make_example != nullptr ? codec.make_example() : json::value();
-    response["content"] =
-        json_content(codec.make_schema(named_schemas), success.example.empty() ? default_example : json::parse(success.example));
+    response["content"] = json_content(codec.make_schema(named_schemas),
+                                       success.example.empty() ? default_example : json::parse(success.example));
   }
   return response;
 }
@@ -111,16 +117,19 @@ json::object build_operation(const OperationInfo& operation, json::object& named
   json::object out{{"operationId", operation.id}, {"tags", json::array{operation.tag}}, {"summary", operation.summary}};
   if (!operation.description.empty()) out["description"] = operation.description;
   out["parameters"] = build_parameters(operation, named_schemas);
-  if (json::value body = build_request_body(operation, named_schemas); !body.is_null()) out["requestBody"] = std::move(body);
+  if (json::value body = build_request_body(operation, named_schemas); !body.is_null())
+    out["requestBody"] = std::move(body);
   json::object responses;
   const std::set<unsigned> errors = error_statuses(operation);
   for (const auto& [status, name] : kErrorResponses)
     if (errors.contains(status))
-      responses[std::to_string(status)] = make_component_ref("responses", status == 404 ? operation.not_found_response : name);
+      responses[std::to_string(status)] =
+          make_component_ref("responses", status == 404 ? operation.not_found_response : name);
   if ((operation.features & kDryRun) != 0 && std::ranges::count(operation.excluded_statuses, 204U) == 0)
     responses["204"] = make_component_ref("responses", "WouldBeAccepted");
   for (const ResponseSpec& success : operation.responses) {
-    if (success.status != 0) responses[std::to_string(success.status)] = build_success_response(operation, success, named_schemas);
+    if (success.status != 0)
+      responses[std::to_string(success.status)] = build_success_response(operation, success, named_schemas);
   }
   out["responses"] = sort_by_key(responses);
   for (const auto describe_schema : operation.referenced_codecs)

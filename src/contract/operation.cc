@@ -17,7 +17,8 @@ bool has_json_body(const OperationInfo& operation) {
 
 Result<> decode_parameter(const BoundField& bound_field, const std::optional<std::string>& text) {
   const FieldDescriptor& field = bound_field.field;
-  if (!text && field.presence == FieldDescriptor::Presence::required) return fail(errors::MissingParameter{.name = field.name});
+  if (!text && field.presence == FieldDescriptor::Presence::required)
+    return fail(errors::MissingParameter{.name = field.name});
   if (!text) return {};
   if (field.codec == &default_codec<std::string>()) {  // most are texts, and each publish has four
     *static_cast<std::string*>(bound_field.value) = *text;

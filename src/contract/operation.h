@@ -1,5 +1,6 @@
 // An operation of the HTTP API, declared once. From it come the route and the checks of the server
-// (server/api/native/route_registry.h), the requests of clients (api_client/call.h), and its part of openapi.json (openapi.h).
+// (server/api/native/route_registry.h), the requests of clients (api_client/call.h), and its part of openapi.json
+// (openapi.h).
 #pragma once
 
 #include <array>
@@ -35,12 +36,12 @@ enum OperationFeatures : unsigned {
 enum class AuthPolicy : unsigned char {
   required,
   allow_anonymous_read,  // the setting security.anonymous_read
-  none,                // the handler's caller is anonymous
+  none,                  // the handler's caller is anonymous
 };
 
 // What a node that may be behind does with a request other than GET and HEAD (server/service/freshness.h).
 enum class StaleNodePolicy : unsigned char {
-  wait,    // until it is current; otherwise 503
+  wait,         // until it is current; otherwise 503
   serve_stale,  // as for a read, with X-Config-Stale. The operation cannot propose a command
 };
 
@@ -52,9 +53,9 @@ const Codec& default_codec() {
 struct ResponseSpec {
   unsigned status = 0;  // 0: no entry
   std::string_view description;
-  std::string_view header_names{};           // further ones of openapi_common.json, separated by spaces
-  std::string_view example{};           // JSON; default: that of the response's record
-  std::string_view content_spec{};           // of a Raw response: OpenAPI's "content", as JSON
+  std::string_view header_names{};             // further ones of openapi_common.json, separated by spaces
+  std::string_view example{};                  // JSON; default: that of the response's record
+  std::string_view content_spec{};             // of a Raw response: OpenAPI's "content", as JSON
   const Codec& (*response_codec)() = nullptr;  // in place of that: default_codec<T> of the record with this status
 };
 
@@ -71,7 +72,8 @@ struct OperationInfo {
   std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
   std::string_view not_found_response = "NotFound";  // the response of openapi_common.json for 404
 
-  std::array<const Codec& (*)(), 4> referenced_codecs{};  // default_codec<T> of the records that `raw_body_spec` and ResponseSpec::content_spec refer to
+  std::array<const Codec& (*)(), 4> referenced_codecs{};  // default_codec<T> of the records that `raw_body_spec` and
+                                                          // ResponseSpec::content_spec refer to
 
   // Set by Operation.
   const RecordDescriptor& (*request_descriptor)() = nullptr;
@@ -85,13 +87,15 @@ struct Operation : OperationInfo {
 
   constexpr Operation(const OperationInfo& info) : OperationInfo(info) {
     request_descriptor = get_descriptor<Request>;
-    if constexpr (!std::same_as<Response, Empty> && !std::same_as<Response, RawResponse>) response_codec = default_codec<Response>;
+    if constexpr (!std::same_as<Response, Empty> && !std::same_as<Response, RawResponse>)
+      response_codec = default_codec<Response>;
   }
 };
 
 // Whether only a node that is current handles it.
 constexpr bool requires_up_to_date_node(const OperationInfo& operation) {
-  return operation.method != Method::get && operation.method != Method::head && operation.stale_policy == StaleNodePolicy::wait;
+  return operation.method != Method::get && operation.method != Method::head &&
+         operation.stale_policy == StaleNodePolicy::wait;
 }
 
 // Whether the request has members, and so a JSON body.

@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::size_t kTypicalFieldCount = 16;
 
-void collect_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, void* value, std::vector<BoundField>& out) {
+void collect_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, void* value,
+                    std::vector<BoundField>& out) {
   for (const FieldDescriptor& field : descriptor.fields) {
     if (field.flattened_record == nullptr && field.location != location) continue;
     void* const member = value != nullptr ? field.get_member(value) : nullptr;
@@ -47,7 +48,8 @@ Result<> reject_unknown_members(const std::vector<BoundField>& fields, const jso
 
 }  // namespace
 
-std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, const void* value) {
+std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor,
+                                    const void* value) {
   std::vector<BoundField> out;
   collect_fields(location, descriptor, const_cast<void*>(value), out);  // only callers that own the value change it
   return out;
@@ -55,7 +57,8 @@ std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const Re
 
 Result<> run_validators(const RecordDescriptor& descriptor, const void* value) {
   for (const FieldDescriptor& field : descriptor.fields)
-    if (field.flattened_record != nullptr) TRYV(run_validators(*field.flattened_record, field.get_member(const_cast<void*>(value))));
+    if (field.flattened_record != nullptr)
+      TRYV(run_validators(*field.flattened_record, field.get_member(const_cast<void*>(value))));
   return descriptor.validate != nullptr ? descriptor.validate(value) : Result<>();
 }
 
@@ -139,7 +142,9 @@ json::object make_record_schema(const RecordDescriptor& descriptor, json::object
   if (!descriptor.metadata.description.empty()) schema["description"] = descriptor.metadata.description;
   if (!required.empty()) schema["required"] = std::move(required);
   schema["properties"] = std::move(properties);
-  return descriptor.metadata.name.empty() ? schema : add_named_schema(named_schemas, descriptor.metadata.name, std::move(schema));
+  return descriptor.metadata.name.empty()
+             ? schema
+             : add_named_schema(named_schemas, descriptor.metadata.name, std::move(schema));
 }
 
 json::value make_record_example(const RecordDescriptor& descriptor) {

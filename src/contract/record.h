@@ -32,7 +32,7 @@ struct FieldDescriptor {
   std::string_view former_name{};  // see FieldBuilder::formerly()
   bool writes_former_name = false;
   std::string_view schema_keywords;  // JSON: further keywords of its schema
-  std::string_view example;   // JSON: of a parameter
+  std::string_view example;          // JSON: of a parameter
   const Codec* codec = nullptr;
   const RecordDescriptor* flattened_record = nullptr;
   void* (*get_member)(void* owner) = nullptr;  // the member of this struct
@@ -128,9 +128,10 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <auto member>
-FieldBuilder<OwnerType<member>> make_field(FieldDescriptor::Location location, std::string_view name, std::string_view description,
-                                  std::string_view example) {
-  const bool required = location == FieldDescriptor::Location::path || (location == FieldDescriptor::Location::body && !kIsOptional<ValueType<member>>);
+FieldBuilder<OwnerType<member>> make_field(FieldDescriptor::Location location, std::string_view name,
+                                           std::string_view description, std::string_view example) {
+  const bool required = location == FieldDescriptor::Location::path ||
+                        (location == FieldDescriptor::Location::body && !kIsOptional<ValueType<member>>);
   return {{.location = location,
            .presence = required ? FieldDescriptor::Presence::required : FieldDescriptor::Presence::omit_empty,
            .name = name,
@@ -223,7 +224,8 @@ struct BoundField {
   void* value;
 };
 // The fields in one part of a request, with those of flattened members.
-std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, const void* value);
+std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor,
+                                    const void* value);
 // Runs the checks of the table and of its flattened members.
 Result<> run_validators(const RecordDescriptor& descriptor, const void* value);
 // The JSON of the member; nullopt if its presence leaves it out.
@@ -243,12 +245,13 @@ json::value make_record_example(const RecordDescriptor& descriptor);  // null if
 
 template <HasDescriptor T>
 const Codec& get_codec(TypeTag<T>) {
-  static constexpr Codec kCodec{.kind = Codec::Kind::object,
-                              .encode = [](const void* value) { return encode_record(get_descriptor<T>(), value); },
-                              .decode = [](const json::value& input, void* out, std::string_view,
-                                         DecodeMode mode) { return decode_record(get_descriptor<T>(), input, out, mode); },
-                              .make_schema = [](json::object& named_schemas) { return make_record_schema(get_descriptor<T>(), named_schemas); },
-                              .make_example = [] { return make_record_example(get_descriptor<T>()); }};
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::object,
+      .encode = [](const void* value) { return encode_record(get_descriptor<T>(), value); },
+      .decode = [](const json::value& input, void* out, std::string_view,
+                   DecodeMode mode) { return decode_record(get_descriptor<T>(), input, out, mode); },
+      .make_schema = [](json::object& named_schemas) { return make_record_schema(get_descriptor<T>(), named_schemas); },
+      .make_example = [] { return make_record_example(get_descriptor<T>()); }};
   return kCodec;
 }
 

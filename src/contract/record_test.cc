@@ -26,8 +26,8 @@ struct Machine {
 };
 RecordDescriptor describe(TypeTag<Machine> tag) {
   return make_record(tag, {}, member<&Machine::name>("name", "Its name"), member<&Machine::weight>("weight"),
-                member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
-                ignored_member<&Machine::password>());
+                     member<&Machine::parts>("parts").omit_empty(), member<&Machine::owner>("owner").nullable(),
+                     ignored_member<&Machine::password>());
 }
 
 namespace {
@@ -60,7 +60,8 @@ TEST(Record, TheServerRefusesUnknownHiddenAndMissingMembers) {
 
 TEST(Record, AClientReadsTheResponseOfAnotherRelease) {
   EXPECT_EQ(decode_machine(R"({"name":"a","owner":null,"colour":1})", DecodeMode::lenient).value().name, "a");
-  EXPECT_TRUE(decode_machine("{}", DecodeMode::lenient).error().is<errors::MissingMember>()) << "but not that of anything";
+  EXPECT_TRUE(decode_machine("{}", DecodeMode::lenient).error().is<errors::MissingMember>())
+      << "but not that of anything";
 }
 
 TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {
@@ -79,7 +80,8 @@ TEST(Record, AnErrorNamesThePositionInAList) {
 
 TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
   EXPECT_EQ(from_json<Role>("gardener", DecodeMode::lenient).value(), Role::unknown);
-  EXPECT_EQ(from_json<NotificationDelivery::State>("dropped", DecodeMode::lenient).value(), NotificationDelivery::State::unknown);
+  EXPECT_EQ(from_json<NotificationDelivery::State>("dropped", DecodeMode::lenient).value(),
+            NotificationDelivery::State::unknown);
   EXPECT_FALSE(from_json<Role>("gardener", DecodeMode::strict));
   EXPECT_FALSE(from_json<Role>("unknown", DecodeMode::strict));
   EXPECT_FALSE(from_json<NotificationDelivery::State>("dropped", DecodeMode::strict));

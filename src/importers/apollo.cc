@@ -9,11 +9,11 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "documents/import/apollo_items.h"
 #include "importers/apollo_client.h"
 #include "importers/errors.h"
-#include "importers/source_client.h"
 #include "importers/source.h"
-#include "documents/import/apollo_items.h"
+#include "importers/source_client.h"
 
 namespace cc::importers {
 namespace {
@@ -32,7 +32,8 @@ Result<ImportedConfigs> read_admin_service(const SourceOptions& options) {
   ImportedConfigs result;
   result.configs = to_source_configs(applications, options.target.shared_application);
   std::erase_if(result.configs, [&](const SourceConfig& config) {
-    return config.application != options.target.shared_application && !is_application_selected(options, config.application);
+    return config.application != options.target.shared_application &&
+           !is_application_selected(options, config.application);
   });
   TRYV(server.fetch_configs(result.configs, [&](const SourceConfig&) { return options.include_history; }));
   return result;
@@ -74,8 +75,9 @@ class OpenApiReader {
       names.push_back(name);
     }
     if (names.size() == 1 && options_.environment.empty()) return names.front();
-    return fail(errors::ApolloEnvironmentNotFound{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 300),
-                                                  .name = escape_unprintable(requested)});
+    return fail(
+        errors::ApolloEnvironmentNotFound{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 300),
+                                          .name = escape_unprintable(requested)});
   }
 
   Result<> read_cluster(const std::string& application, const std::string& cluster) {
@@ -106,9 +108,12 @@ class OpenApiReader {
   Result<> drop_ambiguous_namespaces() {
     for (const auto& [name, applications] : holders_) {
       if (applications.size() < 2) continue;
-      if (std::ranges::any_of(applications, [&](const std::string& application) { return is_application_selected(options_, application); })) {
+      if (std::ranges::any_of(applications, [&](const std::string& application) {
+            return is_application_selected(options_, application);
+          })) {
         return fail(errors::ApolloNamespaceAmbiguous{
-            .name = escape_unprintable(name), .applications = escape_unprintable(fmt::format("{}", fmt::join(applications, ", ")), 200)});
+            .name = escape_unprintable(name),
+            .applications = escape_unprintable(fmt::format("{}", fmt::join(applications, ", ")), 200)});
       }
       result_.notes.emplace_back(errors::ImportNotePublicNamespace{.name = escape_unprintable(name)});
       std::erase_if(result_.configs, [&](const SourceConfig& config) {
@@ -139,9 +144,9 @@ Result<ImportedConfigs> read_apollo_server(const SourceOptions& options) {
 Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::vector<ZipEntry> files) {
   ExportManifest manifest;
   ImportTarget target{.environment = options.environment.empty() ? options.target.environment : options.environment,
-                   .application = {},
-                   .cluster = {},
-                   .shared_application = options.target.shared_application};
+                      .application = {},
+                      .cluster = {},
+                      .shared_application = options.target.shared_application};
   const std::map<std::string, std::string> owners = find_public_namespace_owners(files);
   TRY(const std::string product, convert_third_party_export(files, manifest, target));
   if (product != "Apollo") {
@@ -152,14 +157,14 @@ Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::ve
     const std::size_t first = file.name.find('/'), second = file.name.find('/', first + 1);
     if (second == std::string::npos) continue;
     SourceConfig config{.source_name = {},
-                  .application = file.name.substr(0, first),
-                  .cluster = file.name.substr(first + 1, second - first - 1),
-                  .name = file.name.substr(second + 1),
-                  .content = std::move(file.content),
-                  .declared_type = std::string(kApolloDeclaredType)};
+                        .application = file.name.substr(0, first),
+                        .cluster = file.name.substr(first + 1, second - first - 1),
+                        .name = file.name.substr(second + 1),
+                        .content = std::move(file.content),
+                        .declared_type = std::string(kApolloDeclaredType)};
     const auto owner = config.application == target.shared_application ? owners.find(config.name) : owners.end();
-    config.source_name = fmt::format("{}+{}+{}", owner != owners.end() ? owner->second : config.application, config.cluster,
-                                config.name);
+    config.source_name = fmt::format("{}+{}+{}", owner != owners.end() ? owner->second : config.application,
+                                     config.cluster, config.name);
     fall_back_to_text_if_invalid(config, result.notes);
     result.configs.push_back(std::move(config));
   }

@@ -61,7 +61,10 @@ void collect_strings(const json::value& rule, std::string_view member, std::set<
 class NamespaceReader {
  public:
   NamespaceReader(SourceClient& client, SourceConfig& config)
-      : client_(client), config_(config), names_(split(config.source_name, '+')), description_(config.release.comment) {}
+      : client_(client),
+        config_(config),
+        names_(split(config.source_name, '+')),
+        description_(config.release.comment) {}
 
   Result<> read(const HistoryFilter& needs_history) {
     TRY(const json::value items, client_.get_json(path() + "/items", kApolloAccessAdvice));
@@ -83,7 +86,7 @@ class NamespaceReader {
     return render_items(config_, merge_apollo_comments(items_, released_items(release)));
   }
 
-  // Apollo rolls back by marking the newest release as abandoned. Here a rollback is a release of its own.
+  // Apollo rolls back by marking the latest release as abandoned. Here a rollback is a release of its own.
   Result<> read_history(const std::string& current) {
     std::vector<SourceRelease>& history = config_.history;
     bool is_before_current = false;
@@ -220,7 +223,8 @@ ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, co
           .is_public = bool_field(definition, "isPublic", "public")};
 }
 
-SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns, const std::string& shared_application) {
+SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns,
+                              const std::string& shared_application) {
   return {.source_name = fmt::format("{}+{}+{}", application, ns.cluster, ns.name),
           .application = ns.is_public ? shared_application : application,
           .cluster = ns.cluster,
@@ -230,7 +234,7 @@ SourceConfig to_source_config(const std::string& application, const ApolloNamesp
 }
 
 std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
-                               const std::string& shared_application) {
+                                            const std::string& shared_application) {
   std::vector<SourceConfig> out;
   for (const ApolloApplication& application : applications) {
     for (const ApolloNamespace& ns : application.namespaces)
@@ -254,7 +258,8 @@ Result<ApolloClient> ApolloClient::connect(const SourceOptions& options) {
   TRY(const std::optional<json::value> services, client.try_get_json("/services/admin"));
   if (!services) return ApolloClient(std::move(client));
   if (array_or_empty(*services).empty()) return fail(errors::ApolloAdminServiceMissing{});
-  TRY(SourceClient admin, SourceClient::create(string_field(array_or_empty(*services).front(), "homepageUrl"), options.ca_file));
+  TRY(SourceClient admin,
+      SourceClient::create(string_field(array_or_empty(*services).front(), "homepageUrl"), options.ca_file));
   if (!options.token.empty()) admin.add_header("Authorization", options.token);
   return ApolloClient(std::move(admin));
 }

@@ -10,9 +10,9 @@
 #include <boost/json/value.hpp>
 
 #include "base/result.h"
-#include "importers/source_client.h"
-#include "importers/source.h"
 #include "documents/import/apollo_items.h"
+#include "importers/source.h"
+#include "importers/source_client.h"
 
 namespace cc::importers {
 
@@ -54,9 +54,10 @@ class ApolloClient {
 // `definition` has the format, the comment and isPublic. Without a format, the name decides.
 ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, const boost::json::value& definition);
 // Only the names and the description.
-SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns, const std::string& shared_application);
+SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns,
+                              const std::string& shared_application);
 std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
-                               const std::string& shared_application);
+                                            const std::string& shared_application);
 // Sets content, release and draft. `release` is null if there is none.
 void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
 // Null for 404, and for the empty body that Apollo sends for what does not exist.

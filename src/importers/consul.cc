@@ -7,20 +7,20 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "importers/errors.h"
-#include "importers/source_client.h"
-#include "importers/source.h"
-#include "importers/spring_files.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
+#include "importers/errors.h"
+#include "importers/source.h"
+#include "importers/source_client.h"
+#include "importers/spring_files.h"
 
 namespace cc::importers {
 namespace {
 
 namespace json = boost::json;
 
-constexpr std::string_view kSpringDirectory = "config/";  // default folder of Spring Cloud Consul
+constexpr std::string_view kSpringDirectory = "config/";  // default directory of Spring Cloud Consul
 constexpr std::string_view kSpringDocument = "/data";
 constexpr auto kConsulAccessAdvice = errors::ConsulAccessAdvice{};
 
@@ -77,12 +77,12 @@ SourceConfig kv_pair_to_config(const KvPair& pair, std::string_view key, const I
   const std::size_t slash = key.find('/');
   const bool has_application = !target.application.empty();
   SourceConfig config{.source_name = pair.key,
-                .application = has_application ? target.application : std::string(key.substr(0, slash)),
-                .cluster = target.cluster.empty() ? kDefaultCluster : target.cluster,
-                .name = std::string(has_application                             ? key
-                                    : slash == std::string_view::npos ? ""
-                                                                      : key.substr(slash + 1)),
-                .content = pair.value};
+                      .application = has_application ? target.application : std::string(key.substr(0, slash)),
+                      .cluster = target.cluster.empty() ? kDefaultCluster : target.cluster,
+                      .name = std::string(has_application                   ? key
+                                          : slash == std::string_view::npos ? ""
+                                                                            : key.substr(slash + 1)),
+                      .content = pair.value};
   return config;
 }
 
@@ -97,22 +97,23 @@ bool is_yaml_document(const std::string& content) {
 }
 
 // NAME[,PROFILE]/data is a document, NAME[,PROFILE]/a/b is the property a.b, and NAME[-PROFILE].yml is a file.
-std::vector<SourceConfig> spring_pairs_to_configs(const std::vector<KvPair>& pairs, std::size_t prefix_length, const SourceOptions& options) {
+std::vector<SourceConfig> spring_pairs_to_configs(const std::vector<KvPair>& pairs, std::size_t prefix_length,
+                                                  const SourceOptions& options) {
   struct Properties {
     std::string source, text;
   };
   std::vector<SourceConfig> out;
   std::vector<ZipEntry> files;
-  std::map<std::string, Properties> by_directory;  // by folder
+  std::map<std::string, Properties> by_directory;  // by directory
   const auto make_config = [&](std::string_view directory, std::string source, std::string content, bool yaml) {
     const std::size_t comma = directory.find(',');
     const std::string profile = comma == std::string_view::npos ? "" : fmt::format("-{}", directory.substr(comma + 1));
     const std::string_view name = directory.substr(0, comma);
     return SourceConfig{.source_name = std::move(source),
-                  .application = name == "application" ? options.target.shared_application : std::string(name),
-                  .cluster = kDefaultCluster,
-                  .name = fmt::format("application{}.{}", profile, yaml ? "yml" : "properties"),
-                  .content = std::move(content)};
+                        .application = name == "application" ? options.target.shared_application : std::string(name),
+                        .cluster = kDefaultCluster,
+                        .name = fmt::format("application{}.{}", profile, yaml ? "yml" : "properties"),
+                        .content = std::move(content)};
   };
   for (const KvPair& pair : pairs) {
     const std::string_view key = std::string_view(pair.key).substr(prefix_length);
@@ -135,11 +136,12 @@ std::vector<SourceConfig> spring_pairs_to_configs(const std::vector<KvPair>& pai
   return out;
 }
 
-// The folder that contains the keys of Spring Cloud Consul.
+// The directory that contains the keys of Spring Cloud Consul.
 std::string spring_directory(const std::vector<KvPair>& pairs, const SourceOptions& options) {
   if (!options.strip_prefix.empty()) return options.strip_prefix;
   const bool has_default_prefix = std::ranges::any_of(pairs, [&](const KvPair& pair) {
-    return pair.key.starts_with(kSpringDirectory) && (options.layout == ConsulLayout::spring || is_spring_key(pair.key));
+    return pair.key.starts_with(kSpringDirectory) &&
+           (options.layout == ConsulLayout::spring || is_spring_key(pair.key));
   });
   return has_default_prefix ? std::string(kSpringDirectory) : std::string();
 }
@@ -152,8 +154,9 @@ Result<ImportedConfigs> read_consul_configs(const SourceOptions& options, std::v
     return pair.key.ends_with('/') || !pair.key.starts_with(options.strip_prefix) || pair.key == options.strip_prefix;
   });
   const std::string directory = spring_directory(pairs, options);
-  const bool spring = options.layout == ConsulLayout::spring ||
-                      (options.layout == ConsulLayout::auto_detect && std::ranges::any_of(pairs, is_spring_key, &KvPair::key));
+  const bool spring =
+      options.layout == ConsulLayout::spring ||
+      (options.layout == ConsulLayout::auto_detect && std::ranges::any_of(pairs, is_spring_key, &KvPair::key));
   const auto values =
       spring ? std::ranges::partition(pairs, [&](const KvPair& pair) { return pair.key.starts_with(directory); })
              : std::ranges::subrange(pairs.begin(), pairs.end());

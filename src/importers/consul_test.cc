@@ -41,17 +41,17 @@ TEST(Consul, ImportsValuesAsConfigsAndSkipsFolders) {
 
 TEST(Consul, ImportsDocumentsOfSpringCloudConsulIntoTheirApplications) {
   EXPECT_THAT(import_consul_pairs({{"config/application/data", "level=info"},
-                              {"config/shop,dev/data", "port: 1\n"},
-                              {"config/shop/data", "a: {b: 1}\n"}}),
+                                   {"config/shop,dev/data", "port: 1\n"},
+                                   {"config/shop/data", "a: {b: 1}\n"}}),
               ElementsAre("config/application/data -> application/default/application.properties: level=info",
                           "config/shop,dev/data -> shop/default/application-dev.yml: port: 1\n",
                           "config/shop/data -> shop/default/application.yml: a: {b: 1}\n"));
 }
 
 TEST(Consul, CombinesPropertiesOfSpringCloudConsulIntoOneFile) {
-  EXPECT_THAT(
-      import_consul_pairs({{"config/shop/db/url", "jdbc:x"}, {"config/shop/port", "80"}}, {.layout = ConsulLayout::spring}),
-      ElementsAre("config/shop/… -> shop/default/application.properties: db.url=jdbc:x\nport=80\n"));
+  EXPECT_THAT(import_consul_pairs({{"config/shop/db/url", "jdbc:x"}, {"config/shop/port", "80"}},
+                                  {.layout = ConsulLayout::spring}),
+              ElementsAre("config/shop/… -> shop/default/application.properties: db.url=jdbc:x\nport=80\n"));
 }
 
 TEST(Consul, ConvertsOnlyTheFolderOfSpring) {

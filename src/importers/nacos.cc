@@ -7,10 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "documents/import/nacos_placement.h"
 #include "importers/errors.h"
 #include "importers/nacos_client.h"
 #include "importers/source.h"
-#include "documents/import/nacos_placement.h"
 
 namespace cc::importers {
 namespace {
@@ -21,8 +21,8 @@ std::string format_names(const std::set<std::string>& names) {
 
 // For a target that is an application: keeps the groups whose clients read it. Without one, there must be only one
 // group.
-Result<> filter_groups_by_application(const std::string& application, const NameMappings& mappings, std::vector<SourceConfig>& configs,
-                        std::vector<ErrorValue>& notes) {
+Result<> filter_groups_by_application(const std::string& application, const NameMappings& mappings,
+                                      std::vector<SourceConfig>& configs, std::vector<ErrorValue>& notes) {
   std::set<std::string> own, others;
   const auto is_own = [&](const SourceConfig& config) {
     return mappings.resolve_nacos_application(nacos_group(config), nacos_data_id(config)) == application;
@@ -54,7 +54,7 @@ void assign_addresses(const NameMappings& mappings, const ImportTarget& target, 
 
 // A note unless clients with this namespace read the environment. `id` is empty for an export, which does not name it.
 std::optional<ErrorValue> namespace_mapping_note(const NameMappings& mappings, const std::string& id,
-                                            const std::string& environment) {
+                                                 const std::string& environment) {
   if (mappings.resolve(MappingKind::nacos_namespace, id.empty() ? environment : id) != environment) {
     return errors::ImportNoteNamespaceNotMapped{.id = escape_unprintable(id.empty() ? environment : id),
                                                 .environment = environment};
@@ -75,7 +75,8 @@ Result<std::vector<SourceConfig>> parse_nacos_export(std::vector<ZipEntry> files
   std::vector<SourceConfig> out;
   for (ZipEntry& file : files) {
     if (!file.name.contains('/')) continue;
-    SourceConfig config{.source_name = file.name, .content = std::move(file.content), .format = format_from_extension(file.name)};
+    SourceConfig config{
+        .source_name = file.name, .content = std::move(file.content), .format = format_from_extension(file.name)};
     config.is_secret = is_encrypted_in_nacos(nacos_data_id(config));
     if (const ManifestEntry* const listed = manifest.find(file.name)) {
       config.format = listed->format;
@@ -89,10 +90,12 @@ Result<std::vector<SourceConfig>> parse_nacos_export(std::vector<ZipEntry> files
 
 // The selected namespace, by ID or name, also one that was never created; otherwise the only one with configs that is
 // mapped to the target, or the only one with configs.
-Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions& options, const NameMappings& mappings) {
+Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions& options,
+                                        const NameMappings& mappings) {
   const std::string& requested = options.environment.empty() ? options.target.environment : options.environment;
   const std::vector<NacosNamespace>& namespaces = server.namespaces();
-  if (const auto same = std::ranges::find(namespaces, requested, &NacosNamespace::id); same != namespaces.end()) return *same;
+  if (const auto same = std::ranges::find(namespaces, requested, &NacosNamespace::id); same != namespaces.end())
+    return *same;
   std::vector<std::string> names;
   std::vector<NacosNamespace> non_empty, mapped;
   for (const NacosNamespace& ns : namespaces) {
@@ -107,8 +110,9 @@ Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions
     return NacosNamespace{.id = requested, .name = requested};
   const auto& candidates = mapped.empty() ? non_empty : mapped;
   if (options.environment.empty() && candidates.size() == 1) return candidates.front();
-  return fail(errors::NacosSourceNamespaceNotFound{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 300),
-                                                   .name = escape_unprintable(requested)});
+  return fail(
+      errors::NacosSourceNamespaceNotFound{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 300),
+                                           .name = escape_unprintable(requested)});
 }
 
 Result<> select_groups(const SourceOptions& options, const NameMappings& mappings, ImportedConfigs& result) {
@@ -150,7 +154,8 @@ Result<ImportedConfigs> read_nacos_configs(const SourceOptions& options, std::ve
     TRYV(read_nacos_server(options, mappings, result));
   }
   assign_addresses(mappings, target, result);
-  if (auto note = namespace_mapping_note(mappings, result.source_environment, target.environment)) result.notes.push_back(*std::move(note));
+  if (auto note = namespace_mapping_note(mappings, result.source_environment, target.environment))
+    result.notes.push_back(*std::move(note));
   return result;
 }
 

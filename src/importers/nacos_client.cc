@@ -39,7 +39,8 @@ Result<json::value> fetch_nacos_json(SourceClient& server, const std::string& pa
   if (!text || trim(*text).empty()) return json::value();
   boost::system::error_code parse_error;
   json::value response = json::parse(*text, parse_error);
-  if (parse_error) return fail(errors::ImportResponseNotJson{.url = server.base_path() + path.substr(0, path.find('?'))});
+  if (parse_error)
+    return fail(errors::ImportResponseNotJson{.url = server.base_path() + path.substr(0, path.find('?'))});
   const std::string code = string_field(response, "code");
   if (code.empty()) return response;
   if (code != "0" && code != "200") return fail(errors::NacosReportedError{.text = string_field(response, "message")});
@@ -47,7 +48,8 @@ Result<json::value> fetch_nacos_json(SourceClient& server, const std::string& pa
 }
 
 // Passes the items of a list to `on_item`, but no further page after `limit` items. `path` has a query.
-Result<> read_nacos_pages(SourceClient& server, const std::string& path, const std::function<void(const json::value&)>& on_item,
+Result<> read_nacos_pages(SourceClient& server, const std::string& path,
+                          const std::function<void(const json::value&)>& on_item,
                           std::size_t limit = std::numeric_limits<std::size_t>::max()) {
   std::string total;
   for (std::size_t page = 1, count = 0; count < limit; ++page) {
@@ -73,7 +75,9 @@ std::string nacos_query(bool is_version_3, std::string_view tenant, std::string_
 
 // Nacos decrypts a content if it has the plugin. The MD5 is that of the stored text, so it shows whether it did.
 std::string undecrypted_data_key(const json::value& detail) {
-  return md5_hex(string_field(detail, "content")) == string_field(detail, "md5") ? string_field(detail, "encryptedDataKey") : "";
+  return md5_hex(string_field(detail, "content")) == string_field(detail, "md5")
+             ? string_field(detail, "encryptedDataKey")
+             : "";
 }
 
 // Reads one config.
@@ -91,22 +95,24 @@ class NacosConfigReader {
     config_.declared_type = type.empty() ? "text" : type;
     config_.encrypted_data_key = undecrypted_data_key(detail);
     config_.is_secret = is_encrypted_in_nacos(nacos_data_id(config_));
-    config_.format =
-        config_.encrypted_data_key.empty() ? detect_nacos_format(type, nacos_data_id(config_), config_.content) : Format::text;
-    config_.release = {.author = string_field(detail, "createUser"),
-                       .time = time_field(detail, "modifyTime"),
-                       .comment = join_description({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
+    config_.format = config_.encrypted_data_key.empty()
+                         ? detect_nacos_format(type, nacos_data_id(config_), config_.content)
+                         : Format::text;
+    config_.release = {
+        .author = string_field(detail, "createUser"),
+        .time = time_field(detail, "modifyTime"),
+        .comment = join_description({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
     Result<> result = read_history_and_grays(needs_history(config_));
     // A repetition would find the config unchanged, and not add its history. So a passing fault must stop the import.
-    if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found)) return result;
+    if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found))
+      return result;
     config_.unsupported_features.emplace_back(errors::ImportDetailsUnreadable{.cause = result.error()});
     return {};
   }
 
  private:
   std::string path(const char* v1_path, const char* v3_path) const {
-    return (is_v3_ ? v3_path : v1_path) +
-           nacos_query(is_v3_, tenant_, nacos_group(config_), nacos_data_id(config_));
+    return (is_v3_ ? v3_path : v1_path) + nacos_query(is_v3_, tenant_, nacos_group(config_), nacos_data_id(config_));
   }
   Result<json::value> fetch_history_detail(const json::value& row) {
     return fetch_nacos_json(
@@ -116,7 +122,7 @@ class NacosConfigReader {
   static std::string operation_type(const json::value& row) { return std::string(trim(string_field(row, "opType"))); }
 
   Result<> read_history_and_grays(bool with_history) {
-    json::array formal, gray;  // newest first
+    json::array formal, gray;  // latest first
     TRYV(read_nacos_pages(
         client_, path("/v1/cs/history?search=accurate&", "/v3/admin/cs/history/list?"),
         [&](const json::value& row) { (string_field(row, "publishType") == "gray" ? gray : formal).push_back(row); },
@@ -157,8 +163,8 @@ class NacosConfigReader {
     TRY(const json::value found,
         fetch_nacos_json(client_, path("/v1/cs/configs?beta=true&", "/v3/admin/cs/config/beta?")));
     boost::system::error_code parse_error;
-    const std::string ips =
-        is_v3_ ? string_field(json::parse(string_field(found, "grayRule"), parse_error), "expr") : string_field(found, "betaIps");
+    const std::string ips = is_v3_ ? string_field(json::parse(string_field(found, "grayRule"), parse_error), "expr")
+                                   : string_field(found, "betaIps");
     SourceGrayRelease beta{.name = "beta", .content = string_field(found, "content")};
     for (const std::string_view entry : split(ips, ',')) {
       if (!trim(entry).empty()) beta.ips.emplace_back(trim(entry));
@@ -173,7 +179,8 @@ class NacosConfigReader {
     constexpr std::string_view kTagPrefix = "tag_";
     std::set<std::string> seen{"beta"};
     for (const json::value& row : rows) {
-      TRY(const json::value named, string_field(row, "grayName").empty() ? fetch_history_detail(row) : Result<json::value>(row));
+      TRY(const json::value named,
+          string_field(row, "grayName").empty() ? fetch_history_detail(row) : Result<json::value>(row));
       const std::string name = string_field(named, "grayName");
       if (name.empty() || !seen.insert(name).second || operation_type(row) == "D") continue;
       if (!name.starts_with(kTagPrefix)) {
@@ -270,13 +277,15 @@ Result<std::vector<NacosConfigId>> NacosClient::list_configs(const std::string& 
   if (is_all || names.size() <= kNacosPageSize) return names;
   // A deletion and an addition between two pages keep the total but hide a config, which --prune would delete.
   std::vector<std::string> second_listing;
-  TRYV(read_nacos_pages(client_, path, [&](const json::value& entry) { second_listing.push_back(string_field(entry, "dataId")); }));
-  if (!std::ranges::equal(names, second_listing, {}, &NacosConfigId::data_id)) return fail(errors::NacosChangedDuringImport{});
+  TRYV(read_nacos_pages(client_, path,
+                        [&](const json::value& entry) { second_listing.push_back(string_field(entry, "dataId")); }));
+  if (!std::ranges::equal(names, second_listing, {}, &NacosConfigId::data_id))
+    return fail(errors::NacosChangedDuringImport{});
   return names;
 }
 
 Result<> NacosClient::fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
-                           const HistoryFilter& needs_history) const {
+                                    const HistoryFilter& needs_history) const {
   const std::string tenant = to_tenant(namespace_id);
   return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NacosConfigReader(worker, is_v3_, tenant, configs[index]).read(needs_history);
@@ -296,7 +305,7 @@ Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& config_id) 
 Result<NacosAccounts> NacosClient::fetch_accounts() {
   const auto list_path = [&](std::string_view kind) {
     return is_v3_ ? fmt::format("/v3/auth/{}/list?search=accurate", kind)
-                       : fmt::format("/v1/auth/{}s?search=accurate", kind);
+                  : fmt::format("/v1/auth/{}s?search=accurate", kind);
   };
   NacosAccounts result;
   TRYV(read_nacos_pages(client_, list_path("user"), [&](const json::value& entry) {
@@ -312,8 +321,8 @@ Result<NacosAccounts> NacosClient::fetch_accounts() {
     // Before version 3, the default namespace has no name in a resource.
     if (!is_v3_ && resource.starts_with("public:")) return;
     result.permissions.push_back({.role = string_field(entry, "role"),
-                               .resource = resource.starts_with(':') ? "public" + resource : resource,
-                               .action = string_field(entry, "action")});
+                                  .resource = resource.starts_with(':') ? "public" + resource : resource,
+                                  .action = string_field(entry, "action")});
   }));
   return result;
 }

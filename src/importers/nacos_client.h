@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "importers/source_client.h"
 #include "importers/source.h"
+#include "importers/source_client.h"
 
 namespace cc::importers {
 
@@ -40,7 +40,7 @@ struct NacosPermission {
 };
 
 struct NacosAccounts {
-  std::map<std::string, std::string> password_hashes;    // by user
+  std::map<std::string, std::string> password_hashes;            // by user
   std::map<std::string, std::set<std::string>> members_by_role;  // by role
   std::vector<NacosPermission> permissions;
 };
@@ -57,13 +57,15 @@ class NacosClient {
   // "*": of all namespaces, also of those that were never created.
   Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
   // Completes configs that have their source. One that was deleted meanwhile is not released.
-  Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
+  Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
+                         const HistoryFilter& needs_history) const;
   // Whether a client without a login gets this config.
   Result<bool> allows_anonymous_read(const NacosConfigId& config_id);
   Result<NacosAccounts> fetch_accounts();
 
  private:
-  NacosClient(SourceClient server, SourceClient anonymous) : client_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
+  NacosClient(SourceClient server, SourceClient anonymous)
+      : client_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
 
   SourceClient client_, anonymous_client_;
   bool is_v3_ = false;

@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "importers/errors.h"
 #include "documents/formats/format.h"
+#include "importers/errors.h"
 
 namespace cc::importers {
 namespace {
@@ -22,23 +22,25 @@ std::string format_name_list(const std::set<std::string>& names) {
     if (listed.size() == kMaxListedNames) break;
     listed.push_back(escape_unprintable(name, 80));
   }
-  const std::string more = names.size() > listed.size() ? fmt::format(" and {} more", names.size() - listed.size()) : "";
+  const std::string more =
+      names.size() > listed.size() ? fmt::format(" and {} more", names.size() - listed.size()) : "";
   return fmt::format("{}{}", fmt::join(listed, ", "), more);
 }
 
 // Selects a value of `member` in the configs: the wanted one, or the only one.
-Result<std::string> select_field_value(const std::vector<SourceConfig>& configs, std::string SourceConfig::* member, const std::string& requested,
-                           const LocalizedMessage& subject) {
+Result<std::string> select_field_value(const std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
+                                       const std::string& requested, const LocalizedMessage& subject) {
   std::set<std::string> existing;
   for (const SourceConfig& config : configs)
     existing.insert(config.*member);
   if (existing.contains(requested)) return requested;
   if (existing.size() == 1) return *existing.begin();
-  return fail(errors::ImportSourceAmbiguous{.what = subject, .names = format_name_list(existing), .name = escape_unprintable(requested)});
+  return fail(errors::ImportSourceAmbiguous{
+      .what = subject, .names = format_name_list(existing), .name = escape_unprintable(requested)});
 }
 
-Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string SourceConfig::* member, const std::string& requested,
-                  const LocalizedMessage& subject) {
+Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
+                           const std::string& requested, const LocalizedMessage& subject) {
   if (configs.empty()) return {};
   TRY(const std::string selected, select_field_value(configs, member, requested, subject));
   std::erase_if(configs, [&](const SourceConfig& config) { return config.*member != selected; });
@@ -57,9 +59,11 @@ std::string join_description(std::vector<std::string> parts) {
 void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes) {
   const Format format = config.format.value_or(format_from_extension(config.name));
   const auto is_valid = [&](const std::string& content) { return validate_syntax(format, content).has_value(); };
-  if (is_valid(config.content) && (!config.gray_releases || std::ranges::all_of(*config.gray_releases, is_valid, &SourceGrayRelease::content)))
+  if (is_valid(config.content) &&
+      (!config.gray_releases || std::ranges::all_of(*config.gray_releases, is_valid, &SourceGrayRelease::content)))
     return;
-  notes.emplace_back(errors::ImportNoteInvalidFormat{.source = escape_unprintable(config.source_name), .format = to_string(format)});
+  notes.emplace_back(
+      errors::ImportNoteInvalidFormat{.source = escape_unprintable(config.source_name), .format = to_string(format)});
   config.format = Format::text;
 }
 
@@ -73,16 +77,19 @@ Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target) {
       imported.notes.emplace_back(errors::ImportNoteSharedSkipped{.count = shared, .environment = target.environment});
     }
   }
-  TRYV(filter_and_rename(imported.configs, &SourceConfig::application, target.application, errors::ImportApplications{}));
-  return target.cluster.empty() ? Result<>()
-                                : filter_and_rename(imported.configs, &SourceConfig::cluster, target.cluster, errors::ImportClusters{});
+  TRYV(filter_and_rename(imported.configs, &SourceConfig::application, target.application,
+                         errors::ImportApplications{}));
+  return target.cluster.empty()
+             ? Result<>()
+             : filter_and_rename(imported.configs, &SourceConfig::cluster, target.cluster, errors::ImportClusters{});
 }
 
-Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files) {
+Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions& options,
+                                            std::vector<ZipEntry> files) {
   const auto read = kind == SourceKind::apollo   ? read_apollo_configs
                     : kind == SourceKind::consul ? read_consul_configs
                     : kind == SourceKind::nacos  ? read_nacos_configs
-                                           : read_spring_configs;
+                                                 : read_spring_configs;
   TRY(ImportedConfigs imported, read(options, std::move(files)));
   // The reader of Nacos has applied both the selection and the target.
   if (!options.applications.empty() && kind != SourceKind::nacos) {

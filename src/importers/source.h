@@ -1,5 +1,5 @@
-// Imports configs of other products. Each product has a source file in this folder, which reads its exports and running
-// servers. It does not change them.
+// Imports configs of other products. Each product has a source file in this directory, which reads its exports and
+// running servers. It does not change them.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +21,9 @@ enum class SourceKind { apollo, consul, nacos, spring };
 
 // How to interpret Consul's keys.
 enum class ConsulLayout {
-  auto_detect,   // spring if a key has such a name, otherwise values
-  values,  // each value is a config
-  spring,  // Spring Cloud Consul: NAME[,PROFILE]/data, or one key for each property
+  auto_detect,  // spring if a key has such a name, otherwise values
+  values,       // each value is a config
+  spring,       // Spring Cloud Consul: NAME[,PROFILE]/data, or one key for each property
 };
 
 struct SourceOptions {
@@ -31,14 +31,14 @@ struct SourceOptions {
   ImportTarget target;  // where to import; empty members: same names as in the source
   // Selects an environment (Apollo) or a namespace (Nacos) of the source; empty: the one with the target's name.
   std::string environment;
-  std::vector<std::string> applications;  // only these; required for a Spring server, which cannot list them
-  std::vector<std::string> profiles;      // Spring: also these profiles
-  std::string label;                      // Spring: a branch or tag
-  std::string strip_prefix;                      // Consul: only keys with this prefix, which is removed
-  ConsulLayout layout = ConsulLayout::auto_detect;          // Consul
-  std::string user, password, token;      // empty: no authentication
-  std::string ca_file;                    // PEM; empty: the system's CA certificates
-  bool include_history = false;              // Apollo and Nacos: also read the earlier releases
+  std::vector<std::string> applications;            // only these; required for a Spring server, which cannot list them
+  std::vector<std::string> profiles;                // Spring: also these profiles
+  std::string label;                                // Spring: a branch or tag
+  std::string strip_prefix;                         // Consul: only keys with this prefix, which is removed
+  ConsulLayout layout = ConsulLayout::auto_detect;  // Consul
+  std::string user, password, token;                // empty: no authentication
+  std::string ca_file;                              // PEM; empty: the system's CA certificates
+  bool include_history = false;                     // Apollo and Nacos: also read the earlier releases
 };
 
 // Content for the clients that have one of the addresses or labels; without any, for all clients.
@@ -61,19 +61,19 @@ struct SourceConfig {
   std::vector<SourceRelease> history = {};  // oldest first
   std::optional<std::string> draft_content = {};
   std::optional<std::vector<SourceGrayRelease>> gray_releases = {};  // nullopt: unknown
-  std::vector<Error> unsupported_features = {};          // what cannot be imported
+  std::vector<Error> unsupported_features = {};                      // what cannot be imported
 
   std::string path() const { return application + "/" + cluster + "/" + name; }
 };
 
 struct ImportedConfigs {
   std::vector<SourceConfig> configs;
-  std::vector<ErrorValue> notes;  // messages for users: what was skipped, and how data were interpreted
-  std::string source_environment = {};          // of the source, if it is known: model/migration.h
+  std::vector<ErrorValue> notes;        // messages for users: what was skipped, and how data were interpreted
+  std::string source_environment = {};  // of the source, if it is known: model/migration.h
 
   // For the verification.
   std::vector<SourceConfig> skipped_configs = {};  // shared configs that applications read, but that are not imported
-  std::string nacos_namespace = {};  // as clients send it
+  std::string nacos_namespace = {};                // as clients send it
 };
 
 constexpr const char* kDefaultCluster = "default";

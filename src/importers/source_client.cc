@@ -53,8 +53,9 @@ void SourceClient::add_header(std::string name, std::string value) {
 }
 
 Result<http::ClientResponse> SourceClient::send(std::string_view method, const std::string& path, std::string_view body,
-                                          const Headers& extra_headers) {
-  curl::Request request{.method = std::string(method), .url = origin_ + base_path_ + path, .headers = headers_, .body = body};
+                                                const Headers& extra_headers) {
+  curl::Request request{
+      .method = std::string(method), .url = origin_ + base_path_ + path, .headers = headers_, .body = body};
   request.headers.insert(request.headers.end(), extra_headers.begin(), extra_headers.end());
   TRY(curl::Response response, client_.send(request, options_));
   return http::ClientResponse{
@@ -62,30 +63,33 @@ Result<http::ClientResponse> SourceClient::send(std::string_view method, const s
 }
 
 Error SourceClient::response_error(const std::string& path, const http::ClientResponse& response,
-                      const std::optional<LocalizedMessage>& auth_hint) const {
+                                   const std::optional<LocalizedMessage>& auth_hint) const {
   const bool denied = response.status == 401 || response.status == 403;
-  const Code code = denied                 ? Code::permission_denied
+  const Code code = denied                   ? Code::permission_denied
                     : response.status == 404 ? Code::not_found
                     : response.status >= 500 ? Code::unavailable
-                                           : Code::invalid_argument;
+                                             : Code::invalid_argument;
   const std::string_view text = trim(response.body);
   const std::string url = fmt::format("{}{}{}", origin_, base_path_, strip_query(path));
-  Error error = text.empty() ? Error(errors::ImportSourceRefused{.url = url, .status = response.status})
-                             : Error(errors::ImportSourceRefusedWithText{
-                                   .url = url, .status = response.status, .text = escape_unprintable(text, kMaxQuotedBytes)});
+  Error error = text.empty()
+                    ? Error(errors::ImportSourceRefused{.url = url, .status = response.status})
+                    : Error(errors::ImportSourceRefusedWithText{
+                          .url = url, .status = response.status, .text = escape_unprintable(text, kMaxQuotedBytes)});
   error.code = code;
   if (!denied || !auth_hint) return error;
   return std::move(error).with_advice(errors::AfterSemicolon{.text = *auth_hint});
 }
 
-Result<std::optional<std::string>> SourceClient::try_get(const std::string& path, const std::optional<LocalizedMessage>& auth_hint) {
+Result<std::optional<std::string>> SourceClient::try_get(const std::string& path,
+                                                         const std::optional<LocalizedMessage>& auth_hint) {
   TRY(http::ClientResponse response, send("GET", path));
   if (response.status == 404) return std::nullopt;
   if (response.status != 200) return fail(response_error(path, response, auth_hint));
   return std::move(response.body);
 }
 
-Result<std::optional<json::value>> SourceClient::try_get_json(const std::string& path, const std::optional<LocalizedMessage>& auth_hint) {
+Result<std::optional<json::value>> SourceClient::try_get_json(const std::string& path,
+                                                              const std::optional<LocalizedMessage>& auth_hint) {
   TRY(const std::optional<std::string> text, try_get(path, auth_hint));
   if (!text) return std::nullopt;
   boost::system::error_code parse_error;

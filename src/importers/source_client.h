@@ -40,14 +40,16 @@ class SourceClient {
   Result<http::ClientResponse> send(std::string_view method, const std::string& path, std::string_view body = {},
                                     const Headers& extra_headers = {});
   // Returns the response with status 200, or nullopt for 404. `auth_hint` is appended to the errors for 401 and 403.
-  Result<std::optional<std::string>> try_get(const std::string& path, const std::optional<LocalizedMessage>& auth_hint = {});
+  Result<std::optional<std::string>> try_get(const std::string& path,
+                                             const std::optional<LocalizedMessage>& auth_hint = {});
   // Like try_get(), and parses the JSON.
   Result<std::optional<boost::json::value>> try_get_json(const std::string& path,
-                                                      const std::optional<LocalizedMessage>& auth_hint = {});
+                                                         const std::optional<LocalizedMessage>& auth_hint = {});
   // Returns not_found for 404.
   Result<boost::json::value> get_json(const std::string& path, const std::optional<LocalizedMessage>& auth_hint = {});
 
-  Error response_error(const std::string& path, const http::ClientResponse& response, const std::optional<LocalizedMessage>& auth_hint) const;
+  Error response_error(const std::string& path, const http::ClientResponse& response,
+                       const std::optional<LocalizedMessage>& auth_hint) const;
 
  private:
   SourceClient(std::string ca_file, std::string url, std::string base)

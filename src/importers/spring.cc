@@ -9,11 +9,11 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "importers/errors.h"
-#include "importers/source_client.h"
-#include "importers/source.h"
-#include "importers/spring_files.h"
 #include "documents/keys/properties_text.h"
+#include "importers/errors.h"
+#include "importers/source.h"
+#include "importers/source_client.h"
+#include "importers/spring_files.h"
 
 namespace cc::importers {
 namespace {
@@ -39,8 +39,9 @@ void add_ambiguity_notes(const SourceOptions& options, ImportedConfigs& result) 
   }
   for (const auto& [source, candidates] : paths) {
     if (candidates.size() < 2) continue;
-    result.notes.emplace_back(errors::ImportNoteSeveralReadings{
-        .source = escape_unprintable(source), .names = escape_unprintable(fmt::format("{}", fmt::join(candidates, ", ")))});
+    result.notes.emplace_back(
+        errors::ImportNoteSeveralReadings{.source = escape_unprintable(source),
+                                          .names = escape_unprintable(fmt::format("{}", fmt::join(candidates, ", ")))});
   }
   for (const std::string& directory : directories) {
     result.notes.emplace_back(errors::ImportNoteFolderWithoutKeys{.folder = escape_unprintable(directory)});
@@ -50,7 +51,7 @@ void add_ambiguity_notes(const SourceOptions& options, ImportedConfigs& result) 
 // --- a running server ---
 
 // Returns the file name of a property source: "shop-dev.yml" for "file:///repo/shop-dev.yml (document #1)", and
-// "shop/application.yml" for a file in the folder of the application. Empty if it is not a file, for example for a
+// "shop/application.yml" for a file in the directory of the application. Empty if it is not a file, for example for a
 // database.
 std::string property_source_file(std::string_view source, std::string_view application) {
   if (const std::size_t document = source.find(" (document #"); document != std::string_view::npos)
@@ -98,10 +99,11 @@ class SpringReader {
       if (!seen_.insert(file.empty() ? name : file).second) continue;
       std::optional<std::string> text;
       if (!file.empty()) {
-        // For this application, the server returns the file in its folder instead of one with the same name above it.
+        // For this application, the server returns the file in its directory instead of one with the same name above
+        // it.
         const bool is_hidden_by_own = has_file(fmt::format("{}/{}", application, file));
-        TRY(text,
-            fetch_file(is_hidden_by_own ? std::string(kSpringSharedApplication) : application, file.substr(file.rfind('/') + 1)));
+        TRY(text, fetch_file(is_hidden_by_own ? std::string(kSpringSharedApplication) : application,
+                             file.substr(file.rfind('/') + 1)));
       }
       if (text) {
         files_.push_back({.name = file, .content = *std::move(text)});
@@ -119,24 +121,25 @@ class SpringReader {
   // Reads the stored file. In other responses, the server replaces placeholders with their default values.
   Result<std::optional<std::string>> fetch_file(const std::string& application, const std::string& file) {
     const std::string label_prefix = options_.label.empty() ? "" : encode_spring_label(options_.label) + "/";
-    return server_.try_get(fmt::format("/{}/default/{}{}?resolvePlaceholders=false{}", percent_encode(application), label_prefix,
-                                    percent_encode(file), label_prefix.empty() ? "&useDefaultLabel" : ""),
-                        kSpringAccessAdvice);
+    return server_.try_get(
+        fmt::format("/{}/default/{}{}?resolvePlaceholders=false{}", percent_encode(application), label_prefix,
+                    percent_encode(file), label_prefix.empty() ? "&useDefaultLabel" : ""),
+        kSpringAccessAdvice);
   }
 
-  // `is_own`: the source is in the folder of the application.
+  // `is_own`: the source is in the directory of the application.
   void add_fileless_config(const std::string& application, const std::string& profile, bool is_own,
-                    const json::value& source) {
+                           const json::value& source) {
     const std::string name = string_field(source, "name");
     // Names such as "vault:application" and "application-dev".
     const std::string_view last = std::string_view(name).substr(name.find_last_of(":/") + 1);
     const bool shared = !is_own && (last == kSpringSharedApplication || last.starts_with("application-") ||
                                     last.starts_with("application,") || last.starts_with("application."));
     fileless_configs_.push_back({.source_name = name,
-                       .application = shared ? options_.target.shared_application : application,
-                       .cluster = kDefaultCluster,
-                       .name = spring_config_name(profile == "default" ? "" : profile, ".properties"),
-                       .content = render_property_source(source)});
+                                 .application = shared ? options_.target.shared_application : application,
+                                 .cluster = kDefaultCluster,
+                                 .name = spring_config_name(profile == "default" ? "" : profile, ".properties"),
+                                 .content = render_property_source(source)});
   }
 
   SourceClient& server_;
@@ -164,8 +167,8 @@ Result<ImportedConfigs> read_spring_server(const SourceOptions& options) {
   ImportedConfigs result{.configs = spring_files_to_configs(reader.take_files(), resolved), .notes = {}};
   std::vector<SourceConfig> fileless = reader.take_fileless_configs();
   if (!fileless.empty()) {
-    result.notes.emplace_back(
-        errors::ImportNoteSourcesWithoutFile{.count = fileless.size(), .total = fileless.size() + result.configs.size()});
+    result.notes.emplace_back(errors::ImportNoteSourcesWithoutFile{.count = fileless.size(),
+                                                                   .total = fileless.size() + result.configs.size()});
   }
   std::ranges::move(fileless, std::back_inserter(result.configs));
   if (options.profiles.empty()) result.notes.emplace_back(errors::ImportNoteNoProfile{});
@@ -194,13 +197,14 @@ Result<ImportedConfigs> read_spring_configs(const SourceOptions& options, std::v
   if (!options.url.empty()) {
     TRY(result, read_spring_server(options));
   } else {
-    const std::size_t metadata_count = std::erase_if(files, [](const ZipEntry& file) { return is_repository_metadata(file.name); });
+    const std::size_t metadata_count =
+        std::erase_if(files, [](const ZipEntry& file) { return is_repository_metadata(file.name); });
     if (metadata_count > 0) result.notes.emplace_back(errors::ImportNoteReadme{});
     result.configs = spring_files_to_configs(files, options);
   }
   add_ambiguity_notes(options, result);
-  const auto encrypted =
-      std::ranges::count_if(result.configs, [](const SourceConfig& config) { return config.content.contains("{cipher}"); });
+  const auto encrypted = std::ranges::count_if(
+      result.configs, [](const SourceConfig& config) { return config.content.contains("{cipher}"); });
   if (encrypted > 0) {
     result.notes.emplace_back(
         errors::ImportNoteCipherValues{.count = encrypted, .total = result.configs.size(), .prefix = "{cipher}"});

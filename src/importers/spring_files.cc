@@ -14,9 +14,9 @@ namespace cc::importers {
 namespace {
 
 // Weak evidence: load-test.yml may also belong to the application load-test.
-constexpr std::array<std::string_view, 16> kWellKnownProfiles{"ci",      "demo", "dev",     "development", "docker", "k8s",
-                                                          "local",   "pre",  "prod",    "production",  "qa",     "sit",
-                                                          "staging", "test", "testing", "uat"};
+constexpr std::array<std::string_view, 16> kWellKnownProfiles{
+    "ci",   "demo",       "dev", "development", "docker",  "k8s",  "local",   "pre",
+    "prod", "production", "qa",  "sit",         "staging", "test", "testing", "uat"};
 
 using NameSet = std::set<std::string, std::less<>>;
 
@@ -61,7 +61,9 @@ class StemResolver {
     }
   }
 
-  bool is_application(std::string_view name) const { return requested_applications_.contains(name) || stems_.contains(name); }
+  bool is_application(std::string_view name) const {
+    return requested_applications_.contains(name) || stems_.contains(name);
+  }
 
   // At least one. requires: `stem` is not empty
   std::vector<StemInterpretation> interpret(std::string_view stem) const {
@@ -71,14 +73,20 @@ class StemResolver {
       std::ranges::copy_if(split_stem(stem), std::back_inserter(found), condition);
       return !found.empty();
     };
-    const auto is_well_known = [](const StemInterpretation& candidate) { return std::ranges::count(kWellKnownProfiles, candidate.profile) > 0; };
-    const bool certain = collect([&](const StemInterpretation& candidate) { return candidate.application == kSpringSharedApplication; }) ||
-                         collect([&](const StemInterpretation& candidate) { return profiles_.contains(candidate.profile); }) ||
-                         (!requested_applications_.contains(stem) && collect([&](const StemInterpretation& candidate) {
-                           return is_application(candidate.application) && is_well_known(candidate);
-                         }));
+    const auto is_well_known = [](const StemInterpretation& candidate) {
+      return std::ranges::count(kWellKnownProfiles, candidate.profile) > 0;
+    };
+    const bool certain =
+        collect(
+            [&](const StemInterpretation& candidate) { return candidate.application == kSpringSharedApplication; }) ||
+        collect([&](const StemInterpretation& candidate) { return profiles_.contains(candidate.profile); }) ||
+        (!requested_applications_.contains(stem) && collect([&](const StemInterpretation& candidate) {
+          return is_application(candidate.application) && is_well_known(candidate);
+        }));
     if (!certain && !requested_applications_.contains(stem))
-      collect([&](const StemInterpretation& candidate) { return is_application(candidate.application) || is_well_known(candidate); });
+      collect([&](const StemInterpretation& candidate) {
+        return is_application(candidate.application) || is_well_known(candidate);
+      });
     if (!certain || requested_applications_.contains(stem) || has_profiles(stem)) found.push_back(whole);
     return found;
   }
@@ -98,14 +106,17 @@ class StemResolver {
 std::optional<std::string_view> profile_from_path(std::string_view path) {
   if (std::ranges::count(path, '/') != 1) return std::nullopt;
   const std::string_view stem = parse_document_name(path).stem;
-  return profile_suffix(stem, top_directory(path)).or_else([&] { return profile_suffix(stem, kSpringSharedApplication); });
+  return profile_suffix(stem, top_directory(path)).or_else([&] {
+    return profile_suffix(stem, kSpringSharedApplication);
+  });
 }
 
 NameSet application_directories(const std::vector<ZipEntry>& files, const StemResolver& resolver) {
   NameSet directories;
   for (const ZipEntry& file : files) {
     const std::string_view directory = top_directory(file.name);
-    if (!directory.empty() && (resolver.is_application(directory) || profile_from_path(file.name))) directories.emplace(directory);
+    if (!directory.empty() && (resolver.is_application(directory) || profile_from_path(file.name)))
+      directories.emplace(directory);
   }
   return directories;
 }
@@ -165,8 +176,8 @@ std::vector<SourceConfig> spring_files_to_configs(const std::vector<ZipEntry>& f
   for (const ZipEntry& file : files) {
     const auto add = [&](std::string_view application, std::string name, std::optional<Format> format) {
       out.push_back({.source_name = file.name,
-                     .application =
-                         application == kSpringSharedApplication ? options.target.shared_application : std::string(application),
+                     .application = application == kSpringSharedApplication ? options.target.shared_application
+                                                                            : std::string(application),
                      .cluster = kDefaultCluster,
                      .name = std::move(name),
                      .content = file.content,

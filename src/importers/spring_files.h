@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/zip.h"
-#include "importers/source_client.h"
-#include "importers/source.h"
 #include "documents/keys/flat_keys.h"
+#include "importers/source.h"
+#include "importers/source_client.h"
 
 namespace cc::importers {
 
@@ -20,7 +20,7 @@ constexpr std::string_view kDefaultProfile = "default";
 struct DocumentName {
   std::string_view stem, extension;  // "shop-dev", ".yml"; both are empty for a plain file
 };
-// `path`: with or without folders.
+// `path`: with or without directories.
 DocumentName parse_document_name(std::string_view path);
 // "application-dev.yml"; "application.yml" for an empty profile.
 std::string spring_config_name(std::string_view profile, std::string_view extension);
@@ -31,7 +31,7 @@ FlatDocuments parse_spring_documents(std::string_view path, std::string_view con
 
 //   application[-PROFILE].yml   the same name in the shared application
 //   NAME[-PROFILE].yml          application[-PROFILE].yml of the application NAME
-//   NAME/FILE                   FILE of the application NAME, if that is known or has documents in this folder
+//   NAME/FILE                   FILE of the application NAME, if that is known or has documents in this directory
 //   other files                 the same path in the shared application; also the documents that others import
 // Spring's server reads order-worker.yml for the application order-worker, and for the profile worker of order. If the
 // options and the other files do not decide it, the file becomes a config for each reading.

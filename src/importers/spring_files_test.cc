@@ -84,12 +84,13 @@ TEST(SpringFiles, ThatOthersImportAreAlsoSharedUnderTheirName) {
 }
 
 TEST(SpringFiles, InFoldersBelongToTheApplicationOfTheFolder) {
-  EXPECT_THAT(
-      import_spring_files({"shop/application.yml", "shop/shop-dev.yml", "shop/shop.yml", "shop/tls/ca.pem", "logback.xml"}),
-      UnorderedElementsAre(
-          "shop/application.yml -> shop/default/application.yml",
-          "shop/shop-dev.yml -> shop/default/application-dev.yml", "shop/shop.yml -> shop/default/application.yml",
-          "shop/tls/ca.pem -> shop/default/tls/ca.pem", "logback.xml -> application/default/logback.xml"));
+  EXPECT_THAT(import_spring_files(
+                  {"shop/application.yml", "shop/shop-dev.yml", "shop/shop.yml", "shop/tls/ca.pem", "logback.xml"}),
+              UnorderedElementsAre("shop/application.yml -> shop/default/application.yml",
+                                   "shop/shop-dev.yml -> shop/default/application-dev.yml",
+                                   "shop/shop.yml -> shop/default/application.yml",
+                                   "shop/tls/ca.pem -> shop/default/tls/ca.pem",
+                                   "logback.xml -> application/default/logback.xml"));
 }
 
 }  // namespace

@@ -14,8 +14,11 @@ using testing::SizeIs;
 ImportedConfigs make_imported(const std::vector<std::string>& applications) {
   ImportedConfigs found;
   for (const std::string& application : applications)
-    found.configs.push_back(
-        {.source_name = application, .application = application, .cluster = kDefaultCluster, .name = "a.yml", .content = ""});
+    found.configs.push_back({.source_name = application,
+                             .application = application,
+                             .cluster = kDefaultCluster,
+                             .name = "a.yml",
+                             .content = ""});
   return found;
 }
 

@@ -8,7 +8,8 @@ namespace cc {
 
 std::string AuditFilter::target_prefix() const {
   constexpr auto kSlashesBeforeName = 3;  // number of slashes before the name in a key
-  const bool complete = target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
+  const bool complete =
+      target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
   return complete ? target : target + "/";
 }
 
@@ -21,9 +22,13 @@ AuditFilter::ApplicationScope AuditFilter::application_scope() const {
 }
 
 bool AuditFilter::matches(const AuditRecord& record) const {
-  const auto field_matches = [](const std::string& expected, const std::string& actual) { return expected.empty() || expected == actual; };
+  const auto field_matches = [](const std::string& expected, const std::string& actual) {
+    return expected.empty() || expected == actual;
+  };
   if ((start_time && record.time < *start_time) || (end_time && record.time >= *end_time)) return false;
-  if (!field_matches(actor, record.actor) || !field_matches(action, record.action) || !field_matches(outcome, record.outcome)) return false;
+  if (!field_matches(actor, record.actor) || !field_matches(action, record.action) ||
+      !field_matches(outcome, record.outcome))
+    return false;
   if ((emergencies_only && !is_emergency_change(record)) || (config_changes_only && !is_config_change(record)) ||
       (team_changes_only && !is_team_change(record)))
     return false;

@@ -11,11 +11,11 @@
 namespace cc {
 
 struct AuditFilter {
-  std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
-  std::optional<Timestamp> start_time, end_time;                // from <= time < to
-  bool emergencies_only = false;                      // only emergencies
-  bool config_changes_only = false;                 // only changes of configs and gray releases
-  bool team_changes_only = false;                   // only the actions team.*
+  std::string actor, action, target, outcome;     // "" is any; a target includes everything below it
+  std::optional<Timestamp> start_time, end_time;  // from <= time < to
+  bool emergencies_only = false;                  // only emergencies
+  bool config_changes_only = false;               // only changes of configs and gray releases
+  bool team_changes_only = false;                 // only the actions team.*
 
   // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
   // config's name also works: "dev/shop/default/app".

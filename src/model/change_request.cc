@@ -16,7 +16,7 @@ bool can_mention_configs(std::string_view action) {
 
 // Returns whether it has removed an item of the list `member`.
 bool filter_list(boost::json::object& details, std::string_view member,
-                  const std::function<bool(std::string_view)>& should_keep) {
+                 const std::function<bool(std::string_view)>& should_keep) {
   boost::json::value* const list = details.if_contains(member);
   if (list == nullptr || !list->is_array()) return false;
   boost::json::array retained;
@@ -58,7 +58,8 @@ void restrict_to_application(AuditRecord& record, const std::string& application
   for (std::string* const text : {&record.before_json, &record.after_json}) {
     boost::json::object details = parse_json_object_or_empty(*text);
     if (!filter_list(details, "applications", [&](std::string_view name) { return name == application; })) continue;
-    filter_list(details, "configs", [&](std::string_view address) { return split_config_address(address).application == application; });
+    filter_list(details, "configs",
+                [&](std::string_view address) { return split_config_address(address).application == application; });
     if (can_mention_configs(action)) {
       for (const char* const member : {"why", "reason", "text"})
         details.erase(member);

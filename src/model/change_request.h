@@ -21,21 +21,22 @@ struct ProposedConfig {
   bool remove = false;
   Format format = Format::text;
   std::optional<bool> secret{};  // nothing to keep the current state
-  std::string content{};         // as stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed
-  std::uint64_t size = 0;        // bytes of the stored content, also if it was not read; 0 in lists
-  std::string author{};          // author of the content
-  ReleaseNumber base_release = 0;      // the published version when the change was proposed; 0 if there was none
+  std::string
+      content{};  // as stored, possibly encrypted (model/encrypted_content.h); empty after the request is closed
+  std::uint64_t size = 0;          // bytes of the stored content, also if it was not read; 0 in lists
+  std::string author{};            // author of the content
+  ReleaseNumber base_release = 0;  // the published version when the change was proposed; 0 if there was none
   Revision base_revision = 0;
   ReleaseNumber release_number = 0;  // the version published from it; 0 if it was not published or nothing changed
   bool masked = false;  // the content requires the permission reveal. Set by services if it was removed for the caller
-  Revision draft_revision = 0;   // the revision of the draft with this content; 0: none
+  Revision draft_revision = 0;         // the revision of the draft with this content; 0: none
   ReleaseNumber rolled_back_from = 0;  // the version that had this content, or that a removal undoes; 0: no rollback
-  std::string source{};          // as in ReleaseInfo
+  std::string source{};                // as in ReleaseInfo
   // Of a rollback: the names of the gray releases that its publish ends.
   std::vector<std::string> gray_releases_to_abandon{};
   std::vector<std::string> approvals{};  // those of the request's approvals that count for this config
   std::uint32_t approvals_needed = 0;    // by the rules of its environment and its team
-  bool insufficient_approvers = false;          // fewer users could approve it than it needs. Set by services
+  bool insufficient_approvers = false;   // fewer users could approve it than it needs. Set by services
 };
 
 struct ReviewEvent {
@@ -43,7 +44,7 @@ struct ReviewEvent {
   std::string user;
   std::string action;  // see log.ChangeRequest.Event
   std::string text;
-  std::string address;                 // the config that a comment refers to; "" for all
+  std::string address;             // the config that a comment refers to; "" for all
   std::uint32_t line = 0;          // line of its content, from 1; 0 for the whole content
   Revision revision = 0;           // revision of the contents at that time
   std::uint32_t id = 0;            // from 1, for each change request
@@ -69,7 +70,7 @@ struct ChangeRequest {
   std::vector<std::string> authors;    // users who opened it, changed a content, or created the access keys that did
   std::vector<std::string> approvals;  // users who have approved a config; while it is open, only valid approvals
   std::vector<std::string> ignored_approvals{};  // these users may no longer publish or see what they approved
-  std::vector<std::string> gray_names{};               // names of the gray releases with its contents
+  std::vector<std::string> gray_names{};         // names of the gray releases with its contents
   std::vector<ReviewEvent> events;               // oldest first; not in lists
   std::optional<Timestamp> publish_at{};  // time of the scheduled publication, with the permissions of `scheduled_by`
   std::string scheduled_by{};
@@ -77,7 +78,7 @@ struct ChangeRequest {
   std::vector<std::string> reviewers{};  // users who are asked for a review; until it is closed, only who could approve
   Revision published_revision = 0;       // of the commit that published it; 0 if there is none, or it changed no config
   std::uint32_t approvals_missing = 0;   // the most that one of its configs lacks; 0 if it is closed
-  std::uint32_t hidden_config_count = 0;       // the number of configs that remove_hidden_configs() has removed
+  std::uint32_t hidden_config_count = 0;  // the number of configs that remove_hidden_configs() has removed
 
   // For "1 of 2 approvals": all of approvals_needed only if each config has its approvals.
   std::size_t approval_count() const {
@@ -100,7 +101,7 @@ void restrict_to_application(AuditRecord& record, const std::string& application
 struct ChangeRequestFilter {
   std::string environment, application, author;  // "" for any
   std::string status;                            // "" for those that are not closed; "closed"; "all" for any
-  bool awaiting_caller = false;                          // only those that wait for `caller`
+  bool awaiting_caller = false;                  // only those that wait for `caller`
   std::string caller{};                          // set by services
 };
 

@@ -24,7 +24,7 @@ TEST(PartOfAChangeRequest, InAnAuditRecordNamesNoOtherConfig) {
   AuditRecord record;
   record.action = "change_request.fail";
   record.after_json = R"({"configs":["prod/mail/default/a","prod/shop/default/a"],"applications":["mail","shop"],)"
-                 R"("why":"prod/mail/default/a is invalid"})";
+                      R"("why":"prod/mail/default/a is invalid"})";
   restrict_to_application(record, "shop");
   EXPECT_EQ(record.after_json, R"({"configs":["prod/shop/default/a"],"applications":["shop"]})");
 }

@@ -18,7 +18,8 @@ TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
 }
 
 TEST(ChangeRulesOfATeam, HaveStepsThatAreAsCarefulAsBoth) {
-  const RequiredRolloutSteps many{.instance_count = 1, .shares = {1000, 5000, 10'000}, .interval = std::chrono::minutes(1)};
+  const RequiredRolloutSteps many{
+      .instance_count = 1, .shares = {1000, 5000, 10'000}, .interval = std::chrono::minutes(1)};
   const RequiredRolloutSteps slow{.shares = {500, 10'000}, .interval = std::chrono::minutes(10)};
   const Environment prod{.name = "prod", .steps = many, .exempt_applications = {"shop"}};
   const ChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .steps = slow});

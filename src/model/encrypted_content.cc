@@ -38,7 +38,8 @@ std::string receiver_encryption_context(std::string_view subscription_name, std:
 }
 
 // The key of a config has more slashes.
-std::string access_key_encryption_context(std::string_view access_key_id, std::string_view environment, bool read_only) {
+std::string access_key_encryption_context(std::string_view access_key_id, std::string_view environment,
+                                          bool read_only) {
   return fmt::format("{}/{}", read_only ? environment : kVotersOnlyKeyScope, access_key_id);
 }
 

@@ -1,5 +1,5 @@
-// The stored contents of secret configs and drafts: encrypted (store/encryption/keyring.h). Code without the keys can only
-// see that they are encrypted.
+// The stored contents of secret configs and drafts: encrypted (store/encryption/keyring.h). Code without the keys can
+// only see that they are encrypted.
 #pragma once
 
 #include <cstddef>

@@ -12,13 +12,14 @@
 namespace cc {
 
 // With their names, in the order for lists.
-inline constexpr auto kFormatNames = std::to_array<std::pair<Format, std::string_view>>({{Format::properties, "properties"},
-                                                                                     {Format::yaml, "yaml"},
-                                                                                     {Format::json, "json"},
-                                                                                     {Format::toml, "toml"},
-                                                                                     {Format::env, "env"},
-                                                                                     {Format::xml, "xml"},
-                                                                                     {Format::text, "text"}});
+inline constexpr auto kFormatNames =
+    std::to_array<std::pair<Format, std::string_view>>({{Format::properties, "properties"},
+                                                        {Format::yaml, "yaml"},
+                                                        {Format::json, "json"},
+                                                        {Format::toml, "toml"},
+                                                        {Format::env, "env"},
+                                                        {Format::xml, "xml"},
+                                                        {Format::text, "text"}});
 
 std::vector<std::string> supported_format_names();
 

@@ -81,7 +81,8 @@ std::optional<ActiveFreeze> find_last_ending_freeze(const std::vector<FreezeWind
   std::optional<ActiveFreeze> last_ending;
   for (const FreezeWindow& freeze : freezes) {
     const auto until = active_freeze_end(freeze, now);
-    if (until && (!last_ending || *until > last_ending->ends_at)) last_ending = ActiveFreeze{.ends_at = *until, .reason = freeze.reason};
+    if (until && (!last_ending || *until > last_ending->ends_at))
+      last_ending = ActiveFreeze{.ends_at = *until, .reason = freeze.reason};
   }
   return last_ending;
 }

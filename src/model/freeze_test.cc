@@ -77,7 +77,7 @@ TEST(Freezes, ParseAndFormatWeeklyPeriods) {
   EXPECT_EQ(to_string(parse_weekly_range("fri 16:00 - MON 8:00").value()), "Fri 16:00-Mon 08:00");
   EXPECT_EQ(to_string(parse_weekly_range("Sat 00:00-Sun 24:00").value()), "Sat 00:00-Mon 00:00");
   for (const char* invalid : {"", "Fri", "Fri 16:00", "Fri 16-Mon 8", "Fri 16:00-Fri 16:00", "Foo 16:00-Mon 08:00",
-                            "Fri 25:00-Mon 08:00", "Fri 16:61-Mon 08:00"}) {
+                              "Fri 25:00-Mon 08:00", "Fri 16:61-Mon 08:00"}) {
     const auto refused = parse_weekly_range(invalid);
     ASSERT_FALSE(refused) << invalid;
     EXPECT_THAT(refused.error(), HasReason("invalid_weekly_time"));

@@ -12,8 +12,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/errors.h"
 #include "model/encrypted_content.h"
+#include "model/errors.h"
 
 namespace cc {
 namespace {
@@ -21,11 +21,11 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;  // 2^64 / golden ratio
-constexpr std::size_t kMaxDigits = 18;                 // maximum digits of the number at the end of a name
+constexpr std::size_t kMaxDigits = 18;                      // maximum digits of the number at the end of a name
 constexpr std::size_t kMaxInstanceLabels = 32, kMaxLabelBytes = 128,
-                      kMaxMemberBytes = 199;  // longer names are stored cut off
-constexpr std::size_t kMaxRuleEntries = 1000;     // labels, addresses and members
-constexpr std::size_t kMaxRules = 64;        // maximum rules in a history: of 20 releases, and one more for each change
+                      kMaxMemberBytes = 199;   // longer names are stored cut off
+constexpr std::size_t kMaxRuleEntries = 1000;  // labels, addresses and members
+constexpr std::size_t kMaxRules = 64;  // maximum rules in a history: of 20 releases, and one more for each change
 
 std::uint64_t name_ring_position(std::string_view name) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
@@ -132,8 +132,9 @@ json::object rule_to_json(const GrayRule& rule) {
     slots.emplace_back(range.begin);
     slots.emplace_back(range.end);
   }
-  json::object out{
-      {"labels", strings_to_json(rule.labels)}, {"addresses", strings_to_json(rule.ip_ranges)}, {"slots", std::move(slots)}};
+  json::object out{{"labels", strings_to_json(rule.labels)},
+                   {"addresses", strings_to_json(rule.ip_ranges)},
+                   {"slots", std::move(slots)}};
   if (!rule.members.empty()) out["members"] = strings_to_json(rule.members);
   if (rule.group != 0) out["group"] = rule.group;  // find_gray_members() searches this text
   return out;
@@ -148,7 +149,8 @@ GrayRule rule_from_json(const json::value& value) {
         {.begin = slots[i].to_number<std::uint32_t>(), .end = slots[i + 1].to_number<std::uint32_t>()});
   if (const json::value* const group = value.as_object().if_contains("group"))
     rule.group = group->to_number<std::uint64_t>();
-  if (const json::value* const members = value.as_object().if_contains("members")) rule.members = strings_from_json(*members);
+  if (const json::value* const members = value.as_object().if_contains("members"))
+    rule.members = strings_from_json(*members);
   return rule;
 }
 
@@ -188,7 +190,9 @@ InstanceIdentity make_instance_identity(std::string_view name, std::string_view 
   if (name_as_ip) name = {};
   const auto parsed = name_as_ip ? name_as_ip : parse_ip(ip);
   if (parsed) identity.ip = *parsed;
-  identity.ring_position = !name.empty() ? name_ring_position(name) : parsed ? ip_ring_position(*parsed) : name_ring_position(ip);
+  identity.ring_position = !name.empty() ? name_ring_position(name)
+                           : parsed      ? ip_ring_position(*parsed)
+                                         : name_ring_position(ip);
   if (labels.empty()) return identity;
   for (const std::string_view item : split(labels, ',')) {
     const std::string_view label = trim(item);
@@ -223,7 +227,8 @@ Result<> validate_gray_rule(const GrayRule& rule) {
         find_invalid_utf8(label) != std::string_view::npos) {
       return fail(errors::InvalidGrayLabel{.label = label, .limit = kMaxLabelBytes});
     }
-    if (label.starts_with(kApplicationLabelPrefix)) TRYV(validate_name(label.substr(kApplicationLabelPrefix.size()), "application"));
+    if (label.starts_with(kApplicationLabelPrefix))
+      TRYV(validate_name(label.substr(kApplicationLabelPrefix.size()), "application"));
   }
   for (const std::string& address : rule.ip_ranges) {
     if (!parse_span(address)) {
@@ -237,7 +242,8 @@ Result<> validate_gray_rule(const GrayRule& rule) {
 }
 
 GrayMatcher::GrayMatcher(const GrayRule& rule, std::string_view config_address)
-    : slots_(rule.slots), hash_(rule.group == 0 ? hash64(config_address) : hash64(fmt::format("change-request/{}", rule.group))) {
+    : slots_(rule.slots),
+      hash_(rule.group == 0 ? hash64(config_address) : hash64(fmt::format("change-request/{}", rule.group))) {
   for (const std::string& label : rule.labels) {
     if (label.starts_with(kApplicationLabelPrefix)) {
       applications_.push_back(label.substr(kApplicationLabelPrefix.size()));
@@ -302,8 +308,9 @@ Result<> allocate_slots(GrayRule& rule, std::uint32_t share, std::span<const Gra
       if (slots.at(slot) == kind) take(slot);
   }
   if (count < share) {
-    return fail(errors::GrayPercentUnavailable{.percent = format_slot_percent(share), .left = format_slot_percent(count)},
-                fmt::format(R"({{"left":{}}})", format_slot_percent(count)));
+    return fail(
+        errors::GrayPercentUnavailable{.percent = format_slot_percent(share), .left = format_slot_percent(count)},
+        fmt::format(R"({{"left":{}}})", format_slot_percent(count)));
   }
   rule.slots = std::move(allocated);
   return {};
@@ -464,8 +471,9 @@ ReleasePtr GrayReleases::select_release(const ReleasePtr& main, const InstanceId
   if (is_main && since == main->revision) return main;
   CachedRelease& cached = cache_[choice.generation * (contents_.size() + 1) + choice.content];
   std::call_once(cached.once, [&] {
-    cached.release = is_main ? copy_with_revision(*main, since, latest.main)
-                           : copy_with_revision(*contents_[choice.content], since, latest.assignments[choice.content].content);
+    cached.release =
+        is_main ? copy_with_revision(*main, since, latest.main)
+                : copy_with_revision(*contents_[choice.content], since, latest.assignments[choice.content].content);
   });
   return cached.release;
 }
@@ -473,7 +481,8 @@ ReleasePtr GrayReleases::select_release(const ReleasePtr& main, const InstanceId
 Revision GrayReleases::select_revision(Revision main, const InstanceIdentity& identity) const {
   using GrayVisibility = InstanceIdentity::GrayVisibility;
   if (identity.visibility == GrayVisibility::published_only) return main;
-  if (identity.visibility == GrayVisibility::any || (identity.visibility == GrayVisibility::unlabelled && has_labels_)) return last_change_revision();
+  if (identity.visibility == GrayVisibility::any || (identity.visibility == GrayVisibility::unlabelled && has_labels_))
+    return last_change_revision();
   return history_.generations()[choose(identity).generation].revision;
 }
 
@@ -486,7 +495,8 @@ bool GrayReleases::is_initial_canary(const InstanceIdentity& identity) const {
 }
 
 Revision content_id(const Release& release) {
-  if (!has_gray_etag(release)) return release.gray_releases ? release.gray_releases->published_content() : release.revision;
+  if (!has_gray_etag(release))
+    return release.gray_releases ? release.gray_releases->published_content() : release.revision;
   const std::string_view rest =
       std::string_view(release.etag).substr(release.etag.find(kGrayEtagSuffix) + kGrayEtagSuffix.size());
   return parse_uint(rest.substr(0, rest.find_first_not_of("0123456789")), "content").value_or(0);
@@ -495,7 +505,10 @@ Revision content_id(const Release& release) {
 // --- steps ---
 
 GraySteps GraySteps::defaults() {
-  return {.instances = 1, .shares = {kGraySlotCount / 10, kGraySlotCount / 2, kGraySlotCount}, .interval = kDefaultInterval, .promote = true};
+  return {.instances = 1,
+          .shares = {kGraySlotCount / 10, kGraySlotCount / 2, kGraySlotCount},
+          .interval = kDefaultInterval,
+          .promote = true};
 }
 
 std::string serialize(const GraySteps& steps) {

@@ -36,10 +36,10 @@ inline constexpr std::size_t kMaxGrayReleases = 20;  // per config at the same t
 // The identity of a client that reads a config.
 struct InstanceIdentity {
   enum class GrayVisibility : unsigned char {
-    published_only,        // the published content: for users and for the node itself
-    matching,         // the content of the first matching gray release, otherwise the published one
-    unlabelled,  // a watcher that has not sent its labels: changes of gray releases with labels wake it
-    any,         // a watcher that has not sent how it will read: every change of a gray release wakes it
+    published_only,  // the published content: for users and for the node itself
+    matching,        // the content of the first matching gray release, otherwise the published one
+    unlabelled,      // a watcher that has not sent its labels: changes of gray releases with labels wake it
+    any,             // a watcher that has not sent how it will read: every change of a gray release wakes it
   };
   GrayVisibility visibility = GrayVisibility::published_only;
   std::uint64_t ring_position = 0;
@@ -160,7 +160,7 @@ class GrayHistory {
 // Immutable, and shared by all threads.
 class GrayReleases {
  public:
-  // `contents`: the contents of the newest generation of the history, in its order, each with its gray_name.
+  // `contents`: the contents of the latest generation of the history, in its order, each with its gray_name.
   GrayReleases(std::string config_address, GrayHistory history, std::vector<ReleasePtr> contents);
   ~GrayReleases();
   GrayReleases(const GrayReleases&) = delete;
@@ -176,7 +176,7 @@ class GrayReleases {
 
   // See content_id().
   Revision published_content() const { return history_.latest().main; }
-  // The revision of the newest change for any instance.
+  // The revision of the latest change for any instance.
   Revision last_change_revision() const { return history_.latest().revision; }
   // The release for the instance; `main` is the published release. Its revision is that of the change that gave it to
   // the instance.
@@ -201,9 +201,9 @@ class GrayReleases {
   const std::string address_;
   const GrayHistory history_;
   const std::vector<ReleasePtr> contents_;
-  std::vector<GrayMatcher> matchers_;  // one for each of history_.rules()
-  bool has_labels_ = false;            // whether any of the rules has labels that instances must send
-  std::unique_ptr<CachedRelease[]> cache_;       // indexed by generation and content
+  std::vector<GrayMatcher> matchers_;       // one for each of history_.rules()
+  bool has_labels_ = false;                 // whether any of the rules has labels that instances must send
+  std::unique_ptr<CachedRelease[]> cache_;  // indexed by generation and content
 };
 
 // Suffix of the entity tag of a release that an instance gets in another form than it was published.
@@ -231,10 +231,11 @@ struct GraySteps {
   // The whole address of the guard and its token, encrypted: server/service/gray/gray_guard.h. In the log and the
   // state, `prometheus_url` and `webhook_url` contain only its server.
   std::string encrypted_guard{};
-  bool abandon_on_failure = false;  // what to do if the guard reports a problem: end the gray release; otherwise pause it
+  bool abandon_on_failure =
+      false;             // what to do if the guard reports a problem: end the gray release; otherwise pause it
   bool promote = false;  // publish the content after the last step
   std::vector<std::uint32_t> completed_shares{};  // the shares before the present one
-  std::vector<std::string> tried_members{};     // the members from which the content was taken back
+  std::vector<std::string> tried_members{};       // the members from which the content was taken back
   bool operator==(const GraySteps&) const = default;
 
   bool has_next_step() const { return !shares.empty() || promote; }  // whether a step or the promotion follows
@@ -259,21 +260,21 @@ struct GrayRelease {
   bool secret = false;
   std::uint64_t size = 0;
   std::string md5{}, sha256{}, author{}, comment{};
-  ReleaseNumber base_release = 0;       // the published version when its content was set
-  Revision start_revision = 0;             // revision of the commit that started it
-  Revision revision = 0;          // revision of its newest change
-  Revision content_revision = 0;  // of the commit that gave it this content, which was checked then
-  Revision content_id = 0;        // identifies the content for instances: equal contents of a config have the same one
+  ReleaseNumber base_release = 0;  // the published version when its content was set
+  Revision start_revision = 0;     // revision of the commit that started it
+  Revision revision = 0;           // revision of its latest change
+  Revision content_revision = 0;   // of the commit that gave it this content, which was checked then
+  Revision content_id = 0;         // identifies the content for instances: equal contents of a config have the same one
   Timestamp started_at{};
   std::string started_by{};  // the user or access key that started it; `author` wrote its content
   GraySteps steps{};
-  std::string steps_actor{};                    // the user or access key whose permissions the steps need
-  Timestamp due_at{};                                // time at which the current step ends; 0 if there is none
+  std::string steps_actor{};                   // the user or access key whose permissions the steps need
+  Timestamp due_at{};                          // time at which the current step ends; 0 if there is none
   bool paused = false;                         // paused until a user resumes it
-  std::string problem{};                     // why the next step is blocked
-  std::uint64_t change_request = 0;          // with its contents and approvals; 0 if there is none
-  Revision reviewed_revision = 0;                     // ChangeRequest::revision of these contents
-  std::string source{};                      // of its content, as in ReleaseInfo
+  std::string problem{};                       // why the next step is blocked
+  std::uint64_t change_request = 0;            // with its contents and approvals; 0 if there is none
+  Revision reviewed_revision = 0;              // ChangeRequest::revision of these contents
+  std::string source{};                        // of its content, as in ReleaseInfo
   std::vector<std::string> grouped_configs{};  // the other configs whose gray releases change together with this one
 };
 

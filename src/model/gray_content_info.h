@@ -9,7 +9,7 @@ namespace cc {
 
 struct GrayContentInfo {
   std::string address{}, name{};  // of the config, and of the gray release
-  Revision revision = 0;      // in which the gray release got the content
+  Revision revision = 0;          // in which the gray release got the content
   ReleaseNumber base_release = 0;
   Timestamp time{};
   std::string author{}, comment{};

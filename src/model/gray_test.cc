@@ -236,7 +236,8 @@ TEST(GrayReleases, RecogniseAnInstanceByAnyNotationOfItsAddress) {
     EXPECT_EQ(make_instance_identity(address, "blue", address), known);
     EXPECT_EQ(make_instance_identity(address, "blue", "192.168.0.1"), known) << "behind a proxy";
   }
-  EXPECT_NE(make_instance_identity("shop-7", "", "10.0.0.7").ring_position, make_instance_identity("", "", "10.0.0.7").ring_position);
+  EXPECT_NE(make_instance_identity("shop-7", "", "10.0.0.7").ring_position,
+            make_instance_identity("", "", "10.0.0.7").ring_position);
 }
 
 TEST(GrayReleases, SelectInstancesWithAMatchingLabelOrAddress) {
@@ -247,7 +248,9 @@ TEST(GrayReleases, SelectInstancesWithAMatchingLabelOrAddress) {
   history.add(11, 10, {{.rule = rule, .content = 11}});
   const GrayReleases gray(kConfig, history, {release("blue", 11, "blue")});
   const ReleasePtr main = release("", 10, "main");
-  const auto get = [&](const InstanceIdentity& identity) { return gray.select_release(main, identity)->content.unchecked_bytes(); };
+  const auto get = [&](const InstanceIdentity& identity) {
+    return gray.select_release(main, identity)->content.unchecked_bytes();
+  };
   EXPECT_EQ(get(make_instance_identity("", "", "10.0.0.1")), "main");
   EXPECT_EQ(get(make_instance_identity("", "green, blue", "10.0.0.1")), "blue");
   EXPECT_EQ(get(make_instance_identity("", "zone=a", "10.0.0.1")), "blue");
@@ -276,7 +279,8 @@ TEST(GrayReleases, ChangeContentAndRevisionTogetherAndNeverDecrease) {
       } else {
         EXPECT_EQ(has->revision, config.revision());
       }
-      EXPECT_EQ(contents.try_emplace(has->etag, has->content.unchecked_bytes()).first->second, has->content.unchecked_bytes());
+      EXPECT_EQ(contents.try_emplace(has->etag, has->content.unchecked_bytes()).first->second,
+                has->content.unchecked_bytes());
       had[i] = has;
     }
   };

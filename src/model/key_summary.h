@@ -17,9 +17,9 @@ struct KeyChangeSummary {
 };
 
 struct KeyDiffSummary {
-  std::vector<KeyChangeSummary> keys{};  // those of most configs first, then changed values, then by key
-  std::uint32_t omitted_key_count = 0;        // changes that `keys` has no room for
-  std::uint32_t omitted_config_count = 0;    // configs whose change it does not describe
+  std::vector<KeyChangeSummary> keys{};    // those of most configs first, then changed values, then by key
+  std::uint32_t omitted_key_count = 0;     // changes that `keys` has no room for
+  std::uint32_t omitted_config_count = 0;  // configs whose change it does not describe
 };
 
 }  // namespace cc

@@ -22,7 +22,8 @@ std::string_view migration_source_product(std::string_view source) {
 }
 
 bool is_same_migration_source(std::string_view a, std::string_view b) {
-  return a == b || a == kUnknownMigrationSource || b == kUnknownMigrationSource || a == migration_source_product(b) || b == migration_source_product(a);
+  return a == b || a == kUnknownMigrationSource || b == kUnknownMigrationSource || a == migration_source_product(b) ||
+         b == migration_source_product(a);
 }
 
 std::string make_imported_author(std::string_view source, std::string_view author_name) {

@@ -64,7 +64,8 @@ Result<> validate_external_name(MappingKind kind, std::string_view name) {
   if (name.size() > SizeLimits{}.max_config_name_bytes)
     return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = SizeLimits{}.max_config_name_bytes});
   if (kind == MappingKind::consul_datacenter) return validate_name(name, subject);
-  if (kind == MappingKind::spring_label) return validate_display_text(name, subject);  // a branch of Git may contain '/'
+  if (kind == MappingKind::spring_label)
+    return validate_display_text(name, subject);  // a branch of Git may contain '/'
   if (is_nacos_name(name)) return {};
   return fail(errors::InvalidMappedName{.what = localize_noun(subject), .name = name});
 }
@@ -95,7 +96,8 @@ Result<> validate_mapping_name(MappingKind kind, std::string_view name) {
   if (!entry) return validate_external_name(kind, name);
   std::string example(entry->pattern);
   std::ranges::replace(example, '*', 'x');
-  if (validate_external_name(kind, entry->group) && validate_external_name(MappingKind::nacos_data_id, example)) return {};
+  if (validate_external_name(kind, entry->group) && validate_external_name(MappingKind::nacos_data_id, example))
+    return {};
   return fail(errors::InvalidDataIdPattern{.name = name});
 }
 
@@ -144,7 +146,8 @@ NameMappings::NameMappings(const std::vector<Mapping>& mappings) {
 
 NameMappings NameMappings::with_mapping(const Mapping& changed) const {
   std::vector<Mapping> mappings = list();
-  std::erase_if(mappings, [&](const Mapping& mapping) { return mapping.kind == changed.kind && mapping.name == changed.name; });
+  std::erase_if(mappings,
+                [&](const Mapping& mapping) { return mapping.kind == changed.kind && mapping.name == changed.name; });
   if (!changed.target.empty()) mappings.push_back(changed);
   return NameMappings(mappings);
 }
@@ -185,7 +188,8 @@ bool NameMappings::can_group_resolve_to(std::string_view group, std::string_view
          resolve(MappingKind::nacos_group, group) == application;
 }
 
-ConfigAddress NameMappings::resolve_nacos_address(std::string_view tenant, std::string_view group, std::string_view data_id) const {
+ConfigAddress NameMappings::resolve_nacos_address(std::string_view tenant, std::string_view group,
+                                                  std::string_view data_id) const {
   return {.environment = resolve(MappingKind::nacos_namespace, tenant.empty() ? kNacosPublicNamespace : tenant),
           .application = resolve_nacos_application(group, data_id),
           .cluster = "default",

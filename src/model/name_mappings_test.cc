@@ -13,7 +13,8 @@ TEST(NameMappings, MapNamesOfNacosOnceAndKeepOthers) {
                                {MappingKind::nacos_namespace, "dev", "prod"},
                                {MappingKind::nacos_group, "DEFAULT_GROUP", "shop"},
                                {MappingKind::nacos_data_id, "shop.yaml", "application.yaml"}});
-  EXPECT_EQ(mappings.resolve_nacos_address("", "DEFAULT_GROUP", "shop.yaml").to_string(), "dev/shop/default/application.yaml");
+  EXPECT_EQ(mappings.resolve_nacos_address("", "DEFAULT_GROUP", "shop.yaml").to_string(),
+            "dev/shop/default/application.yaml");
   EXPECT_EQ(mappings.resolve_nacos_address("dev", "a:b", "x").to_string(), "prod/a:b/default/x");
   EXPECT_EQ(mappings.resolve_nacos_address("staging", "public", "dev").to_string(), "staging/public/default/dev");
 }

@@ -11,6 +11,7 @@ namespace cc {
 
 Result<> validate_nfc(std::string_view name, std::string_view field_name);
 // Checks NFC, and calls validate_name().
-Result<> validate_new_name(std::string_view name, std::string_view field_name, std::size_t max_bytes = SizeLimits{}.max_name_bytes);
+Result<> validate_new_name(std::string_view name, std::string_view field_name,
+                           std::size_t max_bytes = SizeLimits{}.max_name_bytes);
 
 }  // namespace cc

@@ -30,10 +30,12 @@ Result<NodeId> NodeId::parse(std::string_view text, std::string_view field_name)
     if (number >= 1 && number <= kMaxNodeNumber) return from_unchecked(std::to_string(number));
     return fail(errors::NodeIdOutOfRange{.what = localize_noun(field_name), .number = number, .last = kMaxNodeNumber});
   }
-  const bool valid = !text.empty() && text.size() <= kMaxNodeNameBytes && is_letter(text.front()) && text.back() != '.' &&
-                     std::ranges::all_of(text, is_name_character);
+  const bool valid = !text.empty() && text.size() <= kMaxNodeNameBytes && is_letter(text.front()) &&
+                     text.back() != '.' && std::ranges::all_of(text, is_name_character);
   if (valid) return from_unchecked(std::string(text));
-  return fail(errors::InvalidNodeId{.what = localize_noun(field_name), .text = escape_unprintable(text, kMaxNodeNameBytes), .limit = kMaxNodeNameBytes});
+  return fail(errors::InvalidNodeId{.what = localize_noun(field_name),
+                                    .text = escape_unprintable(text, kMaxNodeNameBytes),
+                                    .limit = kMaxNodeNameBytes});
 }
 
 NodeId NodeId::from_unchecked(std::string text) {

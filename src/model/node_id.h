@@ -15,7 +15,7 @@
 
 namespace cc {
 
-// A name such as "node-a", or a number. It never changes, even if the node loses its data folder. Empty or 0 for no
+// A name such as "node-a", or a number. It never changes, even if the node loses its data directory. Empty or 0 for no
 // node.
 class NodeId {
  public:

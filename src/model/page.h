@@ -17,8 +17,8 @@ template <class T>
 struct Page {
   std::vector<T> items;
   std::string next_cursor;
-  std::size_t unscanned_count = 0;   // only if a search has ended its page early: the items that it has yet to look at
-  bool secrets_skipped = false;  // only on the last page of a search: it has not looked into the secret contents
+  std::size_t unscanned_count = 0;  // only if a search has ended its page early: the items that it has yet to look at
+  bool secrets_skipped = false;     // only on the last page of a search: it has not looked into the secret contents
 };
 
 }  // namespace cc

@@ -23,8 +23,8 @@ struct ProjectionStatus {
     std::uint64_t open = 0, in_use = 0;
   };
 
-  bool is_writer = false;   // whether this node writes it, as the leader
-  Revision revision = 0;  // everything up to this revision is copied
+  bool is_writer = false;  // whether this node writes it, as the leader
+  Revision revision = 0;   // everything up to this revision is copied
   std::uint64_t lag_revisions = 0;
   std::chrono::milliseconds lag{0};  // age of the oldest change that is not copied yet
   std::string error;                 // why the projection is stopped; "" if it is running

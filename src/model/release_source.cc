@@ -35,7 +35,8 @@ ReleaseSource sanitize_release_source(ReleaseSource source) {
   source.repository = strip_credentials(source.repository);
   if (source.repository.ends_with('/')) source.repository.pop_back();
   if (source.repository.ends_with(".git")) source.repository.resize(source.repository.size() - 4);
-  if (source.commit.size() > kMaxCommitBytes || source.commit.find_first_not_of("0123456789abcdef") != std::string::npos)
+  if (source.commit.size() > kMaxCommitBytes ||
+      source.commit.find_first_not_of("0123456789abcdef") != std::string::npos)
     source.commit.clear();
   source.run_url = strip_credentials(source.run_url);
   source.user = escape_unprintable(source.user, kMaxSourceUserBytes);

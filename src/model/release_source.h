@@ -10,7 +10,7 @@ namespace cc {
 struct ReleaseSource {
   std::string repository{};  // "https://github.com/acme/configs"; without a scheme if the remote is not on the web
   std::string commit{};      // hex
-  std::string run_url{};         // the URL of the job
+  std::string run_url{};     // the URL of the job
   std::string user{};        // who started the job
   bool verified = false;     // taken from the signed token of the job, and not stated by the client
   bool operator==(const ReleaseSource&) const = default;

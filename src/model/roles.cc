@@ -141,7 +141,8 @@ std::vector<Permission> key_creation_permissions(Role role, bool can_read_secret
   return needed;
 }
 
-bool is_missing_key_creation_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing) {
+bool is_missing_key_creation_permission(const AccessKey& key,
+                                        const std::function<bool(Permission, const Scope&)>& is_missing) {
   const std::vector<Permission> needed = key_creation_permissions(key.role, key.can_read_secrets);
   return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const Scope& scope) {
     return std::ranges::any_of(needed, [&](Permission permission) { return is_missing(permission, scope); });

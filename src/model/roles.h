@@ -79,7 +79,8 @@ struct User {
   Timestamp created_at{};
   Revision token_epoch = 0;  // a change, such as a new password, ends all sessions
   Revision revision = 0;
-  std::string external_account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
+  std::string
+      external_account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
   std::vector<std::string> groups{};  // of that account at its last login or check; sorted
   Timestamp password_reset_at{};  // when its password was set on the machine of a node; 0: it was set in another way
   bool disabled_by_directory = false;  // and not by an administrator; so it ends when the account is active again
@@ -90,21 +91,21 @@ struct User {
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text, or a rule (model/workload_rule.h)
-  std::string token;         // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
+  std::string token;        // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
   std::string description;
   std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
   std::string environment;                // empty for all
-  std::vector<std::string> allowed_ips;     // CIDR ranges or single addresses; empty for any
+  std::vector<std::string> allowed_ips;   // CIDR ranges or single addresses; empty for any
   std::optional<Timestamp> expires_at;
   bool revoked = false;
   std::string created_by;
   Timestamp created_at{};
   Revision revision = 0;
   Role role = Role::viewer;
-  bool paused = false;     // not valid at the moment: it depends on its creator, who may not create it now
-  bool can_read_secrets = true;     // reads secret configs and encrypted values; only with the role viewer
-  bool delegated = false;  // created with the role keys, not by an administrator of its scope
-  std::string name{};      // for people; may be empty, need not be unique, and never changes
+  bool paused = false;           // not valid at the moment: it depends on its creator, who may not create it now
+  bool can_read_secrets = true;  // reads secret configs and encrypted values; only with the role viewer
+  bool delegated = false;        // created with the role keys, not by an administrator of its scope
+  std::string name{};            // for people; may be empty, need not be unique, and never changes
 
   // Only the keys that administrators create for applications outlast the permissions of their creator.
   bool depends_on_creator() const { return delegated || role != Role::viewer; }
@@ -126,7 +127,8 @@ bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at,
 std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets);
 
 // Whether `is_missing` is true for one of these permissions in one of the key's scopes.
-bool is_missing_key_creation_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing);
+bool is_missing_key_creation_permission(const AccessKey& key,
+                                        const std::function<bool(Permission, const Scope&)>& is_missing);
 
 // The scopes of an access key: one for each application, or one for all of them.
 std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);

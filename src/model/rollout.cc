@@ -40,7 +40,8 @@ bool satisfies_required_steps(const RequiredRolloutSteps& steps, const RequiredR
   const std::vector<Exposure> actual = step_exposures(steps), limits = step_exposures(required);
   if (required.interval.count() <= 0) return true;
   for (std::size_t i = 0; i <= actual.size(); ++i) {
-    const auto required_index = static_cast<std::size_t>(steps.interval * static_cast<std::int64_t>(i) / required.interval);
+    const auto required_index =
+        static_cast<std::size_t>(steps.interval * static_cast<std::int64_t>(i) / required.interval);
     if (required_index < limits.size() && (i == actual.size() || actual[i] > limits[required_index])) return false;
   }
   return true;

@@ -17,19 +17,22 @@ struct EnumName {
   T value;
 };
 
-constexpr auto kReceiverTypes = std::to_array<EnumName<ReceiverType>>({{"webhook", ReceiverType::webhook},
-                                                           {"slack", ReceiverType::slack},
-                                                           {"teams", ReceiverType::teams},
-                                                           {"dingtalk", ReceiverType::dingtalk},
-                                                           {"wecom", ReceiverType::wecom},
-                                                           {"feishu", ReceiverType::feishu},
-                                                           {"email", ReceiverType::email},
-                                                           {"spring-refresh", ReceiverType::spring_refresh},
-                                                           {"spring-bus-refresh", ReceiverType::spring_bus_refresh}});
-constexpr auto kLanguages = std::to_array<EnumName<NotificationLanguage>>({{"en", NotificationLanguage::english}, {"zh", NotificationLanguage::chinese}});
-constexpr auto kDeliveryStates = std::to_array<EnumName<NotificationDelivery::State>>({{"delivered", NotificationDelivery::State::delivered},
-                                                                        {"failed", NotificationDelivery::State::failed},
-                                                                        {"waiting", NotificationDelivery::State::waiting}});
+constexpr auto kReceiverTypes =
+    std::to_array<EnumName<ReceiverType>>({{"webhook", ReceiverType::webhook},
+                                           {"slack", ReceiverType::slack},
+                                           {"teams", ReceiverType::teams},
+                                           {"dingtalk", ReceiverType::dingtalk},
+                                           {"wecom", ReceiverType::wecom},
+                                           {"feishu", ReceiverType::feishu},
+                                           {"email", ReceiverType::email},
+                                           {"spring-refresh", ReceiverType::spring_refresh},
+                                           {"spring-bus-refresh", ReceiverType::spring_bus_refresh}});
+constexpr auto kLanguages = std::to_array<EnumName<NotificationLanguage>>(
+    {{"en", NotificationLanguage::english}, {"zh", NotificationLanguage::chinese}});
+constexpr auto kDeliveryStates =
+    std::to_array<EnumName<NotificationDelivery::State>>({{"delivered", NotificationDelivery::State::delivered},
+                                                          {"failed", NotificationDelivery::State::failed},
+                                                          {"waiting", NotificationDelivery::State::waiting}});
 
 template <class T, std::size_t N>
 std::string_view find_enum_name(const std::array<EnumName<T>, N>& table, T value) noexcept {

@@ -23,7 +23,8 @@ std::string_view find_governing_team(const TeamByConfigName& owners, const std::
   std::size_t best_length = 0;
   for (const auto& [name, owner] : owners) {
     const std::string_view owned = strip_extension(name);
-    if (owned.size() <= best_length || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-')) continue;
+    if (owned.size() <= best_length || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-'))
+      continue;
     team = owner;
     best_length = owned.size();
   }
@@ -56,7 +57,8 @@ std::vector<GrantWithSource> MembershipIndex::grants_with_sources(const User& us
     grants.push_back({.grant = grant});
   for (const Membership& membership : find_memberships(user)) {
     for (Grant& grant : team_member_grants(*membership.team, membership.is_admin))
-      grants.push_back({.grant = std::move(grant), .team = membership.team->name, .group = std::string(membership.group)});
+      grants.push_back(
+          {.grant = std::move(grant), .team = membership.team->name, .group = std::string(membership.group)});
   }
   return grants;
 }

@@ -114,10 +114,10 @@ Result<> validate_display_text(std::string_view text, std::string_view field_nam
     if (is_control_char(c) || is_invisible(c)) {
       const std::string character = fmt::format("U+{:04X}", static_cast<std::uint32_t>(c));
       if (is_control_char(c))
-        return fail(
-            errors::NameHasControlCharacter{.what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
-      return fail(
-          errors::NameHasInvisibleCharacter{.what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
+        return fail(errors::NameHasControlCharacter{
+            .what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
+      return fail(errors::NameHasInvisibleCharacter{
+          .what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
     }
     pos += bytes;
   }
@@ -127,7 +127,8 @@ Result<> validate_display_text(std::string_view text, std::string_view field_nam
 Result<> validate_name(std::string_view name, std::string_view field_name, std::size_t max_bytes) {
   if (name.empty()) return fail(errors::NameEmpty{.what = localize_noun(field_name)});
   if (name.size() > max_bytes) {
-    return fail(errors::NameTooLong{.what = localize_noun(field_name), .name = name, .size = name.size(), .limit = max_bytes});
+    return fail(
+        errors::NameTooLong{.what = localize_noun(field_name), .name = name, .size = name.size(), .limit = max_bytes});
   }
   if (name == "." || name == "..") {
     return fail(errors::NameOnlyDots{.what = localize_noun(field_name), .name = name});

@@ -30,12 +30,15 @@ TEST(Names, AcceptAnyPrintableUtf8) {
 
 TEST(Names, RejectEmptyTextAndDots) {
   EXPECT_EQ(name_verdict(""), english_message(errors::NameEmpty{.what = localize_noun("application")}));
-  EXPECT_EQ(name_verdict("."), english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = "."}));
-  EXPECT_EQ(name_verdict(".."), english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = ".."}));
+  EXPECT_EQ(name_verdict("."),
+            english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = "."}));
+  EXPECT_EQ(name_verdict(".."),
+            english_message(errors::NameOnlyDots{.what = localize_noun("application"), .name = ".."}));
 }
 
 TEST(Names, RejectSlashesAndControlCharacters) {
-  EXPECT_EQ(name_verdict("a/b"), english_message(errors::NameHasSlash{.what = localize_noun("application"), .name = "a/b"}));
+  EXPECT_EQ(name_verdict("a/b"),
+            english_message(errors::NameHasSlash{.what = localize_noun("application"), .name = "a/b"}));
   const auto control = [](std::string_view name, std::string_view character, int byte) {
     return english_message(errors::NameHasControlCharacter{
         .what = localize_noun("application"), .name = name, .character = character, .byte = byte});
@@ -50,14 +53,17 @@ TEST(Names, RejectInvisibleCharacters) {
   for (const auto& [character, code] : {std::pair("\u200B", "U+200B"), std::pair("\u202E", "U+202E"),
                                         std::pair("\uFEFF", "U+FEFF"), std::pair("\u2028", "U+2028")}) {
     const std::string name = "a" + std::string(character) + "b";
-    EXPECT_EQ(name_verdict(name), english_message(errors::NameHasInvisibleCharacter{
-                                      .what = localize_noun("application"), .name = name, .character = code, .byte = 2}));
+    EXPECT_EQ(name_verdict(name),
+              english_message(errors::NameHasInvisibleCharacter{
+                  .what = localize_noun("application"), .name = name, .character = code, .byte = 2}));
   }
 }
 
 TEST(Names, RejectBlanksAtTheBeginningAndEnd) {
-  EXPECT_EQ(name_verdict(" a"), english_message(errors::NameBeginsWithBlank{.what = localize_noun("application"), .name = " a"}));
-  EXPECT_EQ(name_verdict("a "), english_message(errors::NameEndsWithBlank{.what = localize_noun("application"), .name = "a "}));
+  EXPECT_EQ(name_verdict(" a"),
+            english_message(errors::NameBeginsWithBlank{.what = localize_noun("application"), .name = " a"}));
+  EXPECT_EQ(name_verdict("a "),
+            english_message(errors::NameEndsWithBlank{.what = localize_noun("application"), .name = "a "}));
   EXPECT_EQ(name_verdict("a\u3000"),
             english_message(errors::NameEndsWithBlank{.what = localize_noun("application"), .name = "a\u3000"}));
   EXPECT_EQ(name_verdict("\u00A0"),
@@ -67,15 +73,16 @@ TEST(Names, RejectBlanksAtTheBeginningAndEnd) {
 TEST(Names, RejectInvalidUtf8) {
   EXPECT_EQ(name_verdict("a\xFFz"),
             english_message(errors::NameNotUtf8{.what = localize_noun("application"), .name = "a\xFFz", .byte = 2}));
-  EXPECT_EQ(name_verdict("\xED\xA0\x80"),
-            english_message(errors::NameNotUtf8{.what = localize_noun("application"), .name = "\xED\xA0\x80", .byte = 1}));
+  EXPECT_EQ(
+      name_verdict("\xED\xA0\x80"),
+      english_message(errors::NameNotUtf8{.what = localize_noun("application"), .name = "\xED\xA0\x80", .byte = 1}));
 }
 
 TEST(Names, LimitBytes) {
   EXPECT_EQ(name_verdict(std::string(128, 'a')), "accepted");
   const std::string name(129, 'a');
-  EXPECT_EQ(name_verdict(name),
-            english_message(errors::NameTooLong{.what = localize_noun("application"), .name = name, .size = 129, .limit = 128}));
+  EXPECT_EQ(name_verdict(name), english_message(errors::NameTooLong{
+                                    .what = localize_noun("application"), .name = name, .size = 129, .limit = 128}));
   EXPECT_TRUE(validate_name(std::string(300, 'a'), "comment", 300));
 }
 
@@ -98,18 +105,20 @@ TEST(ConfigNames, ConsistOfSegmentsBetweenSlashes) {
   }
   EXPECT_EQ(config_name_verdict("a/../b"),
             english_message(errors::NameOnlyDots{.what = localize_noun("segment of the config name"), .name = ".."}));
-  EXPECT_EQ(config_name_verdict("a /b"),
-            english_message(errors::NameEndsWithBlank{.what = localize_noun("segment of the config name"), .name = "a "}));
+  EXPECT_EQ(config_name_verdict("a /b"), english_message(errors::NameEndsWithBlank{
+                                             .what = localize_noun("segment of the config name"), .name = "a "}));
 }
 
 TEST(ConfigNames, LimitBytes) {
   const std::string segment(255, 'a');
   EXPECT_EQ(config_name_verdict(segment + "/" + segment), "accepted");
   const std::string name = segment + "/" + segment + "/bc";
-  EXPECT_EQ(config_name_verdict(name), english_message(errors::ConfigNameTooLong{.name = name, .size = 514, .limit = 512}));
-  EXPECT_EQ(config_name_verdict(segment + "b"),
-            english_message(errors::NameTooLong{
-                .what = localize_noun("segment of the config name"), .name = segment + "b", .size = 256, .limit = 255}));
+  EXPECT_EQ(config_name_verdict(name),
+            english_message(errors::ConfigNameTooLong{.name = name, .size = 514, .limit = 512}));
+  EXPECT_EQ(
+      config_name_verdict(segment + "b"),
+      english_message(errors::NameTooLong{
+          .what = localize_noun("segment of the config name"), .name = segment + "b", .size = 256, .limit = 255}));
 }
 
 TEST(Names, AreEscapedAndShortenedInErrors) {
@@ -145,7 +154,8 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
   EXPECT_EQ(message("prod/shop/default"), english_message(errors::InvalidConfigKey{.text = "prod/shop/default"}));
   EXPECT_EQ(message("/shop/default/a"), english_message(errors::NameEmpty{.what = localize_noun("environment")}));
   EXPECT_EQ(message("prod//default/a"), english_message(errors::NameEmpty{.what = localize_noun("application")}));
-  EXPECT_EQ(message("prod/shop/../a"), english_message(errors::NameOnlyDots{.what = localize_noun("cluster"), .name = ".."}));
+  EXPECT_EQ(message("prod/shop/../a"),
+            english_message(errors::NameOnlyDots{.what = localize_noun("cluster"), .name = ".."}));
   EXPECT_EQ(message("prod/shop/default/"), english_message(errors::ConfigNameEmpty{}));
   EXPECT_EQ(message("prod/shop/default//a"), english_message(errors::ConfigNameEmptySegment{.name = "/a"}));
 }

@@ -7,7 +7,8 @@ namespace {
 
 bool has_same_times(const FreezeWindow& a, const FreezeWindow& b) {
   if (!a.weekly || !b.weekly) return !a.weekly && !b.weekly && a.starts_at == b.starts_at && a.ends_at == b.ends_at;
-  return a.weekly->start == b.weekly->start && a.weekly->end == b.weekly->end && a.weekly->time_zone == b.weekly->time_zone;
+  return a.weekly->start == b.weekly->start && a.weekly->end == b.weekly->end &&
+         a.weekly->time_zone == b.weekly->time_zone;
 }
 
 }  // namespace
@@ -15,7 +16,8 @@ bool has_same_times(const FreezeWindow& a, const FreezeWindow& b) {
 std::vector<std::string> find_weakened_rules(const Environment& before, const Environment& after, Timestamp now) {
   const auto is_lifted = [&](const FreezeWindow& freeze) {
     return (freeze.weekly || freeze.ends_at > now) &&
-           std::ranges::none_of(after.freezes, [&](const FreezeWindow& remaining) { return has_same_times(freeze, remaining); });
+           std::ranges::none_of(after.freezes,
+                                [&](const FreezeWindow& remaining) { return has_same_times(freeze, remaining); });
   };
   const auto is_accepted = [&](const std::string& code) {
     return std::ranges::none_of(after.refuse_warnings,

@@ -15,7 +15,8 @@ TEST(WeakenedRules, AreThoseThatPermitMore) {
   const FreezeWindow weekend{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value()};
   const Environment strict{.refuse_warnings = {"all"}, .approvals = 2, .freezes = {weekend}};
   const Environment lax{.refuse_warnings = {"duplicate-key"}, .approvals = 1};
-  EXPECT_THAT(find_weakened_rules(strict, lax, kRulesChangedAt), ElementsAre("approvals", "freezes", "refuse_warnings"));
+  EXPECT_THAT(find_weakened_rules(strict, lax, kRulesChangedAt),
+              ElementsAre("approvals", "freezes", "refuse_warnings"));
   EXPECT_THAT(find_weakened_rules(lax, strict, kRulesChangedAt), IsEmpty());
   EXPECT_THAT(find_weakened_rules(strict, strict, kRulesChangedAt), IsEmpty());
 }

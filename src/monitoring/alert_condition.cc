@@ -8,8 +8,8 @@
 
 #include "base/errors.h"
 #include "base/text/text.h"
-#include "monitoring/metric_catalog.h"
 #include "monitoring/errors.h"
+#include "monitoring/metric_catalog.h"
 
 namespace cc::monitoring {
 namespace {
@@ -163,10 +163,11 @@ Result<> validate_selector(const AlertCondition& condition) {
   for (const AlertCondition::LabelMatcher& matcher : condition.matchers) {
     if (std::ranges::find(labels, matcher.label) == labels.end() &&
         !(matcher.label == "le" && condition.metric_name.ends_with("_bucket"))) {
-      return fail(errors::MetricLabelUnknown{
-          .metric = condition.metric_name,
-          .label = matcher.label,
-          .labels = metric->label_names.empty() ? ErrorValue(errors::MetricNoLabels{}) : ErrorValue(metric->label_names)});
+      return fail(errors::MetricLabelUnknown{.metric = condition.metric_name,
+                                             .label = matcher.label,
+                                             .labels = metric->label_names.empty()
+                                                           ? ErrorValue(errors::MetricNoLabels{})
+                                                           : ErrorValue(metric->label_names)});
     }
   }
   return {};
@@ -239,8 +240,11 @@ bool has_label(const MetricSample& series, const AlertCondition::LabelMatcher& m
 std::vector<MetricSample> select_series(const AlertCondition& condition, const std::vector<MetricSample>& samples) {
   std::vector<MetricSample> selected;
   for (const MetricSample& series : samples) {
-    const auto matches = [&](const AlertCondition::LabelMatcher& matcher) { return has_label(series, matcher) == matcher.must_equal; };
-    if (series.name == condition.metric_name && std::ranges::all_of(condition.matchers, matches)) selected.push_back(series);
+    const auto matches = [&](const AlertCondition::LabelMatcher& matcher) {
+      return has_label(series, matcher) == matcher.must_equal;
+    };
+    if (series.name == condition.metric_name && std::ranges::all_of(condition.matchers, matches))
+      selected.push_back(series);
   }
   return selected;
 }
@@ -273,7 +277,8 @@ std::vector<MetricSample> AlertCondition::evaluate(const std::vector<MetricSampl
   }
   if (operation.precedence == kFilter) {
     std::erase_if(left, [&](const MetricSample& series) {
-      const bool found = std::ranges::any_of(right, [&](const MetricSample& other) { return labels_match(series, other); });
+      const bool found =
+          std::ranges::any_of(right, [&](const MetricSample& other) { return labels_match(series, other); });
       return found != (op == "and");
     });
     return left;

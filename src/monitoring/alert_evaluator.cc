@@ -65,13 +65,14 @@ bool AlertNotification::is_firing() const {
 std::string to_json(const AlertNotification& notification, const std::string& generator_url) {
   boost::json::array alerts;
   for (const Alert& alert : notification.alerts) {
-    alerts.push_back({{"status", alert_status(alert.firing)},
-                      {"labels", to_object(alert.labels)},
-                      {"annotations", to_object(alert.annotations)},
-                      {"startsAt", format_timestamp(alert.starts_at)},
-                      {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_timestamp(alert.ends_at)},  // as Go has "none"
-                      {"generatorURL", generator_url},
-                      {"fingerprint", sha256_hex(boost::json::serialize(to_object(alert.labels))).substr(0, 16)}});
+    alerts.push_back(
+        {{"status", alert_status(alert.firing)},
+         {"labels", to_object(alert.labels)},
+         {"annotations", to_object(alert.annotations)},
+         {"startsAt", format_timestamp(alert.starts_at)},
+         {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_timestamp(alert.ends_at)},  // as Go has "none"
+         {"generatorURL", generator_url},
+         {"fingerprint", sha256_hex(boost::json::serialize(to_object(alert.labels))).substr(0, 16)}});
   }
   return boost::json::serialize(
       boost::json::object{{"version", "4"},
@@ -86,7 +87,8 @@ std::string to_json(const AlertNotification& notification, const std::string& ge
                           {"alerts", std::move(alerts)}});
 }
 
-std::vector<AlertNotification> AlertEvaluator::evaluate(const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time) {
+std::vector<AlertNotification> AlertEvaluator::evaluate(const std::vector<MetricSample>& samples, SteadyTime now,
+                                                        Timestamp wall_time) {
   std::vector<AlertNotification> notifications;
   for (const AlertRule& rule : rules_.rules) {
     AlertNotification notification = evaluate(rule, rule_states_[rule.name], samples, now, wall_time);
@@ -95,14 +97,17 @@ std::vector<AlertNotification> AlertEvaluator::evaluate(const std::vector<Metric
   return notifications;
 }
 
-AlertNotification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples, SteadyTime now,
-                              Timestamp wall_time) {
+AlertNotification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_state,
+                                           const std::vector<MetricSample>& samples, SteadyTime now,
+                                           Timestamp wall_time) {
   AlertNotification notification{.rule_name = rule.name};
   bool changed = false;
   std::set<LabelMap> active;
   for (const MetricSample& series : rule.condition.evaluate(samples)) {
     active.insert(series.labels);
-    AlertState& state = rule_state.alerts.try_emplace(series.labels, AlertState{.alert = {.starts_at = wall_time}, .active_since = now}).first->second;
+    AlertState& state =
+        rule_state.alerts.try_emplace(series.labels, AlertState{.alert = {.starts_at = wall_time}, .active_since = now})
+            .first->second;
     Alert& alert = state.alert;
     alert.labels = {{"alertname", rule.name}};
     for (const LabelMap& label_set : {rule.labels, series.labels, node_labels_})

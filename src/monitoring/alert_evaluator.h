@@ -26,18 +26,20 @@ struct AlertNotification {
   std::vector<Alert> alerts;
   bool is_firing() const;  // whether at least one alert fires
 };
-// The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `generator_url`: the node's
-// address.
+// The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `generator_url`: the
+// node's address.
 std::string to_json(const AlertNotification& notification, const std::string& generator_url);
 
 class AlertEvaluator {
  public:
   // `node_labels`: labels that identify the node and are added to every alert.
-  AlertEvaluator(AlertRules rules, LabelMap node_labels) : rules_(std::move(rules)), node_labels_(std::move(node_labels)) {}
+  AlertEvaluator(AlertRules rules, LabelMap node_labels)
+      : rules_(std::move(rules)), node_labels_(std::move(node_labels)) {}
 
   // Returns the notifications to send now: for rules with new or resolved alerts, and for rules whose last notification
   // is older than the repeat interval.
-  std::vector<AlertNotification> evaluate(const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time);
+  std::vector<AlertNotification> evaluate(const std::vector<MetricSample>& samples, SteadyTime now,
+                                          Timestamp wall_time);
   const AlertRules& rules() const { return rules_; }
 
  private:
@@ -50,7 +52,8 @@ class AlertEvaluator {
     std::map<LabelMap, AlertState> alerts;  // by the labels of the series
     SteadyTime last_sent_at{};
   };
-  AlertNotification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time);
+  AlertNotification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples,
+                             SteadyTime now, Timestamp wall_time);
 
   AlertRules rules_;
   LabelMap node_labels_;

@@ -39,8 +39,8 @@ rules:
   - name: PeerGone
     expr: config_center_raft_peer_reachable == 0
 )yaml")
-                     .value(),
-                 {{"instance", "node1"}}};
+                             .value(),
+                         {{"instance", "node1"}}};
 };
 
 TEST_F(AlertsTest, FireOnceAfterTheirDuration) {

@@ -29,7 +29,8 @@ void read_rules(YamlFieldReader& root, AlertRules& result) {
     return text.starts_with("http://") || text.starts_with("https://");
   };
   if (!std::ranges::all_of(result.webhook_urls, is_url)) root.add_error("webhooks", errors::AlertWebhookNotAUrl{});
-  if (root.has("webhooks_file")) root.read_required("webhooks_file", result.webhooks_file, "/etc/config-center/webhooks");
+  if (root.has("webhooks_file"))
+    root.read_required("webhooks_file", result.webhooks_file, "/etc/config-center/webhooks");
   root.require("rules", "[{name: NoLeader, expr: config_center_raft_has_leader == 0}]");
   root.read_list("rules", [&](YamlFieldReader& fields) { read_rule(fields, result.rules); });
 }
@@ -39,7 +40,8 @@ void read_rules(YamlFieldReader& root, AlertRules& result) {
 Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file_name) {
   AlertRules result;
   YamlErrorCollector yaml_errors(file_name);
-  TRYV(YamlFieldReader::read_document(yaml, yaml_errors, {.list_key = "rules"}, [&](YamlFieldReader& root) { read_rules(root, result); }));
+  TRYV(YamlFieldReader::read_document(yaml, yaml_errors, {.list_key = "rules"},
+                                      [&](YamlFieldReader& root) { read_rules(root, result); }));
   TRYV(yaml_errors.to_result());
   return result;
 }

@@ -11,8 +11,8 @@
 //       labels: {severity: critical}
 //       annotations: {summary: "Node {{ $labels.instance }} has no leader"}
 //
-// The list of rules alone is also valid. Each series for which the expression (alert_condition.h) is true is an alert. In
-// annotations, {{ $labels.NAME }} and {{ $value }} are replaced.
+// The list of rules alone is also valid. Each series for which the expression (alert_condition.h) is true is an alert.
+// In annotations, {{ $labels.NAME }} and {{ $value }} are replaced.
 #pragma once
 
 #include <chrono>

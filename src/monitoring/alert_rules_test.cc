@@ -36,7 +36,8 @@ TEST(Condition, ComparesAMetricWithANumber) {
 }
 
 TEST(Condition, SelectsSeriesByLabels) {
-  const MetricSample failed{.name = "config_center_logins_total", .labels = {{"outcome", "unauthenticated"}}, .value = 100};
+  const MetricSample failed{
+      .name = "config_center_logins_total", .labels = {{"outcome", "unauthenticated"}}, .value = 100};
   EXPECT_TRUE(holds("config_center_logins_total > 50", failed));
   EXPECT_TRUE(holds(R"(config_center_logins_total{outcome="unauthenticated"} > 50)", failed));
   EXPECT_TRUE(holds(R"(config_center_logins_total{outcome != "done"} > 50)", failed));
@@ -71,7 +72,8 @@ config_center_raft_peer_reachable{peer="3"} 0
 }
 
 TEST(Condition, AcceptsBothSpellingsOfABucket) {
-  const MetricSample bucket{.name = "config_center_commit_duration_seconds_bucket", .labels = {{"le", "1"}}, .value = 5};
+  const MetricSample bucket{
+      .name = "config_center_commit_duration_seconds_bucket", .labels = {{"le", "1"}}, .value = 5};
   EXPECT_TRUE(holds(R"(config_center_commit_duration_seconds_bucket{le="1.0"} > 1)", bucket));
   EXPECT_FALSE(holds(R"(config_center_commit_duration_seconds_bucket{le="10"} > 1)", bucket));
 }

@@ -39,7 +39,8 @@ int panel_width(const Panel& panel) {
 
 std::string expand_matchers(std::string query) {
   constexpr std::string_view kPlaceholder = "$on", kMatchers = R"(job=~"$job", instance=~"$instance")";
-  for (std::size_t pos = query.find(kPlaceholder); pos != std::string::npos; pos = query.find(kPlaceholder, pos + kMatchers.size()))
+  for (std::size_t pos = query.find(kPlaceholder); pos != std::string::npos;
+       pos = query.find(kPlaceholder, pos + kMatchers.size()))
     query.replace(pos, kPlaceholder.size(), kMatchers);
   return query;
 }
@@ -80,7 +81,8 @@ json::object build_thresholds(const Panel& panel) {
     steps.push_back(json::object{{"color", color}, {"value", value ? json::value(*value) : json::value(nullptr)}});
   };
   // If the critical value is lower than the warning value, low values are bad, and the order of the colors is reversed.
-  const bool lower_is_worse = panel.warning_threshold && panel.critical_threshold && *panel.critical_threshold < *panel.warning_threshold;
+  const bool lower_is_worse =
+      panel.warning_threshold && panel.critical_threshold && *panel.critical_threshold < *panel.warning_threshold;
   add_step(std::nullopt, lower_is_worse ? "red" : "green");
   if (lower_is_worse) {
     add_step(panel.critical_threshold, "yellow");
@@ -203,8 +205,8 @@ json::array build_variables(const Dashboard& dashboard) {
       {"refresh", 1},           {"current", {{"selected", true}, {"text", "Prometheus"}, {"value", "prometheus"}}}};
   // "All" jobs are only those with the dashboard's metric: other programs also have process_cpu_seconds_total.
   const json::object job = build_query_variable("job", "Job", "label_values(" + dashboard.job_metric + ", job)");
-  json::object instance =
-      build_query_variable("instance", "Instance", "label_values(" + dashboard.job_metric + R"({job=~"$job"}, instance))");
+  json::object instance = build_query_variable("instance", "Instance",
+                                               "label_values(" + dashboard.job_metric + R"({job=~"$job"}, instance))");
   instance["allValue"] = ".+";
   return {source, job, instance};
 }

@@ -41,7 +41,9 @@ void read_panel(YamlFieldReader& fields, Panel& panel) {
   fields.read_with_parser<PanelType>("type", panel.type, parse_panel_type);
   read_queries(fields, panel.queries);
   fields.read("unit", panel.unit);
-  if (fields.has("refresh")) fields.read_with_parser<std::chrono::milliseconds>("refresh", panel.refresh_interval.emplace(), parse_refresh_interval);
+  if (fields.has("refresh"))
+    fields.read_with_parser<std::chrono::milliseconds>("refresh", panel.refresh_interval.emplace(),
+                                                       parse_refresh_interval);
   fields.read("max", panel.max_value);
   fields.read("warning", panel.warning_threshold);
   fields.read("critical", panel.critical_threshold);
@@ -72,7 +74,8 @@ void read_dashboard(YamlFieldReader& fields, Dashboard& dashboard) {
 Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file_name) {
   Dashboard dashboard;
   YamlErrorCollector yaml_errors(file_name);
-  TRYV(YamlFieldReader::read_document(yaml, yaml_errors, {}, [&](YamlFieldReader& root) { read_dashboard(root, dashboard); }));
+  TRYV(YamlFieldReader::read_document(yaml, yaml_errors, {},
+                                      [&](YamlFieldReader& root) { read_dashboard(root, dashboard); }));
   TRYV(yaml_errors.to_result());
   return dashboard;
 }

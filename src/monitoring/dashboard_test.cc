@@ -92,7 +92,8 @@ TEST(Dashboard, SupportsEachTypeOfPanel) {
 TEST(Dashboard, ColorsBadValues) {
   const auto colors = [](const json::value& panel_json) {
     std::vector<std::pair<std::string, double>> all;
-    for (const json::value& step : panel_json.at("fieldConfig").at("defaults").at("thresholds").at("steps").as_array()) {
+    for (const json::value& step :
+         panel_json.at("fieldConfig").at("defaults").at("thresholds").at("steps").as_array()) {
       const json::value& from = step.at("value");
       all.emplace_back(step.at("color").as_string(), from.is_null() ? -1 : from.as_double());
     }

@@ -62,8 +62,8 @@ void ExpositionBuilder::add(std::string_view name, const Histogram::Snapshot& sn
   std::uint64_t cumulative = 0;
   for (std::size_t i = 0; i < snapshot.bucket_counts.size(); ++i) {
     cumulative += snapshot.bucket_counts[i];
-    const double bound =
-        i < Histogram::kBucketBoundsSeconds.size() ? Histogram::kBucketBoundsSeconds[i] : std::numeric_limits<double>::infinity();
+    const double bound = i < Histogram::kBucketBoundsSeconds.size() ? Histogram::kBucketBoundsSeconds[i]
+                                                                    : std::numeric_limits<double>::infinity();
     histogram.bucket.push_back({cumulative, bound});
   }
   histogram.sample_count = cumulative;

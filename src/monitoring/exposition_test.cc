@@ -52,8 +52,9 @@ TEST(Catalog, DescribesTheSourceOfEachLabel) {
 
 TEST(Catalog, MatchesTheDocumentation) {
   const auto page = read_file(source_path("docs/reference/METRICS.md")).value();
-  EXPECT_TRUE(page.ends_with(render_metrics_reference())) << "docs/reference/METRICS.md is not what the catalog says: end it "
-                                                      "with the output of `config-center node metrics`";
+  EXPECT_TRUE(page.ends_with(render_metrics_reference()))
+      << "docs/reference/METRICS.md is not what the catalog says: end it "
+         "with the output of `config-center node metrics`";
 }
 
 TEST(Exposition, PrintsCountersGaugesAndCumulativeBuckets) {

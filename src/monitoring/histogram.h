@@ -1,4 +1,5 @@
-// A latency histogram, written by one thread and read by any thread. observe() needs no lock, only a few relaxed stores.
+// A latency histogram, written by one thread and read by any thread. observe() needs no lock, only a few relaxed
+// stores.
 #pragma once
 
 #include <array>
@@ -11,8 +12,8 @@ namespace cc::monitoring {
 class Histogram {
  public:
   // Upper bounds in seconds; the last bucket is +Inf.
-  static constexpr std::array<double, 15> kBucketBoundsSeconds = {0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01,
-                                                     0.025,   0.05,   0.1,     0.25,   0.5,   1,      5};
+  static constexpr std::array<double, 15> kBucketBoundsSeconds = {
+      0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5};
 
   void observe(std::chrono::nanoseconds duration) noexcept {
     const double seconds = std::chrono::duration<double>(duration).count();
@@ -25,7 +26,7 @@ class Histogram {
 
   struct Snapshot {
     std::array<std::uint64_t, kBucketBoundsSeconds.size() + 1> bucket_counts{};  // not cumulative
-    double sum_seconds = 0;                                           // seconds
+    double sum_seconds = 0;                                                      // seconds
     Snapshot& operator+=(const Snapshot& other) {
       for (std::size_t i = 0; i < bucket_counts.size(); ++i)
         bucket_counts[i] += other.bucket_counts[i];

@@ -11,7 +11,8 @@ using enum ExportCondition;
 
 constexpr auto kCatalog = std::to_array<MetricInfo>({
     {"config_center_info", gauge, "bool", "version,node_id", always, "1; the labels say which version runs here"},
-    {"config_center_http_requests_total", counter, "requests", "route,method,status", after_first_event, "Requests answered"},
+    {"config_center_http_requests_total", counter, "requests", "route,method,status", after_first_event,
+     "Requests answered"},
     {"config_center_http_request_duration_seconds", histogram, "seconds", "route", after_first_event,
      "Time from the end of a request to the end of its response, excluding watches and long polls"},
     {"config_center_http_connections", gauge, "connections", "", always, "Open client connections"},

@@ -5,7 +5,7 @@
 namespace cc::monitoring {
 
 void RequestStats::record(std::string_view route, std::string_view method, unsigned status,
-                        std::optional<std::chrono::nanoseconds> duration) {
+                          std::optional<std::chrono::nanoseconds> duration) {
   if (route.empty()) route = "none";
   auto count = counts_.find(std::tuple(route, method, status));
   auto latency = latency_by_route_.find(route);
@@ -19,7 +19,7 @@ void RequestStats::record(std::string_view route, std::string_view method, unsig
 }
 
 void RequestStats::merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts,
-                           std::map<std::string, Histogram::Snapshot>& latency_by_route) const {
+                              std::map<std::string, Histogram::Snapshot>& latency_by_route) const {
   const MutexLock lock(mutex_);
   for (const auto& [key, count] : counts_)
     counts[key] += count.load(std::memory_order_relaxed);

@@ -19,10 +19,12 @@ class RequestStats {
  public:
   // `duration` is empty if the duration does not measure the server, as for long polls.
   void record(std::string_view route, std::string_view method, unsigned status,
-           std::optional<std::chrono::nanoseconds> duration);
+              std::optional<std::chrono::nanoseconds> duration);
 
-  using RouteMethodStatus = std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
-  void merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts, std::map<std::string, Histogram::Snapshot>& latency_by_route) const;
+  using RouteMethodStatus =
+      std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
+  void merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts,
+                  std::map<std::string, Histogram::Snapshot>& latency_by_route) const;
 
  private:
   struct KeyLess {

@@ -1,4 +1,4 @@
-// Commits per second and memory of the log alone: log_load FOLDER [SECONDS] [IN_FLIGHT] [BYTES]
+// Commits per second and memory of the log alone: log_load Directory [SECONDS] [IN_FLIGHT] [BYTES]
 #include <atomic>
 #include <chrono>
 #include <cstdlib>

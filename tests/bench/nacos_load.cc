@@ -158,7 +158,7 @@ class Client {
     flush();
   }
 
-  std::string md5;               // of its current content
+  std::string md5;                  // of its current content
   Clock::time_point notified_at{};  // time of the notification about the last publish
 
  private:
@@ -247,7 +247,8 @@ class Client {
 
 class LoadGenerator {
  public:
-  explicit LoadGenerator(Options options) : options_(std::move(options)), client_count_(std::stoul(options_.at("clients"))) {}
+  explicit LoadGenerator(Options options)
+      : options_(std::move(options)), client_count_(std::stoul(options_.at("clients"))) {}
 
   // Runs until `done` returns true.
   template <class Done>
@@ -304,7 +305,8 @@ class LoadGenerator {
                 });
   }
   void query(Client& client, std::string_view data_id, ResponseCallback callback) {
-    client.call("ConfigQueryRequest", fmt::format(R"({{{},"module":"config"}})", config_fields(data_id)), std::move(callback));
+    client.call("ConfigQueryRequest", fmt::format(R"({{{},"module":"config"}})", config_fields(data_id)),
+                std::move(callback));
   }
 
   // Like real clients: sends the MD5 of its content, and fetches the new one if it differs.
@@ -372,7 +374,8 @@ class LoadGenerator {
               [&] { query(publisher, "listened", [&](const Response& response) { md5 = response.text("md5"); }); });
       run([&] {
         return notified_.size() == client_count_ && !md5.empty() &&
-               std::all_of(connections_.begin() + 1, connections_.end(), [&](const auto& client) { return client->md5 == md5; });
+               std::all_of(connections_.begin() + 1, connections_.end(),
+                           [&](const auto& client) { return client->md5 == md5; });
       });
       fetched.push_back(since(Clock::now()));
       first.push_back(std::chrono::duration<double, std::milli>(notified_.front()).count());

@@ -104,7 +104,8 @@ int main(int count, char** arguments) {
 
   std::unique_ptr<state::State::Snapshot> snapshot;
   const Path image = directory.path() / "snapshot";
-  fmt::print("begin a snapshot: {:.4f} s\n", measure_cpu_seconds([&] { snapshot = value_or_exit(state->begin_snapshot()); }));
+  fmt::print("begin a snapshot: {:.4f} s\n",
+             measure_cpu_seconds([&] { snapshot = value_or_exit(state->begin_snapshot()); }));
   fmt::print("write it: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(snapshot->write_to(image)); }));
   fmt::print("restore it: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(state->restore(image)); }));
   fmt::print("checksum: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(state->compute_checksum()); }));
@@ -118,8 +119,10 @@ int main(int count, char** arguments) {
         [&] { return queries.list_configs({.environment = "prod", .application = "app-7"}, {}, {}); });
   query("list 100 of an application of any environment",
         [&] { return queries.list_configs({.application = "app-7"}, {}, {}); });
-  query("search content, no hit",
-        [&] { return queries.list_configs({.search_text = "nowhere", .search_target = state::ConfigFilter::SearchTarget::content}, {}, {}); });
+  query("search content, no hit", [&] {
+    return queries.list_configs({.search_text = "nowhere", .search_target = state::ConfigFilter::SearchTarget::content},
+                                {}, {});
+  });
   query("history", [&] { return queries.list_releases({"prod", "app-0", "default", "config-0.yaml"}, {}); });
   query("audit, no hit", [&] { return queries.list_audit_records({.actor = "nobody"}, {}); });
   query("counts", [&] { return queries.count_rows(); });

@@ -16,7 +16,8 @@ namespace cc::fuzz {
 // Measures all threads of the process from its construction to its destruction.
 class CostLimit {
  public:
-  explicit CostLimit(std::chrono::milliseconds max_cpu_time = std::chrono::seconds(1), std::int64_t max_memory_mib = 128)
+  explicit CostLimit(std::chrono::milliseconds max_cpu_time = std::chrono::seconds(1),
+                     std::int64_t max_memory_mib = 128)
       : max_time_(max_cpu_time * kSlowdown), max_kib_(max_memory_mib * 1024 * kMemoryFactor) {}
   CostLimit(const CostLimit&) = delete;
   CostLimit& operator=(const CostLimit&) = delete;
@@ -24,12 +25,12 @@ class CostLimit {
   ~CostLimit() {
     const std::chrono::milliseconds used = cpu_time() - time_before_;
     require(used <= max_time_, "an input takes at most " + std::to_string(max_time_.count()) +
-                                " ms of processor time, not " + std::to_string(used.count()));
+                                   " ms of processor time, not " + std::to_string(used.count()));
     // The peak is that of the process. If it has not risen, this input needed less than an earlier one.
     const std::int64_t peak = peak_kib();
     const std::int64_t grown = peak > peak_before_ ? peak - resident_before_ : 0;
     require(grown <= max_kib_,
-         "an input takes at most " + std::to_string(max_kib_) + " KiB of memory, not " + std::to_string(grown));
+            "an input takes at most " + std::to_string(max_kib_) + " KiB of memory, not " + std::to_string(grown));
   }
 
  private:

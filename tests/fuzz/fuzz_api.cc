@@ -23,8 +23,8 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "require.h"
 #include "net/http/connection_manager.h"
+#include "require.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/guard_secrets.h"
@@ -53,9 +53,10 @@ class Harness {
     for (int version = 1; version <= 3; ++version)
       publish("prod/order-service/default/application.yaml", "pool:\n  size: " + std::to_string(version) + "\n");
     publish("prod/shop/default/a.txt", "text");
-    const auto draft = node_.run(service::save_draft(
-        node_.services(), admin(),
-        {.address = ConfigAddress::parse("prod/order-service/default/application.yaml").value(), .content = "pool: {}\n"}));
+    const auto draft = node_.run(
+        service::save_draft(node_.services(), admin(),
+                            {.address = ConfigAddress::parse("prod/order-service/default/application.yaml").value(),
+                             .content = "pool: {}\n"}));
     require(draft.has_value(), "a draft is saved");
   }
 
@@ -69,7 +70,8 @@ class Harness {
       const std::string_view body = std::string_view(response).substr(response.find("\r\n\r\n") + 4);
       boost::system::error_code parse_error;
       if (!body.empty()) boost::json::parse(body, parse_error);
-      require(!parse_error && find_invalid_utf8(body) == std::string_view::npos, "what is said to be JSON is JSON: " + response);
+      require(!parse_error && find_invalid_utf8(body) == std::string_view::npos,
+              "what is said to be JSON is JSON: " + response);
     }
   }
 
@@ -100,7 +102,8 @@ class Harness {
     const std::string_view caller = take(" ");
     std::string message(take("\n"));
     message += " HTTP/1.1\r\nHost: x\r\n";
-    if (caller == "admin" || caller == "zhang") message += "Authorization: " + node_.make_bearer_token(std::string(caller)) + "\r\n";
+    if (caller == "admin" || caller == "zhang")
+      message += "Authorization: " + node_.make_bearer_token(std::string(caller)) + "\r\n";
     for (std::string_view line = take("\n"); !line.empty(); line = take("\n"))
       message.append(line) += "\r\n";
     if (!request.empty()) message += "Content-Length: " + std::to_string(request.size()) + "\r\n";

@@ -52,10 +52,12 @@ void fuzz_target(std::string_view target) {
   http::Request request;
   request.target = target;
   const auto blocking = api::consul::parse_blocking_query(request);
-  require(!blocking || (blocking->wait_time.count() >= 0 && blocking->wait_time <= std::chrono::minutes(5)), "a wait is bounded");
+  require(!blocking || (blocking->wait_time.count() >= 0 && blocking->wait_time <= std::chrono::minutes(5)),
+          "a wait is bounded");
   static_cast<void>(api::consul::parse_consistency(request));
   static_cast<void>(api::consul::check_exclusive_flags(request, {"cas", "acquire", "release"}));
-  require(api::consul::extract_authorization(request).empty() || request.query_param("token"), "a token is one that was sent");
+  require(api::consul::extract_authorization(request).empty() || request.query_param("token"),
+          "a token is one that was sent");
   const api::consul::ReadOptions show = api::consul::parse_read_options(request);
   require_json(api::consul::render_keys_json(sample_view().list_by_prefix("dev/", "", 100), "dev/", show.separator));
 }
@@ -65,7 +67,8 @@ void fuzz_transaction(std::string_view body) {
   if (!operations) return;
   service::RequestContext call;
   call.caller = std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::system});
-  const api::consul::TxnPlan plan = api::consul::plan_transaction(*operations, sample_view(), call, std::uint64_t{1} << 20);
+  const api::consul::TxnPlan plan =
+      api::consul::plan_transaction(*operations, sample_view(), call, std::uint64_t{1} << 20);
   std::set<std::string> keys;
   for (const service::WriteOperation& write : plan.writes) {
     require(validate(write.address).has_value(), "what is written has a config's key");

@@ -14,8 +14,8 @@
 #include "documents/keys/key_positions.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
-#include "documents/search/text_search.h"
 #include "documents/lint/check.h"
+#include "documents/search/text_search.h"
 #include "require.h"
 
 namespace {
@@ -50,7 +50,8 @@ void check_flattening(cc::Format format, std::string_view content) {
   require(!failed, "flat keys are JSON");
   boost::json::parse(cc::to_nested_json(keys), failed, {}, {.max_depth = 1000});
   require(!failed, "nested keys are JSON: " + cc::to_nested_json(keys));
-  require(cc::validate_syntax(cc::Format::properties, cc::format_properties(keys)).has_value(), "flat keys are properties");
+  require(cc::validate_syntax(cc::Format::properties, cc::format_properties(keys)).has_value(),
+          "flat keys are properties");
   static_cast<void>(cc::resolve_placeholders(keys));
   static_cast<void>(cc::to_nested_yaml(keys));
 }
@@ -66,7 +67,8 @@ void check_positions(cc::Format format, std::string_view content) {
   const std::vector<cc::lint::Problem> problems = cc::lint::lint_content(format, content);
   for (const cc::lint::Problem& problem : problems)
     require(problem.line >= 1 && problem.line <= lines, "a problem stands on a line of the content");
-  require(cc::lint::apply_fixes(format, content).fix_count == 0 || !problems.empty(), "nothing is corrected without a problem");
+  require(cc::lint::apply_fixes(format, content).fix_count == 0 || !problems.empty(),
+          "nothing is corrected without a problem");
   const cc::TextSearch search("a.b");
   auto matches = search.find_lines(content);
   cc::annotate_with_keys(matches, format, content);
@@ -89,7 +91,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(cc::validate_syntax(format, content).has_value(), "accepted content is accepted again");
     if (!content.starts_with(kByteOrderMark)) {
       require(cc::validate_syntax(format, std::string(kByteOrderMark) + content).has_value(),
-           "accepted content is accepted after a byte order mark");
+              "accepted content is accepted after a byte order mark");
     }
     check_flattening(format, content);
     check_positions(format, content);
@@ -107,13 +109,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string reason(details.at("reason").as_string());
   require(!reason.empty(), "a refusal has a reason");
   require(error.message == "line " + std::to_string(line) + ", column " + std::to_string(column) + ": " + reason,
-       "message and details say the same: " + error.message);
+          "message and details say the same: " + error.message);
   const std::string_view body =
       std::string_view(content).substr(content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
   const std::vector<std::int64_t> columns = count_columns(body);
   require(line >= 1 && line <= static_cast<std::int64_t>(columns.size()),
-       "the line is one of the content: " + error.message);
+          "the line is one of the content: " + error.message);
   require(column >= 1 && column <= columns[static_cast<std::size_t>(line - 1)],
-       "the column is one of its line: " + error.message);
+          "the column is one of its line: " + error.message);
   return 0;
 }

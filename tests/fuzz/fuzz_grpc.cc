@@ -4,10 +4,10 @@
 #include <string>
 
 #include "cost_limit.h"
-#include "require.h"
 #include "net/grpc/http2_session.h"
 #include "net/grpc/message.h"
 #include "net/grpc/test_frames.h"
+#include "require.h"
 
 namespace {
 
@@ -26,7 +26,8 @@ class EchoHandler final : public Http2Session::Handler {
 
   std::unique_ptr<Stream> make_stream(std::int32_t id) override { return std::make_unique<Call>(id); }
   void on_request(Stream& stream, const RequestHead& head) override {
-    require(!head.method.empty() && (!head.path.empty() || head.method == "CONNECT"), "a request has a method and a path");
+    require(!head.method.empty() && (!head.path.empty() || head.method == "CONNECT"),
+            "a request has a method and a path");
     record_event("request", stream, head.path);
     http2.send_headers(stream, {{":status", "200"}});
   }
@@ -90,7 +91,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const cc::fuzz::CostLimit cost_limit;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   for (const std::string& input : {std::string(bytes), kClientPreface + std::string(bytes)}) {
-    require(collect_events(input, input.size() + 1, false) == collect_events(input, 11, false), "it does not matter how bytes are cut");
+    require(collect_events(input, input.size() + 1, false) == collect_events(input, 11, false),
+            "it does not matter how bytes are cut");
     collect_events(input, 100, true);
   }
   return 0;

@@ -15,10 +15,10 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "require.h"
 #include "net/http/connection_manager.h"
 #include "net/http/message/etag.h"
 #include "net/http/router.h"
+#include "require.h"
 
 namespace {
 

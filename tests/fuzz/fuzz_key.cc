@@ -16,7 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(address.error().code == cc::Code::invalid_argument, "a refusal is an invalid argument");
     require(!address.error().message.empty(), "a refusal has a message");
     require(cc::find_invalid_utf8(address.error().message) == std::string::npos, "a message is valid UTF-8");
-    require(address.error().message.find_first_of("\r\n\t\x1B") == std::string::npos, "a message has no control characters");
+    require(address.error().message.find_first_of("\r\n\t\x1B") == std::string::npos,
+            "a message has no control characters");
     require(address.error().message.size() < 1000, "a message is short, however long the key");
     return 0;
   }

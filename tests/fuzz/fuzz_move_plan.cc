@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "importers/migration/plan.h"
 #include "cost_limit.h"
+#include "importers/migration/plan.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit;

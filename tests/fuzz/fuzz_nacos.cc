@@ -19,10 +19,11 @@ void read_message(std::string_view message) {
   if (!payload) return;
   require(message.contains(payload->type) && message.contains(payload->json), "what is read was sent");
   require(payload->credentials == api::nacos::peek_credentials(message),
-       "the credentials are the same before the message is whole");
+          "the credentials are the same before the message is whole");
   const std::string encoded = api::nacos::encode_payload(payload->type, payload->json);
   const auto reparsed = api::nacos::parse_payload(encoded);
-  require(reparsed && reparsed->type == payload->type && reparsed->json == payload->json, "what is written is read again");
+  require(reparsed && reparsed->type == payload->type && reparsed->json == payload->json,
+          "what is written is read again");
 }
 
 void read_list(std::string_view text) {

@@ -30,7 +30,8 @@ void check_records(std::string_view bytes, std::size_t step) {
       if (error) require(cc::escape_unprintable(error->message) == error->message, "a refusal can be shown");
       const auto message = decode_message((*record)->content);
       if (const auto* report = message ? std::get_if<ProgressReport>(&message->content) : nullptr)
-        require(std::get<ProgressReport>(decode_message(encode(*report)).value().content) == *report, "a report survives being sent");
+        require(std::get<ProgressReport>(decode_message(encode(*report)).value().content) == *report,
+                "a report survives being sent");
       static_cast<void>(SnapshotMessage::decode((*record)->content));
     }
   }

@@ -33,7 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   const std::string formatted = cc::node::format_settings(*settings);
-  if (!settings->security.jwt_secret.empty() && formatted.find("jwt_secret: \"***\"") == std::string::npos) std::abort();
+  if (!settings->security.jwt_secret.empty() && formatted.find("jwt_secret: \"***\"") == std::string::npos)
+    std::abort();
   if (!load(formatted)) std::abort();
   return 0;
 }

@@ -1,6 +1,6 @@
-// Runs a fuzz target without libFuzzer: replay <folder of seeds> [<mutations> [<random seed>]].
+// Runs a fuzz target without libFuzzer: replay <directory of seeds> [<mutations> [<random seed>]].
 //
-// Runs each file of the folder, then mutations of them, which are the same for the same random seed. An input that
+// Runs each file of the directory, then mutations of them, which are the same for the same random seed. An input that
 // crashes the target, or hangs it for 60 s, is written beside the program as <program>.failed. replay also accepts a
 // single file.
 #include <fcntl.h>
@@ -30,37 +30,37 @@ constexpr unsigned kTimeoutSeconds = 60;  // seconds
 constexpr std::size_t kMaxInputBytes = 16 * 1024;
 
 constexpr std::array<std::string_view, 32> kDictionary{"\n",
-                                                   "\r\n",
-                                                   " ",
-                                                   "\t",
-                                                   "\\",
-                                                   "\"",
-                                                   "'",
-                                                   "{",
-                                                   "}",
-                                                   "[",
-                                                   "]",
-                                                   ":",
-                                                   ",",
-                                                   "=",
-                                                   "#",
-                                                   "-",
-                                                   "&",
-                                                   "*",
-                                                   "<",
-                                                   ">",
-                                                   "/",
-                                                   "../",
-                                                   "---\n",
-                                                   "...\n",
-                                                   "<!--",
-                                                   "\\u00",
-                                                   "\xEF\xBB\xBF",
-                                                   "中",
-                                                   "\xFF",
-                                                   "%00",
-                                                   "0",
-                                                   "9999999999999999999"};
+                                                       "\r\n",
+                                                       " ",
+                                                       "\t",
+                                                       "\\",
+                                                       "\"",
+                                                       "'",
+                                                       "{",
+                                                       "}",
+                                                       "[",
+                                                       "]",
+                                                       ":",
+                                                       ",",
+                                                       "=",
+                                                       "#",
+                                                       "-",
+                                                       "&",
+                                                       "*",
+                                                       "<",
+                                                       ">",
+                                                       "/",
+                                                       "../",
+                                                       "---\n",
+                                                       "...\n",
+                                                       "<!--",
+                                                       "\\u00",
+                                                       "\xEF\xBB\xBF",
+                                                       "中",
+                                                       "\xFF",
+                                                       "%00",
+                                                       "0",
+                                                       "9999999999999999999"};
 
 const std::string* current_input = nullptr;
 std::string failed_input_path;  // path of the failed input

@@ -8,11 +8,11 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "agent/kubernetes/errors.h"
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
-#include "agent/kubernetes/errors.h"
 #include "net/http/client/url.h"
 #include "net/http/message/request_response.h"
 
@@ -97,11 +97,11 @@ Result<KubernetesClient> KubernetesClient::in_cluster(std::string namespace_name
   TRYV(validate_resource_name(namespace_name));
   TRY(http::Client client,
       http::Client::create({.url = "https://" + server.authority(),
-                          .bearer_token = std::move(token),
-                          .ca_file = (directory / "ca.crt").string(),
-                          .timeout = kKubernetesTimeout,
-                          .max_body_bytes = kMaxKubernetesResponseBytes,
-                          .headers = {{"Accept", "application/json"}, {"User-Agent", "config-center-agent"}}}));
+                            .bearer_token = std::move(token),
+                            .ca_file = (directory / "ca.crt").string(),
+                            .timeout = kKubernetesTimeout,
+                            .max_body_bytes = kMaxKubernetesResponseBytes,
+                            .headers = {{"Accept", "application/json"}, {"User-Agent", "config-center-agent"}}}));
   return KubernetesClient(std::move(client), std::move(namespace_name), std::move(account));
 }
 
@@ -112,7 +112,7 @@ std::string KubernetesClient::collection_path(const ResourceRef& resource) const
 }
 
 Result<json::value> KubernetesClient::send(std::string_view verb, const ResourceRef& resource,
-                                        const http::ClientRequest& request) {
+                                           const http::ClientRequest& request) {
   if (connection_error_) return fail(*connection_error_);
   const auto response = client_.send(request);
   if (!response) return fail(connection_error_.emplace(errors::KubernetesNoResponse{.cause = response.error()}));
@@ -127,9 +127,9 @@ Result<json::value> KubernetesClient::send(std::string_view verb, const Resource
                                             .resources = fmt::format("{}s", resource.kind_name()),
                                             .place = namespace_});
   }
-  return fail(
-      http::status_to_error_code(response->status),
-      errors::KubernetesRefused{.verb = verb, .object = resource.to_string(), .status = response->status, .cause = message});
+  return fail(http::status_to_error_code(response->status),
+              errors::KubernetesRefused{
+                  .verb = verb, .object = resource.to_string(), .status = response->status, .cause = message});
 }
 
 Result<json::value> KubernetesClient::get(const ResourceRef& resource) {
@@ -169,8 +169,8 @@ Result<json::value> KubernetesClient::list_pods(std::string_view label_selector)
                                      percent_encode(label_selector))});
 }
 
-Result<> KubernetesClient::add_warning_event(const ResourceRef& workload, const json::value& live_object, std::string_view reason,
-                                          std::string_view message) {
+Result<> KubernetesClient::add_warning_event(const ResourceRef& workload, const json::value& live_object,
+                                             std::string_view reason, std::string_view message) {
   constexpr std::size_t kEventNameBytes = 8;
   json::object event, involved_object;
   involved_object["apiVersion"] = workload.api_version();

@@ -10,8 +10,8 @@
 
 #include <boost/json/value.hpp>
 
-#include "base/result.h"
 #include "agent/kubernetes/resource.h"
+#include "base/result.h"
 #include "net/http/client/client.h"
 
 namespace cc::agent {
@@ -38,13 +38,14 @@ class KubernetesClient {
   // A list with `items`, from the cache of the server.
   Result<boost::json::value> list_pods(std::string_view label_selector);
   // An Event that `kubectl describe` shows for the workload. `live_object`: the workload as it was read.
-  Result<> add_warning_event(const ResourceRef& workload, const boost::json::value& live_object, std::string_view reason,
-                             std::string_view message);
+  Result<> add_warning_event(const ResourceRef& workload, const boost::json::value& live_object,
+                             std::string_view reason, std::string_view message);
 
  private:
   KubernetesClient(http::Client client, std::string namespace_name, std::string account);
   std::string collection_path(const ResourceRef& resource) const;
-  Result<boost::json::value> send(std::string_view verb, const ResourceRef& resource, const http::ClientRequest& request);
+  Result<boost::json::value> send(std::string_view verb, const ResourceRef& resource,
+                                  const http::ClientRequest& request);
 
   http::Client client_;
   std::string namespace_, service_account_;
@@ -58,6 +59,6 @@ std::string nested_string(const boost::json::value& object, std::initializer_lis
 std::int64_t nested_int(const boost::json::value& object, std::initializer_list<std::string_view> path);  // or 0
 bool nested_bool(const boost::json::value& object, std::initializer_list<std::string_view> path);
 std::span<const boost::json::value> nested_array(const boost::json::value& object,
-                                             std::initializer_list<std::string_view> path);
+                                                 std::initializer_list<std::string_view> path);
 
 }  // namespace cc::agent

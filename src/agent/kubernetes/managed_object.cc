@@ -8,11 +8,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/crypto/crypto.h"
-#include "base/text/text.h"
 #include "agent/kubernetes/errors.h"
 #include "agent/kubernetes/object_data.h"
 #include "agent/logger.h"
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
 
 namespace cc::agent {
 namespace {
@@ -204,7 +204,8 @@ std::vector<ManagedObject::PreviousContent> ManagedObject::rollback_candidates(c
   if (settings_->restart_workloads.empty()) return {};
   std::vector<PreviousContent> candidates = previous_contents_;
   candidates.push_back({.checksum = last_good_checksum(), .data = last_good_});
-  candidates.erase(std::ranges::find(candidates, compute_data_checksum(data, salt_), &PreviousContent::checksum), candidates.end());
+  candidates.erase(std::ranges::find(candidates, compute_data_checksum(data, salt_), &PreviousContent::checksum),
+                   candidates.end());
   if (candidates.size() > 2) candidates.erase(candidates.begin() + 1, candidates.end() - 1);
   return candidates;
 }
@@ -214,7 +215,8 @@ void ManagedObject::load_previous_contents(KubernetesClient& client) {
   for (const std::string_view checksum : split(checksums, ' ')) {
     const ResourceRef snapshot = snapshot_resource(resource(), checksum);
     if (!is_snapshot_name(resource(), snapshot.name)) continue;
-    PreviousContent& previous = previous_contents_.emplace_back(PreviousContent{.checksum = std::string(checksum), .data = std::nullopt});
+    PreviousContent& previous =
+        previous_contents_.emplace_back(PreviousContent{.checksum = std::string(checksum), .data = std::nullopt});
     const auto found = client.get(snapshot);
     if (!found) continue;
     ObjectData data = decode_data(resource(), *found);
@@ -231,14 +233,17 @@ Result<> ManagedObject::read_live_object(KubernetesClient& client) {
       return fail(errors::KubernetesNotOwned{
           .object = resource().to_string(), .annotation = kOwnerAnnotation, .account = client.service_account()});
     }
-    if (const std::string type = nested_string(live_object_, {"type"}); !settings_->secret_type.empty() && type != settings_->secret_type)
-      return fail(errors::KubernetesOtherType{.object = resource().to_string(), .type = type, .wanted = settings_->secret_type});
+    if (const std::string type = nested_string(live_object_, {"type"});
+        !settings_->secret_type.empty() && type != settings_->secret_type)
+      return fail(errors::KubernetesOtherType{
+          .object = resource().to_string(), .type = type, .wanted = settings_->secret_type});
     // An agent that starts takes the object over, because its settings may have changed. So the earlier one yields.
     const std::string other = get_annotation(live_object_, kWriterAnnotation);
     if (!stored_writer_id_.empty() && !other.empty() && other != stored_writer_id_ && other != writer_id())
       return fail(errors::KubernetesOtherWriter{.object = resource().to_string()});
     // Pods can have a newer content than the object, so an equal content is enough only without workloads.
-    if (!settings_->restart_workloads.empty() || decode_data(resource(), live_object_) != desired_->data) TRYV(check_not_stale());
+    if (!settings_->restart_workloads.empty() || decode_data(resource(), live_object_) != desired_->data)
+      TRYV(check_not_stale());
     if (const std::string salt = get_annotation(live_object_, kSaltAnnotation); !salt.empty()) salt_ = salt;
     if (is_failure_stored_) failed_rollout_ = parse_failed_rollout(get_annotation(live_object_, kRefusedAnnotation));
     const std::string snapshots = get_annotation(live_object_, kSnapshotsAnnotation);
@@ -284,11 +289,13 @@ Result<> ManagedObject::store_data(KubernetesClient& client, const ObjectData& d
       {kWriterAnnotation, writer_id()},
       {kSaltAnnotation, salt_},
       {kSnapshotsAnnotation, fmt::format("{}", fmt::join(snapshots_, " "))},
-      {kEarlierAnnotation, fmt::format("{}", fmt::join(previous | std::views::transform(&PreviousContent::checksum), " "))},
+      {kEarlierAnnotation,
+       fmt::format("{}", fmt::join(previous | std::views::transform(&PreviousContent::checksum), " "))},
       {kRefusedAnnotation, failed_rollout_ ? serialize_failed_rollout(*failed_rollout_) : ""}};
   json::object annotations;
   for (const auto& [name, value] : desired_annotations)
-    if (value != get_annotation(live_object_, name)) annotations[name] = value.empty() ? json::value() : json::value(value);
+    if (value != get_annotation(live_object_, name))
+      annotations[name] = value.empty() ? json::value() : json::value(value);
   json::object changes = make_data_patch(live_object_, encode_data(resource(), data));
   const bool has_same_data = changes.empty() && find_nested(live_object_, {"binaryData"}) == nullptr;
   if (has_same_data && !check_not_stale()) return {};
@@ -298,8 +305,8 @@ Result<> ManagedObject::store_data(KubernetesClient& client, const ObjectData& d
     annotations[kRevisionAnnotation] = std::to_string(revision);
     annotations[kTimelineAnnotation] = desired_->position.timeline;
     if (live_object_.is_null()) {
-      TRY(live_object_, client.create(resource(), make_object(settings_->secret_type, std::move(labels), std::move(annotations),
-                                                   std::move(changes))));
+      TRY(live_object_, client.create(resource(), make_object(settings_->secret_type, std::move(labels),
+                                                              std::move(annotations), std::move(changes))));
       log.info("object created", {{"object", resource().to_string()}, {"revision", revision}});
     } else {
       if (!has_same_data && nested_bool(live_object_, {"immutable"}))
@@ -369,4 +376,4 @@ Result<> ManagedObject::delete_old_snapshots(KubernetesClient& client) {
   return result;
 }
 
-}  // namespace cc::agent_settings
+}  // namespace cc::agent

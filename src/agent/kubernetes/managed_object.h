@@ -51,8 +51,10 @@ class ManagedObject {
   PodContentRef pod_content() const;  // after write()
 
   bool is_rolling_out() const { return !failed_rollout_ && desired_ && last_good_ && desired_->data != *last_good_; }
-  Result<> commit_rollout(KubernetesClient& client);                   // the wanted content is good
-  bool is_in_probation() const { return !previous_contents_.empty(); }  // the good content, from commit_rollout() until end_probation()
+  Result<> commit_rollout(KubernetesClient& client);  // the wanted content is good
+  bool is_in_probation() const {
+    return !previous_contents_.empty();
+  }  // the good content, from commit_rollout() until end_probation()
   void end_probation() { previous_contents_.clear(); }
   // Makes the earlier content the good one. Returns false if none is known. Then call set_failed_rollout().
   bool roll_back();
@@ -90,9 +92,10 @@ class ManagedObject {
   std::optional<RenderedContent> pending_, desired_;
   std::optional<Error> render_error_, snapshot_error_;
   std::optional<ObjectData> last_good_;
-  std::vector<PreviousContent> previous_contents_;  // the last trusted content, and the last good one if that is another
-  boost::json::value live_object_;       // null: it does not exist
-  std::string stored_writer_id_;     // empty until this agent has written the object, or found it as it should be
+  std::vector<PreviousContent>
+      previous_contents_;           // the last trusted content, and the last good one if that is another
+  boost::json::value live_object_;  // null: it does not exist
+  std::string stored_writer_id_;    // empty until this agent has written the object, or found it as it should be
   // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
   // the Secret, and kept here for the case that the Secret is deleted.
   std::string salt_;
@@ -102,4 +105,4 @@ class ManagedObject {
   bool is_failure_stored_ = true;
 };
 
-}  // namespace cc::agent_settings
+}  // namespace cc::agent

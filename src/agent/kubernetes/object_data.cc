@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "base/text/text.h"
 #include "agent/content.h"
 #include "agent/environment_variables.h"
 #include "agent/kubernetes/errors.h"
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
+#include "base/text/text.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc::agent {
@@ -25,9 +25,11 @@ Result<> add_variables(ObjectData& data, const ObjectSettings& object, const Con
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
-  TRY(const FlatKeyValues keys, object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  TRY(const FlatKeyValues keys,
+      object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
   const RenderedVariables variables = to_env_variables(
-      keys, {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_keys});
+      keys,
+      {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_keys});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       options.on_warning(warning);
@@ -36,7 +38,8 @@ Result<> add_variables(ObjectData& data, const ObjectSettings& object, const Con
   return {};
 }
 
-Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const ConfigSet& configs, const RenderOptions& options) {
+Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const ConfigSet& configs,
+                  const RenderOptions& options) {
   if (!file.key.empty()) {
     TRY(std::string content, render_content(file, configs, options));
     return add_value(data, file.key, std::move(content));
@@ -53,7 +56,7 @@ Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const Config
 }  // namespace
 
 Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
-                           const std::vector<std::string>& profiles) {
+                                      const std::vector<std::string>& profiles) {
   const bool is_config_map = object.resource.kind == ResourceKind::config_map;
   // Only these are passed on, so that no import can reach a secret config of another object.
   ConfigSet selected;
@@ -75,7 +78,8 @@ Result<ObjectData> render_object_data(const ObjectSettings& object, const Config
       return fail(errors::KubernetesValueNotText{.key = key});
     size += value.size();
   }
-  if (size > kMaxObjectDataBytes) return fail(errors::KubernetesDataTooLarge{.size = size, .limit = kMaxObjectDataBytes});
+  if (size > kMaxObjectDataBytes)
+    return fail(errors::KubernetesDataTooLarge{.size = size, .limit = kMaxObjectDataBytes});
   return data;
 }
 

@@ -105,12 +105,14 @@ void ObjectReconciler::write_objects(KubernetesClient& client) {
       const std::string pair = fmt::format("{} in {}", subject, name.to_string());
       if (std::ranges::count(object.settings().restart_workloads, name) == 0) {
         if (mounts_with_sub_path(workload.live_object, object.resource()))
-          failure_log_.warn_once("running pods never get a change", pair, "it is mounted with subPath; add it to `restart`");
+          failure_log_.warn_once("running pods never get a change", pair,
+                                 "it is mounted with subPath; add it to `restart`");
       } else if (workload_uses_object(workload.live_object, object.resource())) {
         with_snapshots = true;
       } else {
         in_place = true;
-        failure_log_.warn_once("old pods can get a new content, too", pair, "the pod template does not name the object");
+        failure_log_.warn_once("old pods can get a new content, too", pair,
+                               "the pod template does not name the object");
       }
     }
     entry.sync_result = object.write(client, with_snapshots, in_place);
@@ -119,7 +121,8 @@ void ObjectReconciler::write_objects(KubernetesClient& client) {
   }
 }
 
-Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload) {
+Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref,
+                                              WorkloadEntry& workload) {
   std::vector<PodContentRef> contents;
   const ManagedObject* invalid = nullptr;
   bool rolling_out = false, in_probation = false;
@@ -138,7 +141,8 @@ Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const Re
   const auto patch = make_template_patch(workload.live_object, contents);
   if (!patch) return {};
   // Pods get no half of a change. The way back is always open.
-  if (rolling_out && invalid != nullptr) return fail(errors::KubernetesRestartWaits{.object = invalid->resource().to_string()});
+  if (rolling_out && invalid != nullptr)
+    return fail(errors::KubernetesRestartWaits{.object = invalid->resource().to_string()});
   TRY(workload.live_object, client.patch(workload_ref, *patch));
   log.info("restart requested", {{"workload", workload_ref.to_string()}});
   workload.is_watched = true;
@@ -149,11 +153,11 @@ Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const Re
 
 // Returns the failure of a pod that has the contents of the template.
 std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& client, const ResourceRef& workload_ref,
-                                                      const WorkloadEntry& workload) {
+                                                             const WorkloadEntry& workload) {
   const auto pods = client.list_pods(pod_label_selector(workload.live_object));
   if (!pods) {
-    failure_log_.warn_once("cannot see the pods; only the progress deadline of a Deployment stops a bad content", workload_ref.to_string(),
-                   pods.error().message);
+    failure_log_.warn_once("cannot see the pods; only the progress deadline of a Deployment stops a bad content",
+                           workload_ref.to_string(), pods.error().message);
     return std::nullopt;
   }
   for (const json::value& pod : nested_array(*pods, {"items"})) {
@@ -162,7 +166,8 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& c
     bool is_new = true, is_abandoned = false;
     for (const std::size_t index : workload.object_indexes) {
       const ManagedObject& object = objects_[index].managed;
-      const std::string pod_checksum = nested_string(pod, {"metadata", "annotations", checksum_annotation_key(object.resource())});
+      const std::string pod_checksum =
+          nested_string(pod, {"metadata", "annotations", checksum_annotation_key(object.resource())});
       if (pod_checksum == object.pod_content().checksum) continue;
       is_new = false;
       is_abandoned |= !pod_checksum.empty() && pod_checksum != object.last_good_checksum();
@@ -170,16 +175,21 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& c
     if (is_new) return failure;
     // A StatefulSet waits for such a pod for ever, also when its template has changed again.
     const ResourceRef stuck{.kind = ResourceKind::pod, .name = nested_string(pod, {"metadata", "name"})};
-    if (!is_abandoned || workload_ref.kind != ResourceKind::stateful_set || !stuck.name.starts_with(workload_ref.name + "-")) continue;
+    if (!is_abandoned || workload_ref.kind != ResourceKind::stateful_set ||
+        !stuck.name.starts_with(workload_ref.name + "-"))
+      continue;
     if (const auto deleted = client.remove(stuck); !deleted)
-      failure_log_.warn_once("delete this pod; its StatefulSet does not replace it", stuck.to_string(), deleted.error().message);
+      failure_log_.warn_once("delete this pod; its StatefulSet does not replace it", stuck.to_string(),
+                             deleted.error().message);
   }
   return std::nullopt;
 }
 
 // Returns whether there are contents to go back to.
-bool ObjectReconciler::fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload, const std::string& cause) {
-  FailedRollout failed{.checksums = {}, .reason = fmt::format("the rollout of {} failed: {}", workload_ref.to_string(), cause)};
+bool ObjectReconciler::fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload,
+                                    const std::string& cause) {
+  FailedRollout failed{.checksums = {},
+                       .reason = fmt::format("the rollout of {} failed: {}", workload_ref.to_string(), cause)};
   for (const std::size_t index : workload.object_indexes) {
     const ManagedObject& object = objects_[index].managed;
     if (object.is_rolling_out()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
@@ -197,21 +207,23 @@ bool ObjectReconciler::fail_rollout(KubernetesClient& client, const ResourceRef&
     if (failed.checksums.contains(entry.managed.resource().to_string())) entry.managed.set_failed_rollout(failed);
   const std::string_view next = can_roll_back ? "going back to the last good content" : "there is no earlier content";
   log.error(fmt::format("the configs are refused; {}", next), {{"reason", failed.reason}});
-  const auto written =
-      client.add_warning_event(workload_ref, workload.live_object, "ConfigRefused", fmt::format("{}; {}", failed.reason, next));
+  const auto written = client.add_warning_event(workload_ref, workload.live_object, "ConfigRefused",
+                                                fmt::format("{}; {}", failed.reason, next));
   if (!written) failure_log_.warn_once("cannot write an Event", workload_ref.to_string(), written.error().message);
   return can_roll_back;
 }
 
 // Returns whether it has refused contents, so that the templates must change.
-bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload) {
+bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef& workload_ref,
+                                    WorkloadEntry& workload) {
   workload.status = parse_workload_status(workload_ref.kind, workload.live_object);
   const WorkloadStatus& status = workload.status;
   if (status.phase != RolloutPhase::complete) workload.complete_since.reset();
   if (workload.is_watched || (workload.probation_until && steady_now() >= *workload.probation_until))
     workload.probation_until.reset();
   if ((!workload.is_watched && !workload.probation_until) || status.phase == RolloutPhase::unobserved) return false;
-  if (status.phase == RolloutPhase::paused) failure_log_.warn_once("the rollout waits", workload_ref.to_string(), status.reason);
+  if (status.phase == RolloutPhase::paused)
+    failure_log_.warn_once("the rollout waits", workload_ref.to_string(), status.reason);
   std::optional<std::string> failure = status.has_pods ? find_failed_pod(client, workload_ref, workload) : std::nullopt;
   if (!failure && status.phase == RolloutPhase::stalled) failure = status.reason;
   if (failure) {
@@ -225,7 +237,8 @@ bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef&
   if (!workload.complete_since) workload.complete_since = steady_now();
   // Pods that have failed are available again between their ends.
   const SteadyTime stable = *workload.complete_since + kMinStableTime;
-  if (status.has_pods && steady_now() < (workload.failure_reason.empty() ? stable : stable + probation_period_)) return false;
+  if (status.has_pods && steady_now() < (workload.failure_reason.empty() ? stable : stable + probation_period_))
+    return false;
   workload.is_watched = false;
   if (status.has_pods && probation_period_.count() > 0) workload.probation_until = steady_now() + probation_period_;
   workload.failure_reason.clear();
@@ -247,7 +260,8 @@ void ObjectReconciler::finish_rollout(KubernetesClient& client, ObjectEntry& obj
   // Without `restart_workloads`, snapshots are from earlier settings, and an unknown workload can use them.
   if (!object.sync_result || has_old_pods || object.managed.settings().restart_workloads.empty()) return;
   if (const auto deleted = object.managed.delete_old_snapshots(client); !deleted)
-    failure_log_.warn_once("cannot delete an old snapshot", object.managed.resource().to_string(), deleted.error().message);
+    failure_log_.warn_once("cannot delete an old snapshot", object.managed.resource().to_string(),
+                           deleted.error().message);
 }
 
 ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
@@ -260,7 +274,7 @@ ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
   for (const ObjectEntry& entry : objects_) {
     const std::optional<Error>& invalid = entry.managed.render_error();
     record("cannot update the object", entry.managed.resource(),
-         entry.sync_result && invalid ? Result<>(fail(*invalid)) : entry.sync_result);
+           entry.sync_result && invalid ? Result<>(fail(*invalid)) : entry.sync_result);
   }
   for (const auto& [name, workload] : workloads_) {
     record("cannot restart the workload", name, workload.sync_result);
@@ -270,8 +284,8 @@ ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
       state.requeue_at = steady_now() + kRolloutPollInterval;
   }
   if (first_change_at_) {
-    state.requeue_at = std::min(
-        {state.requeue_at.value_or(SteadyTime::max()), last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay});
+    state.requeue_at = std::min({state.requeue_at.value_or(SteadyTime::max()), last_change_at_ + kDebounceDelay,
+                                 *first_change_at_ + kMaxDebounceDelay});
   }
   return state;
 }

@@ -7,22 +7,22 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
 #include "agent/config_set.h"
+#include "agent/failure_log.h"
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/managed_object.h"
 #include "agent/kubernetes/resource.h"
 #include "agent/kubernetes/workload_status.h"
 #include "agent/output_tracker.h"
-#include "agent/failure_log.h"
 #include "agent/settings.h"
+#include "base/clock.h"
 
 namespace cc::agent {
 
 class ObjectReconciler {
  public:
   struct ReconcileResult {
-    bool all_written = true;            // false: something has failed, and must be retried
+    bool all_written = true;                 // false: something has failed, and must be retried
     std::optional<SteadyTime> requeue_at{};  // a rollout is watched, or is about to start
   };
 
@@ -33,8 +33,8 @@ class ObjectReconciler {
   ObjectReconciler(const AgentSettings& settings, std::chrono::milliseconds probation_period);
 
   // Writes the objects that are missing or differ, points the pod templates at their contents, and checks the rollouts
-  // once, without waiting. After a failed rollout, the templates get the last good contents again. `configs_changed`: the
-  // configs differ from those of the last call. Failures are logged.
+  // once, without waiting. After a failed rollout, the templates get the last good contents again. `configs_changed`:
+  // the configs differ from those of the last call. Failures are logged.
   ReconcileResult reconcile(const ConfigSet& configs, bool configs_changed);
 
   OutputStatus object_status(const ResourceRef& resource) const;  // of an object, after the last update
@@ -49,9 +49,9 @@ class ObjectReconciler {
     boost::json::value live_object;           // null: it does not exist
     Result<> sync_result;
     WorkloadStatus status;
-    bool is_watched = false;             // until it is complete with the contents that it has now
-    std::optional<SteadyTime> complete_since;  // while it is watched
-    std::optional<SteadyTime> probation_until;   // after that
+    bool is_watched = false;                    // until it is complete with the contents that it has now
+    std::optional<SteadyTime> complete_since;   // while it is watched
+    std::optional<SteadyTime> probation_until;  // after that
     bool was_seen = false;
     std::string failure_reason;  // of contents that have no better predecessor
   };
@@ -61,8 +61,10 @@ class ObjectReconciler {
   void write_objects(KubernetesClient& client);
   Result<> patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload);
   bool poll_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload);
-  std::optional<std::string> find_failed_pod(KubernetesClient& client, const ResourceRef& workload_ref, const WorkloadEntry& workload);
-  bool fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload, const std::string& cause);
+  std::optional<std::string> find_failed_pod(KubernetesClient& client, const ResourceRef& workload_ref,
+                                             const WorkloadEntry& workload);
+  bool fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload,
+                    const std::string& cause);
   void finish_rollout(KubernetesClient& client, ObjectEntry& object);
   ReconcileResult log_and_summarize();
 

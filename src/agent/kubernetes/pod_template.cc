@@ -7,8 +7,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "agent/kubernetes/kubernetes_client.h"
+#include "base/crypto/crypto.h"
 
 namespace cc::agent {
 namespace {
@@ -107,7 +107,8 @@ std::optional<json::object> make_template_patch(const json::value& workload, std
   json::object annotations, workload_annotations;
   for (const PodContentRef& content : contents) {
     const std::string annotation = checksum_annotation_key(content.object);
-    const std::string current_checksum = nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
+    const std::string current_checksum =
+        nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
     const bool is_recorded = nested_string(workload, {"metadata", "annotations", annotation}) == content.checksum;
     const std::string snapshot = snapshot_resource(content.object, content.checksum).name;
     const std::vector<json::string*> references = find_references(spec, content.object);
@@ -120,7 +121,8 @@ std::optional<json::object> make_template_patch(const json::value& workload, std
     annotations[annotation] = content.checksum;
     const bool use_snapshot = content.is_in_snapshot && !(is_recorded && content.is_in_object);
     if (is_recorded) workload_annotations[annotation] = nullptr;
-    if (use_snapshot && !current_checksum.empty() && current_checksum != content.checksum && std::ranges::any_of(references, is_object))
+    if (use_snapshot && !current_checksum.empty() && current_checksum != content.checksum &&
+        std::ranges::any_of(references, is_object))
       workload_annotations[annotation] = current_checksum;
     for (json::string* const reference : references)
       *reference = use_snapshot ? snapshot : content.object.name;

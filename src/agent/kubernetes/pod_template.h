@@ -35,6 +35,6 @@ struct PodContentRef {
 // The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots. But
 // it restores the name of the object for a content that had it, so that the way back replaces no healthy pod.
 std::optional<boost::json::object> make_template_patch(const boost::json::value& workload,
-                                                  std::span<const PodContentRef> contents);
+                                                       std::span<const PodContentRef> contents);
 
 }  // namespace cc::agent

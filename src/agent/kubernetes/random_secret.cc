@@ -16,8 +16,8 @@ constexpr int kMaxSecretAttempts = 5;
 
 // Returns already_exists if the Secret was created or changed meanwhile.
 Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const ResourceRef& secret,
-                                                 const std::vector<std::string>& keys,
-                                                 const std::map<std::string, std::string>& labels) {
+                                              const std::vector<std::string>& keys,
+                                              const std::map<std::string, std::string>& labels) {
   const auto live = client.get(secret);
   if (!live && live.error().code != Code::not_found) return fail(live.error());
   std::vector<std::string> added;
@@ -41,8 +41,8 @@ Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const Re
 }  // namespace
 
 Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& client, const std::string& secret_name,
-                                                 const std::vector<std::string>& keys,
-                                                 const std::map<std::string, std::string>& labels) {
+                                                    const std::vector<std::string>& keys,
+                                                    const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {
     auto added = try_add_keys(client, {.kind = ResourceKind::secret, .name = secret_name}, keys, labels);
     if (added || added.error().code != Code::already_exists || attempt == kMaxSecretAttempts) return added;

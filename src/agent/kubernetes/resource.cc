@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "agent/kubernetes/errors.h"
+#include "base/text/text.h"
 
 namespace cc::agent {
 namespace {
@@ -65,7 +65,9 @@ Result<> validate_resource_name(std::string_view name) {
 }
 
 Result<> validate_data_key(std::string_view key) {
-  const auto is_allowed = [](char c) { return is_lower_or_digit(to_ascii_lower(c)) || c == '-' || c == '_' || c == '.'; };
+  const auto is_allowed = [](char c) {
+    return is_lower_or_digit(to_ascii_lower(c)) || c == '-' || c == '_' || c == '.';
+  };
   const bool is_reserved = key.empty() || key == "." || key.starts_with("..");
   if (!is_reserved && key.size() <= kMaxResourceNameLength && std::ranges::all_of(key, is_allowed)) return {};
   return fail(errors::KubernetesKeyInvalid{.key = key});

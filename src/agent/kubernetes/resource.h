@@ -19,7 +19,7 @@ struct ResourceRef {
 
   std::string_view kind_name() const;    // as in kubectl: "configmap"
   std::string_view api_version() const;  // "v1", "apps/v1"
-  std::string to_string() const;              // "configmap/shop"
+  std::string to_string() const;         // "configmap/shop"
   auto operator<=>(const ResourceRef&) const = default;
 };
 

@@ -39,12 +39,14 @@ std::string_view pause_reason(const json::value& workload) {
 bool is_timed_pause(const json::value& rollout) {
   const std::string cause = nested_string(rollout, {"status", "message"});
   if (cause == "BlueGreenPause") {
-    const json::value* const automatic = find_nested(rollout, {"spec", "strategy", "blueGreen", "autoPromotionEnabled"});
+    const json::value* const automatic =
+        find_nested(rollout, {"spec", "strategy", "blueGreen", "autoPromotionEnabled"});
     return automatic == nullptr || *automatic != false;
   }
   const auto steps = nested_array(rollout, {"spec", "strategy", "canary", "steps"});
   const auto step = static_cast<std::size_t>(nested_int(rollout, {"status", "currentStepIndex"}));
-  return cause == "CanaryPauseStep" && step < steps.size() && find_nested(steps[step], {"pause", "duration"}) != nullptr;
+  return cause == "CanaryPauseStep" && step < steps.size() &&
+         find_nested(steps[step], {"pause", "duration"}) != nullptr;
 }
 
 // Its controller sums up the steps, the analyses and the deadline in a phase.
@@ -88,8 +90,8 @@ WorkloadStatus parse_workload_status(ResourceKind kind, const json::value& workl
   if (nested_int(workload, {"metadata", "generation"}) > nested_int(workload, {"status", "observedGeneration"}))
     return {.phase = Phase::unobserved};
   const std::int64_t desired = kind == ResourceKind::daemon_set
-                                  ? nested_int(workload, {"status", "desiredNumberScheduled"})
-                                  : nested_int(workload, {"spec", "replicas"});
+                                   ? nested_int(workload, {"status", "desiredNumberScheduled"})
+                                   : nested_int(workload, {"spec", "replicas"});
   if (has_all_pods_updated(kind, workload, desired)) return {.has_pods = desired > 0};
   if (const std::string_view reason = pause_reason(workload); !reason.empty())
     return {.phase = Phase::paused, .reason = std::string(reason), .has_pods = true};
@@ -111,7 +113,8 @@ std::string pod_label_selector(const json::value& workload) {
 
 std::optional<std::string> find_pod_failure(const json::value& pod) {
   // The containers of such a pod end for other reasons, such as an eviction.
-  if (find_nested(pod, {"metadata", "deletionTimestamp"}) != nullptr || nested_string(pod, {"status", "phase"}) == "Failed")
+  if (find_nested(pod, {"metadata", "deletionTimestamp"}) != nullptr ||
+      nested_string(pod, {"status", "phase"}) == "Failed")
     return std::nullopt;
   for (const std::string_view list : {"initContainerStatuses", "containerStatuses"}) {
     for (const json::value& status : nested_array(pod, {"status", list})) {

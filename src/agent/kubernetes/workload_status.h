@@ -12,11 +12,11 @@ namespace cc::agent {
 
 struct WorkloadStatus {
   enum class Phase {
-    unobserved,  // its controller has not seen the newest template yet
+    unobserved,  // its controller has not seen the latest template yet
     progressing,
-    paused,      // it goes on only after a person has acted
-    stalled,     // past its progress deadline, or aborted
-    complete,  // all pods have the newest template, and are available
+    paused,    // it goes on only after a person has acted
+    stalled,   // past its progress deadline, or aborted
+    complete,  // all pods have the latest template, and are available
   };
   Phase phase = Phase::complete;
   std::string reason{};  // for held and stuck

@@ -25,8 +25,8 @@ class EventNotifier {
     return notification_count_;
   }
 
-  // Waits until there were more notifications than `last_seen_count`, for `timeout`, or until a stop is requested. Returns the
-  // number of notifications; pass it to the next call, so that none is missed.
+  // Waits until there were more notifications than `last_seen_count`, for `timeout`, or until a stop is requested.
+  // Returns the number of notifications; pass it to the next call, so that none is missed.
   std::uint64_t wait(std::uint64_t last_seen_count, std::chrono::milliseconds timeout, const std::stop_token& stop) {
     MutexLock lock(mutex_);
     notified_.wait_for(lock, stop, timeout, [&]() REQUIRES(mutex_) { return notification_count_ > last_seen_count; });

@@ -15,9 +15,10 @@ namespace cc {
 template <class Message>
 class Inbox {
  public:
-  // `on_message` runs on the I/O thread, for each message in the order of post(). requires: the io_context no longer runs when
-  // the inbox is destroyed
-  Inbox(boost::asio::io_context& io, std::function<void(Message)> on_message) : io_(io), on_message_(std::move(on_message)) {}
+  // `on_message` runs on the I/O thread, for each message in the order of post(). requires: the io_context no longer
+  // runs when the inbox is destroyed
+  Inbox(boost::asio::io_context& io, std::function<void(Message)> on_message)
+      : io_(io), on_message_(std::move(on_message)) {}
   Inbox(const Inbox&) = delete;
   Inbox& operator=(const Inbox&) = delete;
 

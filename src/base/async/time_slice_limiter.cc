@@ -37,7 +37,8 @@ struct TimeSliceLimiter::State {
   }
 };
 
-TimeSliceLimiter::TimeSliceLimiter(asio::io_context& context, const Clock& clock, std::chrono::microseconds budget_per_round)
+TimeSliceLimiter::TimeSliceLimiter(asio::io_context& context, const Clock& clock,
+                                   std::chrono::microseconds budget_per_round)
     : state_(new State{.context = context, .clock = clock, .budget_per_round = budget_per_round}) {}
 
 bool TimeSliceLimiter::try_acquire() {

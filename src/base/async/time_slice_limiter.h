@@ -18,7 +18,8 @@ namespace cc {
 
 class TimeSliceLimiter {
  public:
-  // A piece of work lasts from its turn until its coroutine next waits. The last one of a round can exceed `budget_per_round`.
+  // A piece of work lasts from its turn until its coroutine next waits. The last one of a round can exceed
+  // `budget_per_round`.
   TimeSliceLimiter(asio::io_context& context, const Clock& clock, std::chrono::microseconds budget_per_round);
 
   // Whether this round has time left, and nobody waits.

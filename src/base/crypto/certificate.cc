@@ -28,9 +28,11 @@ const X509* get_certificate(const ssl_ctx_st* context) {
 
 // Why the certificate is not valid at that time; "" if it is valid.
 Result<> check_valid_at(const X509* certificate, Timestamp now) {
-  const auto not_before = to_timestamp(X509_get0_notBefore(certificate)), not_after = to_timestamp(X509_get0_notAfter(certificate));
+  const auto not_before = to_timestamp(X509_get0_notBefore(certificate)),
+             not_after = to_timestamp(X509_get0_notAfter(certificate));
   if (not_after && *not_after <= now) return fail(errors::NewCertificateExpired{.time = format_timestamp(*not_after)});
-  if (not_before && *not_before > now) return fail(errors::NewCertificateNotYetValid{.time = format_timestamp(*not_before)});
+  if (not_before && *not_before > now)
+    return fail(errors::NewCertificateNotYetValid{.time = format_timestamp(*not_before)});
   return {};
 }
 
@@ -63,9 +65,9 @@ bool CertificateInfo::matches_host(std::string_view host) const {
 
 CertificateInfo certificate_info(const x509_st* certificate) {
   CertificateInfo info{.not_before = to_timestamp(X509_get0_notBefore(certificate)),
-                        .not_after = to_timestamp(X509_get0_notAfter(certificate)),
-                        .alt_names = {},
-                        .organizational_units = subject_entries(certificate, NID_organizationalUnitName)};
+                       .not_after = to_timestamp(X509_get0_notAfter(certificate)),
+                       .alt_names = {},
+                       .organizational_units = subject_entries(certificate, NID_organizationalUnitName)};
   if (const auto common = subject_entries(certificate, NID_commonName); !common.empty())
     info.common_name = common.back();
   const std::unique_ptr<GENERAL_NAMES, void (*)(GENERAL_NAMES*)> names(
@@ -101,19 +103,23 @@ std::optional<Timestamp> certificate_expiry(const ssl_ctx_st* context) {
   return certificate == nullptr ? std::nullopt : to_timestamp(X509_get0_notAfter(certificate));
 }
 
-Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed, Timestamp now) {
+Result<> validate_renewal_period(std::optional<Timestamp> current_expires_at, const ssl_ctx_st* renewed,
+                                 Timestamp now) {
   const X509* certificate = get_certificate(renewed);
   if (certificate == nullptr || !current_expires_at || *current_expires_at <= now) return {};
   return check_valid_at(certificate, now);
 }
 
 Result<> validate_renewal_names(const CertificateInfo& current, const CertificateInfo& renewed,
-                     const std::vector<std::string>& hosts) {
+                                const std::vector<std::string>& hosts) {
   const auto matches_any_host = [&](const CertificateInfo& info) {
     return std::ranges::any_of(hosts, [&](const std::string& host) { return info.matches_host(host); });
   };
-  const auto is_retained = [&](const std::string& name) { return std::ranges::find(renewed.alt_names, name) != renewed.alt_names.end(); };
-  if (!matches_any_host(current) || matches_any_host(renewed) || std::ranges::any_of(current.alt_names, is_retained)) return {};
+  const auto is_retained = [&](const std::string& name) {
+    return std::ranges::find(renewed.alt_names, name) != renewed.alt_names.end();
+  };
+  if (!matches_any_host(current) || matches_any_host(renewed) || std::ranges::any_of(current.alt_names, is_retained))
+    return {};
   return fail(errors::NewCertificateHasOtherNames{
       .names = renewed.alt_names.empty() ? ErrorValue(errors::CertificateNamesNone{}) : ErrorValue(renewed.alt_names),
       .names_in_use = current.alt_names});

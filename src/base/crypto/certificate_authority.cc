@@ -65,7 +65,8 @@ std::string write_pem(const Write& write) {
 
 CertificateAndKey encode_pem(X509* certificate, EVP_PKEY* key) {
   return {.certificate_pem = write_pem([&](BIO* bio) { PEM_write_bio_X509(bio, certificate); }),
-          .key_pem = write_pem([&](BIO* bio) { PEM_write_bio_PrivateKey(bio, key, nullptr, nullptr, 0, nullptr, nullptr); })};
+          .key_pem =
+              write_pem([&](BIO* bio) { PEM_write_bio_PrivateKey(bio, key, nullptr, nullptr, 0, nullptr, nullptr); })};
 }
 
 bool add_extension(X509* certificate, X509* issuer, int nid, const char* value) {
@@ -99,7 +100,8 @@ bool add_subject_names(X509* certificate, const std::vector<std::string>& names)
 }
 
 void set_time(ASN1_TIME* time, Timestamp timestamp) {
-  ASN1_TIME_set(time, std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(timestamp)));
+  ASN1_TIME_set(time,
+                std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(timestamp)));
 }
 
 // Everything except the extensions, which differ between an authority and a server.
@@ -123,38 +125,42 @@ X509Ptr make_base_certificate(std::string_view name, EVP_PKEY* key, Timestamp no
 
 }  // namespace
 
-Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now, std::chrono::days validity,
-                                           std::string_view existing_key_pem) {
-  const PrivateKeyPtr private_key = existing_key_pem.empty() ? PrivateKeyPtr(EVP_EC_gen("P-256")) : decode_private_key(existing_key_pem);
+Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now,
+                                                     std::chrono::days validity, std::string_view existing_key_pem) {
+  const PrivateKeyPtr private_key =
+      existing_key_pem.empty() ? PrivateKeyPtr(EVP_EC_gen("P-256")) : decode_private_key(existing_key_pem);
   if (!private_key) return openssl_error("create the CA key");
   const X509Ptr certificate = make_base_certificate(common_name, private_key.get(), now, validity);
   X509* const x509 = certificate.get();
   X509_set_issuer_name(x509, X509_get_subject_name(x509));
   if (!add_extension(x509, x509, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") ||
       !add_extension(x509, x509, NID_key_usage, "critical,keyCertSign,cRLSign") ||
-      !add_extension(x509, x509, NID_subject_key_identifier, "hash") || X509_sign(x509, private_key.get(), EVP_sha256()) == 0)
+      !add_extension(x509, x509, NID_subject_key_identifier, "hash") ||
+      X509_sign(x509, private_key.get(), EVP_sha256()) == 0)
     return openssl_error("create the CA certificate");
   return encode_pem(x509, private_key.get());
 }
 
-Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names, Timestamp now,
-                                  std::chrono::days validity, std::string_view organizational_unit) {
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names,
+                                            Timestamp now, std::chrono::days validity,
+                                            std::string_view organizational_unit) {
   const X509Ptr issuer = decode_certificate(authority.certificate_pem);
   const PrivateKeyPtr signer = decode_private_key(authority.key_pem), private_key(EVP_EC_gen("P-256"));
   if (!issuer || !signer || !private_key || names.empty()) return openssl_error("read the CA");
   const X509Ptr certificate = make_base_certificate(names.front(), private_key.get(), now, validity);
   X509* const x509 = certificate.get();
   X509_set_issuer_name(x509, X509_get_subject_name(issuer.get()));
-  if (!organizational_unit.empty() && X509_NAME_add_entry_by_NID(X509_get_subject_name(x509), NID_organizationalUnitName,
-                                                  MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(organizational_unit.data()),
-                                                  static_cast<int>(organizational_unit.size()), -1, 0) != 1)
+  if (!organizational_unit.empty() &&
+      X509_NAME_add_entry_by_NID(X509_get_subject_name(x509), NID_organizationalUnitName, MBSTRING_UTF8,
+                                 reinterpret_cast<const unsigned char*>(organizational_unit.data()),
+                                 static_cast<int>(organizational_unit.size()), -1, 0) != 1)
     return openssl_error("make a certificate");
   if (!add_extension(x509, issuer.get(), NID_basic_constraints, "critical,CA:FALSE") ||
       !add_extension(x509, issuer.get(), NID_key_usage, "critical,digitalSignature") ||
       !add_extension(x509, issuer.get(), NID_ext_key_usage, "serverAuth,clientAuth") ||
       !add_extension(x509, issuer.get(), NID_subject_key_identifier, "hash") ||
-      !add_extension(x509, issuer.get(), NID_authority_key_identifier, "keyid:always") || !add_subject_names(x509, names) ||
-      X509_sign(x509, signer.get(), EVP_sha256()) == 0)
+      !add_extension(x509, issuer.get(), NID_authority_key_identifier, "keyid:always") ||
+      !add_subject_names(x509, names) || X509_sign(x509, signer.get(), EVP_sha256()) == 0)
     return openssl_error("make a certificate");
   return encode_pem(x509, private_key.get());
 }
@@ -169,8 +175,8 @@ bool is_signed_by(const CertificateAndKey& certificate, std::string_view authori
   const X509Ptr leaf = decode_certificate(certificate.certificate_pem), issuer = decode_certificate(authority_pem);
   const PrivateKeyPtr key = decode_private_key(certificate.key_pem);
   if (!leaf || !issuer || !key) return false;
-  const bool verified =
-      X509_check_private_key(leaf.get(), key.get()) == 1 && X509_verify(leaf.get(), X509_get0_pubkey(issuer.get())) == 1;
+  const bool verified = X509_check_private_key(leaf.get(), key.get()) == 1 &&
+                        X509_verify(leaf.get(), X509_get0_pubkey(issuer.get())) == 1;
   ERR_clear_error();
   return verified;
 }

@@ -21,16 +21,18 @@ struct CertificateAndKey {
   std::string certificate_pem, key_pem;  // PEM
 };
 
-// Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the `existing_key_pem` of an
-// earlier authority of the same name, certificates signed by either are valid with both, so the authority can be
-// renewed without downtime.
-Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now, std::chrono::days validity,
-                                           std::string_view existing_key_pem = "");
+// Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the
+// `existing_key_pem` of an earlier authority of the same name, certificates signed by either are valid with both, so
+// the authority can be renewed without downtime.
+Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now,
+                                                     std::chrono::days validity,
+                                                     std::string_view existing_key_pem = "");
 
 // Signs a certificate for a host, as server and as client. `names`: host names and IP addresses, at least one.
 // `organizational_unit`: the OU of its subject; empty: none.
-Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names, Timestamp now,
-                                  std::chrono::days validity, std::string_view organizational_unit = "");
+Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names,
+                                            Timestamp now, std::chrono::days validity,
+                                            std::string_view organizational_unit = "");
 
 // Reads the first certificate in the text. invalid_argument if there is none.
 Result<CertificateInfo> parse_certificate(std::string_view pem);

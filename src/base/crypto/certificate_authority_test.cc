@@ -14,7 +14,8 @@ using testing::ElementsAre;
 constexpr Timestamp kToday = std::chrono::sys_days(std::chrono::year(2026) / 12 / 23);
 
 // OpenSSL's result of verifying the certificate for that name or address at that time, as a client does.
-std::string verdict(const std::string& certificate, const std::string& authority, const std::string& name, Timestamp at) {
+std::string verdict(const std::string& certificate, const std::string& authority, const std::string& name,
+                    Timestamp at) {
   const auto read = [](const std::string& pem) {
     BIO* text = BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()));
     X509* x509 = PEM_read_bio_X509(text, nullptr, nullptr, nullptr);
@@ -50,7 +51,8 @@ TEST(CertificateAuthority, SignsCertificatesForNamesAndAddresses) {
   for (const std::string& name : names)
     EXPECT_EQ(verdict(leaf.certificate_pem, authority.certificate_pem, name, kToday + days(1)), "ok") << name;
   EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "app2", kToday), testing::HasSubstr("hostname"));
-  EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "10.0.0.22", kToday), testing::HasSubstr("IP address"));
+  EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "10.0.0.22", kToday),
+              testing::HasSubstr("IP address"));
   EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "app1", kToday + days(366)),
               testing::HasSubstr("expired"));
 }
@@ -60,12 +62,14 @@ TEST(CertificateAuthority, RejectsCertificatesOfAnotherAuthority) {
   const CertificateAndKey other = make_certificate_authority("shop", kToday, days(3650)).value();
   const CertificateAndKey leaf = issue_certificate(authority, {"app1"}, kToday, days(365)).value();
   EXPECT_FALSE(is_signed_by(leaf, other.certificate_pem));
-  EXPECT_FALSE(is_signed_by({.certificate_pem = leaf.certificate_pem, .key_pem = other.key_pem}, authority.certificate_pem));
+  EXPECT_FALSE(
+      is_signed_by({.certificate_pem = leaf.certificate_pem, .key_pem = other.key_pem}, authority.certificate_pem));
 }
 
 TEST(CertificateAuthority, KeepsItsKeyAtRenewalSoThatBothAreTrusted) {
   const CertificateAndKey before = make_certificate_authority("shop", kToday, days(365)).value();
-  const CertificateAndKey after = make_certificate_authority("shop", kToday + days(300), days(3650), before.key_pem).value();
+  const CertificateAndKey after =
+      make_certificate_authority("shop", kToday + days(300), days(3650), before.key_pem).value();
   const CertificateAndKey old_leaf = issue_certificate(before, {"app1"}, kToday, days(400)).value();
   const CertificateAndKey new_leaf = issue_certificate(after, {"app1"}, kToday + days(300), days(400)).value();
   const Timestamp between = kToday + days(310);

@@ -5,8 +5,8 @@
 #include <openssl/ssl.h>
 
 #include "base/crypto/test_certificate.h"
-#include "base/system/file.h"
 #include "base/error_matchers.h"
+#include "base/system/file.h"
 
 namespace cc {
 namespace {
@@ -36,9 +36,11 @@ TEST(Certificate, IsNotReplacedByAnInvalidOneWhileItIsValid) {
   const auto refused = validate_renewal_period(now + std::chrono::hours(1), next.get(), now);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("new_certificate_expired"));
-  EXPECT_TRUE(validate_renewal_period(now - std::chrono::hours(1), next.get(), now)) << "the one in use has expired, too";
+  EXPECT_TRUE(validate_renewal_period(now - std::chrono::hours(1), next.get(), now))
+      << "the one in use has expired, too";
   EXPECT_TRUE(validate_renewal_period(now + std::chrono::hours(1), next.get(), now - std::chrono::minutes(10)));
-  EXPECT_FALSE(validate_renewal_period(now + std::chrono::hours(1), next.get(), now - std::chrono::hours(2))) << "not valid yet";
+  EXPECT_FALSE(validate_renewal_period(now + std::chrono::hours(1), next.get(), now - std::chrono::hours(2)))
+      << "not valid yet";
 }
 
 TEST(Certificate, HasTheNamesOfItsHosts) {

@@ -22,7 +22,8 @@ std::string array_to_base64url(const std::array<unsigned char, Size>& bytes) {
 struct SigningKeyPair {
   explicit SigningKeyPair(std::string_view secret) {
     static_assert(crypto_sign_SEEDBYTES == 32, "as many bytes as HMAC-SHA256 has");
-    crypto_sign_seed_keypair(public_key.data(), private_key.data(), as_unsigned_bytes(hmac_sha256(secret, "signing key")));
+    crypto_sign_seed_keypair(public_key.data(), private_key.data(),
+                             as_unsigned_bytes(hmac_sha256(secret, "signing key")));
   }
   std::array<unsigned char, crypto_sign_PUBLICKEYBYTES> public_key{};
   std::array<unsigned char, crypto_sign_SECRETKEYBYTES> private_key{};
@@ -45,7 +46,8 @@ bool verify_signature(std::string_view public_key, std::string_view bytes, std::
   const auto key = from_base64url(public_key), raw = from_base64url(signature);
   return key && key->size() == crypto_sign_PUBLICKEYBYTES && raw && raw->size() == crypto_sign_BYTES &&
          to_base64url(*raw) == signature &&
-         crypto_sign_verify_detached(as_unsigned_bytes(*raw), as_unsigned_bytes(bytes), bytes.size(), as_unsigned_bytes(*key)) == 0;
+         crypto_sign_verify_detached(as_unsigned_bytes(*raw), as_unsigned_bytes(bytes), bytes.size(),
+                                     as_unsigned_bytes(*key)) == 0;
 }
 
 }  // namespace cc

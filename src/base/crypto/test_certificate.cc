@@ -27,7 +27,8 @@ void save_pem(const Path& path, X509* certificate, EVP_PKEY* key) {
 
 }  // namespace
 
-TestCertificateAuthority::TestCertificateAuthority(Path directory) : directory_(std::move(directory)), key_(EVP_EC_gen("P-256")) {
+TestCertificateAuthority::TestCertificateAuthority(Path directory)
+    : directory_(std::move(directory)), key_(EVP_EC_gen("P-256")) {
   certificate_ = make_certificate("Test CA", key_, key_, nullptr, "", 3600, "");
   save_pem(directory_ / "ca.pem", certificate_, nullptr);
 }
@@ -37,7 +38,8 @@ TestCertificateAuthority::~TestCertificateAuthority() {
   EVP_PKEY_free(key_);
 }
 
-void TestCertificateAuthority::issue(const std::string& name, const std::string& alt_names, long validity_seconds, const std::string& organizational_unit) {
+void TestCertificateAuthority::issue(const std::string& name, const std::string& alt_names, long validity_seconds,
+                                     const std::string& organizational_unit) {
   EVP_PKEY* key = EVP_EC_gen("P-256");
   X509* certificate = make_certificate(name, key, key_, certificate_, alt_names, validity_seconds, organizational_unit);
   save_pem(certificate_file(name), certificate, nullptr);
@@ -46,8 +48,9 @@ void TestCertificateAuthority::issue(const std::string& name, const std::string&
   EVP_PKEY_free(key);
 }
 
-X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PKEY* key, EVP_PKEY* signing_key, X509* issuer,
-                          const std::string& alt_names, long validity_seconds, const std::string& organizational_unit) {
+X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PKEY* key, EVP_PKEY* signing_key,
+                                                 X509* issuer, const std::string& alt_names, long validity_seconds,
+                                                 const std::string& organizational_unit) {
   X509* certificate = X509_new();
   X509_set_version(certificate, X509_VERSION_3);
   ASN1_INTEGER_set(X509_get_serialNumber(certificate), ++serial_);
@@ -63,7 +66,7 @@ X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PK
   add("CN", name);
   X509_set_issuer_name(certificate, issuer == nullptr ? subject : X509_get_subject_name(issuer));
   add_x509_extension(certificate, issuer == nullptr ? certificate : issuer, NID_basic_constraints,
-         issuer == nullptr ? "critical,CA:TRUE" : "CA:FALSE");
+                     issuer == nullptr ? "critical,CA:TRUE" : "CA:FALSE");
   if (!alt_names.empty()) add_x509_extension(certificate, issuer, NID_subject_alt_name, alt_names);
   X509_sign(certificate, signing_key, EVP_sha256());
   return certificate;

@@ -22,12 +22,13 @@ class TestCertificateAuthority {
   // until in `validity_seconds`. `organizational_unit`: the OU of the subject.
   std::string certificate_file(const std::string& name) const { return (directory_ / (name + ".pem")).string(); }
   std::string key_file(const std::string& name) const { return (directory_ / (name + ".key")).string(); }
-  void issue(const std::string& name, const std::string& alt_names = "IP:127.0.0.1,DNS:localhost", long validity_seconds = 3600,
-             const std::string& organizational_unit = "");
+  void issue(const std::string& name, const std::string& alt_names = "IP:127.0.0.1,DNS:localhost",
+             long validity_seconds = 3600, const std::string& organizational_unit = "");
 
  private:
   x509_st* make_certificate(const std::string& name, evp_pkey_st* key, evp_pkey_st* signing_key, x509_st* issuer,
-                const std::string& alt_names, long validity_seconds, const std::string& organizational_unit);
+                            const std::string& alt_names, long validity_seconds,
+                            const std::string& organizational_unit);
 
   Path directory_;
   evp_pkey_st* key_;

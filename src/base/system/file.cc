@@ -14,8 +14,8 @@
 
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
-#include "base/system/unique_fd.h"
 #include "base/system/errors.h"
+#include "base/system/unique_fd.h"
 
 namespace cc {
 namespace {
@@ -79,8 +79,10 @@ int create_replacement_file(const Path& temp_path, const Path& path, const struc
   const int fd = ::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (fd < 0) return -1;
   struct stat created{};
-  const bool same_owner = ::fstat(fd, &created) == 0 && created.st_uid == existing.st_uid && created.st_gid == existing.st_gid;
-  if ((same_owner || ::fchown(fd, existing.st_uid, existing.st_gid) == 0) && ::fchmod(fd, existing.st_mode & 07777) == 0) {
+  const bool same_owner =
+      ::fstat(fd, &created) == 0 && created.st_uid == existing.st_uid && created.st_gid == existing.st_gid;
+  if ((same_owner || ::fchown(fd, existing.st_uid, existing.st_gid) == 0) &&
+      ::fchmod(fd, existing.st_mode & 07777) == 0) {
     return fd;
   }
   ::close(fd);
@@ -112,7 +114,7 @@ Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode)
 }
 
 Result<> read_file_in_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
-                     const std::stop_token& stop) {
+                             const std::stop_token& stop) {
   TRY(FileReader file, FileReader::open(path));
   std::vector<char> chunk(64 * 1024);
   for (;;) {
@@ -196,14 +198,17 @@ Result<OutputFile> OutputFile::open(const Path& requested_path, unsigned mode) {
     if (fd < 0) return errno_error<errors::FileWriteFailed>(requested_path, errno);
     return OutputFile(path, std::move(temp_path), fd);
   }
-  if (const int fd = create_replacement_file(temp_path, path, existing); fd >= 0) return OutputFile(path, std::move(temp_path), fd);
+  if (const int fd = create_replacement_file(temp_path, path, existing); fd >= 0)
+    return OutputFile(path, std::move(temp_path), fd);
   const int fd = ::open(path.c_str(), O_WRONLY | O_TRUNC | O_NOCTTY | O_CLOEXEC);
   if (fd < 0) return errno_error<errors::FileWriteFailed>(requested_path, errno);
   return OutputFile(path, {}, fd);
 }
 
 OutputFile::OutputFile(OutputFile&& other) noexcept
-    : path_(std::move(other.path_)), temp_path_(std::exchange(other.temp_path_, {})), fd_(std::exchange(other.fd_, -1)) {}
+    : path_(std::move(other.path_)),
+      temp_path_(std::exchange(other.temp_path_, {})),
+      fd_(std::exchange(other.fd_, -1)) {}
 
 OutputFile::~OutputFile() {
   if (fd_ >= 0) ::close(fd_);
@@ -266,7 +271,8 @@ Result<> flush_dirty_pages(const Path& path) {
 }
 
 Result<> move_file(const Path& source_path, const Path& target_path) {
-  if (::rename(source_path.c_str(), target_path.c_str()) != 0) return errno_error<errors::FileRenameFailed>(source_path, errno);
+  if (::rename(source_path.c_str(), target_path.c_str()) != 0)
+    return errno_error<errors::FileRenameFailed>(source_path, errno);
   return sync_directory(parent_directory(target_path));
 }
 
@@ -281,8 +287,7 @@ Result<> make_directories(const Path& path, unsigned mode) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) return {};
   if (path.has_parent_path() && path.parent_path() != path) TRYV(make_directories(path.parent_path(), mode));
-  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST)
-    return errno_error<errors::FolderCreateFailed>(path, errno);
+  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST) return errno_error<errors::FolderCreateFailed>(path, errno);
   if (!std::filesystem::is_directory(path, error)) return errno_error<errors::FolderCreateFailed>(path, ENOTDIR);
   return sync_directory(parent_directory(path));
 }
@@ -306,7 +311,7 @@ std::uint64_t directory_size_bytes(const Path& path) noexcept {
   std::filesystem::recursive_directory_iterator it(path, error);
   const std::filesystem::recursive_directory_iterator end;
   while (!error && it != end) {
-    std::error_code entry_error;  // files may disappear while the folder is read
+    std::error_code entry_error;  // files may disappear while the directory is read
     if (it->is_regular_file(entry_error)) {
       const auto size = it->file_size(entry_error);
       if (!entry_error) total += size;

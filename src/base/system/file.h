@@ -24,11 +24,13 @@ Result<> write_file(const Path& path, std::string_view content, unsigned mode = 
 // Appends to a file, or creates it. Synced. After an error the file has its old length, if the disk permits that.
 Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode);
 
-// For large files: calls `on_chunk` with one piece of the content after the other. unavailable once `stop` is requested.
+// For large files: calls `on_chunk` with one piece of the content after the other. unavailable once `stop` is
+// requested.
 Result<> read_file_in_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
-                     const std::stop_token& stop = {});
+                             const std::stop_token& stop = {});
 // Synced; `target_path` must not exist, and does not exist after an error. unavailable once `stop` is requested.
-Result<> copy_file(const Path& source_path, const Path& target_path, unsigned mode = 0644, const std::stop_token& stop = {});
+Result<> copy_file(const Path& source_path, const Path& target_path, unsigned mode = 0644,
+                   const std::stop_token& stop = {});
 
 // A file opened for reading. It stays readable when it is removed or replaced. Movable.
 class FileReader {
@@ -50,7 +52,7 @@ class FileReader {
 class FileWriter {
  public:
   static Result<FileWriter> create(const Path& path, unsigned mode = 0644);  // already_exists
-  ~FileWriter();                                                             // removes the file unless finish() was called
+  ~FileWriter();  // removes the file unless finish() was called
   FileWriter(FileWriter&& other) noexcept : path_(std::move(other.path_)), fd_(std::exchange(other.fd_, -1)) {}
   FileWriter& operator=(FileWriter&&) = delete;
 
@@ -68,7 +70,8 @@ Result<> sync_file(const Path& path);
 // Starts writing the file's data to the disk, and waits for it. Call it after each part of a large file: one sync at
 // the end would block other writers for long. It does not make the data durable: see sync_file().
 Result<> flush_dirty_pages(const Path& path);
-Result<> move_file(const Path& source_path, const Path& target_path);  // within one file system; replaces `target_path`; synced
+Result<> move_file(const Path& source_path,
+                   const Path& target_path);  // within one file system; replaces `target_path`; synced
 
 // An output file that the user has named. A regular file is replaced atomically, as by write_file(), and keeps its mode
 // and owner; symbolic links are followed. A device, a pipe, a file of another owner or with several hard links is
@@ -86,22 +89,22 @@ class OutputFile {
 
  private:
   OutputFile(Path path, Path temp_path, int fd) : path_(std::move(path)), temp_path_(std::move(temp_path)), fd_(fd) {}
-  Path path_;    // with links followed
+  Path path_;       // with links followed
   Path temp_path_;  // the temporary file that will replace it; empty if it is written in place
   int fd_;
 };
 Result<> write_output_file(const Path& path, std::string_view content, unsigned mode = 0666);
 
-// Deletes a folder with its content, or a file. No error if it does not exist.
+// Deletes a directory with its content, or a file. No error if it does not exist.
 Result<> remove_tree(const Path& path);
 
-// Creates all missing folders, and syncs each.
+// Creates all missing directories, and syncs each.
 Result<> make_directories(const Path& path, unsigned mode = 0755);
 Result<> sync_directory(const Path& path);
-Result<std::uint64_t> free_disk_bytes(const Path& path);       // bytes available to an unprivileged process
+Result<std::uint64_t> free_disk_bytes(const Path& path);        // bytes available to an unprivileged process
 std::uint64_t directory_size_bytes(const Path& path) noexcept;  // total size of the files in it; 0 if it does not exist
 
-// A new folder under $TMPDIR. The destructor removes it with its content. Movable.
+// A new directory under $TMPDIR. The destructor removes it with its content. Movable.
 class TempDirectory {
  public:
   static Result<TempDirectory> create();

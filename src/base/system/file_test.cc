@@ -81,7 +81,8 @@ TEST(OutputFile, KeepsModeAndOwnerAndReplacesAtomically) {
 
 TEST(OutputFile, FollowsLinksAlsoToMissingFiles) {
   const TempDirectory directory;
-  const Path target = directory.path() / "target", link = directory.path() / "link", relative = directory.path() / "relative";
+  const Path target = directory.path() / "target", link = directory.path() / "link",
+             relative = directory.path() / "relative";
   std::filesystem::create_symlink("target", relative);
   std::filesystem::create_symlink(relative, link);
   ASSERT_TRUE(write_output_file(link, "one"));

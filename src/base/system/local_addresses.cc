@@ -68,7 +68,8 @@ LocalAddresses list_local_addresses() {
   if (::getifaddrs(&first) != 0) return addresses;
   for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
     std::string text = format_sockaddr(entry->ifa_addr);
-    if (!text.empty()) ((entry->ifa_flags & IFF_LOOPBACK) != 0 ? addresses.loopback : addresses.non_loopback).push_back(std::move(text));
+    if (!text.empty())
+      ((entry->ifa_flags & IFF_LOOPBACK) != 0 ? addresses.loopback : addresses.non_loopback).push_back(std::move(text));
   }
   ::freeifaddrs(first);
   return addresses;

@@ -17,9 +17,9 @@ struct LocalAddresses {
 };
 LocalAddresses list_local_addresses();
 
-// Whether packets to this address stay on this machine at the moment. It sends nothing. Unlike list_local_addresses(), it
-// works without netlink sockets, which the systemd unit of a node forbids. Returns unavailable if the kernel cannot be
-// asked.
+// Whether packets to this address stay on this machine at the moment. It sends nothing. Unlike list_local_addresses(),
+// it works without netlink sockets, which the systemd unit of a node forbids. Returns unavailable if the kernel cannot
+// be asked.
 Result<bool> is_local_address(const IpAddress& address);
 
 // Resolves a name with the system's resolver; empty if it is unknown. Blocks, for seconds if DNS does not respond.

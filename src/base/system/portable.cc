@@ -15,7 +15,7 @@ locale_t new_utf8_locale() {
   return ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
 }
 
-// glibc takes the folder only from LOCPATH. Child processes must not see it: their glibc is another one.
+// glibc takes the directory only from LOCPATH. Child processes must not see it: their glibc is another one.
 locale_t load_utf8_locale(const Path& directory) {
   std::optional<std::string> previous;
   if (const char* const value = std::getenv("LOCPATH")) previous = value;

@@ -12,7 +12,7 @@
 
 namespace cc {
 
-// The folder of these files. None if the program uses the libraries of the system.
+// The directory of these files. None if the program uses the libraries of the system.
 std::optional<Path> portable_runtime_dir();
 
 // The file that starts this program.

@@ -94,8 +94,8 @@ void write_available(PipeEnd& to, std::string_view& input) {
   to.close();
 }
 
-Result<pid_t> spawn_process(const std::vector<std::string>& arguments, const EnvironmentVariables& variables, const Pipe& in,
-                    const Pipe& out, const Pipe& err) {
+Result<pid_t> spawn_process(const std::vector<std::string>& arguments, const EnvironmentVariables& variables,
+                            const Pipe& in, const Pipe& out, const Pipe& err) {
   std::vector<std::string> argv_storage = arguments;
   const std::vector<char*> pointers = make_argv(argv_storage);
   std::vector<std::string> environment = build_environ(variables);

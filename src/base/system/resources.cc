@@ -35,7 +35,7 @@ void lower_limit(Limit& limit, Limit candidate) {
   if (candidate && (!limit || *candidate < *limit)) limit = candidate;
 }
 
-// The folders of a group and its parents. In a container the group is often the visible root.
+// The directories of a group and its parents. In a container the group is often the visible root.
 std::vector<Path> cgroup_directories(const Path& mount, const Path& group) {
   std::vector<Path> directories{mount};
   for (Path dir = group.relative_path(); !dir.empty(); dir = dir.parent_path())
@@ -86,8 +86,8 @@ std::uint64_t memory_limit_bytes() {
 // A pod without a CPU limit sees all processors of a large machine, and each I/O thread has its own view and sockets.
 unsigned default_thread_count(const ResourceLimits& available) {
   constexpr std::uint64_t kMaxThreads = 64, kBytesPerThread = 64u << 20, kFilesPerThread = 64;
-  const std::uint64_t threads =
-      std::min({available.cpu_count, available.memory_bytes / kBytesPerThread, available.max_open_files / kFilesPerThread});
+  const std::uint64_t threads = std::min(
+      {available.cpu_count, available.memory_bytes / kBytesPerThread, available.max_open_files / kFilesPerThread});
   return static_cast<unsigned>(std::clamp<std::uint64_t>(threads, 1, kMaxThreads));
 }
 
@@ -97,7 +97,8 @@ unsigned default_thread_count() {
     lower_limit(cpu_count, read_cgroup_limits().cpu_count);
     rlimit files{.rlim_cur = 0, .rlim_max = RLIM_INFINITY};
     ::getrlimit(RLIMIT_NOFILE, &files);
-    return default_thread_count({.cpu_count = *cpu_count, .memory_bytes = memory_limit_bytes(), .max_open_files = files.rlim_max});
+    return default_thread_count(
+        {.cpu_count = *cpu_count, .memory_bytes = memory_limit_bytes(), .max_open_files = files.rlim_max});
   }();
   return threads;
 }

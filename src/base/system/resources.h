@@ -11,10 +11,10 @@ namespace cc {
 
 // The lowest limits of the control groups of this process (container, systemd service) and of their parents.
 struct CgroupLimits {
-  std::optional<std::uint64_t> memory_bytes;      // bytes
-  std::optional<std::uint64_t> cpu_count;  // the CPU quota, rounded up
+  std::optional<std::uint64_t> memory_bytes;  // bytes
+  std::optional<std::uint64_t> cpu_count;     // the CPU quota, rounded up
 };
-// Reads cgroup v1 and v2. `root`: the folder that contains proc and sys.
+// Reads cgroup v1 and v2. `root`: the directory that contains proc and sys.
 CgroupLimits read_cgroup_limits(const Path& root = "/");
 
 // Bytes that this process may use: the machine's memory, or the lower limit of its control group.
@@ -29,7 +29,8 @@ unsigned default_thread_count(const ResourceLimits& available);
 // The same for this process, by its CPU affinity, its control groups and its hard limit of open files.
 unsigned default_thread_count();
 
-// The size of a cache that each I/O thread has: `desired_bytes` bytes, or less on machines with little memory per processor.
+// The size of a cache that each I/O thread has: `desired_bytes` bytes, or less on machines with little memory per
+// processor.
 std::size_t per_thread_cache_bytes(std::size_t desired_bytes);
 
 }  // namespace cc

@@ -46,7 +46,10 @@ long count_preemptions() {
   return usage.ru_nivcsw;
 }
 ThreadUsage sample_thread_usage() {
-  return {.is_idle = true, .cpu_time = thread_cpu_time(), .preemptions = count_preemptions(), .sampled_at = steady_clock::now()};
+  return {.is_idle = true,
+          .cpu_time = thread_cpu_time(),
+          .preemptions = count_preemptions(),
+          .sampled_at = steady_clock::now()};
 }
 
 }  // namespace
@@ -64,7 +67,7 @@ void set_idle_priority() {
 
 void set_wakeup_preemption(bool enabled) {
   constexpr std::uint64_t kMinSlice = 100'000;  // nanoseconds
-  struct {                                           // sched_attr, which glibc declares only from 2.41 on
+  struct {                                      // sched_attr, which glibc declares only from 2.41 on
     std::uint32_t size, policy;
     std::uint64_t flags;
     std::int32_t nice;

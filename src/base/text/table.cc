@@ -33,7 +33,8 @@ enum class EscapeMode { single_line, multiline, json };
 
 // Control characters, and invisible characters that change how text is displayed.
 bool needs_escaping(char32_t c) {
-  return is_control_char(c) || c == 0x200E || c == 0x200F || (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
+  return is_control_char(c) || c == 0x200E || c == 0x200F || (c >= 0x2028 && c <= 0x202E) ||
+         (c >= 0x2066 && c <= 0x2069);
 }
 
 std::string escape_code_point(char32_t c, EscapeMode mode) {
@@ -41,7 +42,7 @@ std::string escape_code_point(char32_t c, EscapeMode mode) {
   if (mode != EscapeMode::json && c == '\r') return "\\r";
   if (mode != EscapeMode::json && c == '\t') return "\\t";
   return mode != EscapeMode::json && c < 0x100 ? fmt::format("\\x{:02x}", static_cast<unsigned>(c))
-                                         : fmt::format("\\u{:04x}", static_cast<unsigned>(c));
+                                               : fmt::format("\\u{:04x}", static_cast<unsigned>(c));
 }
 
 std::string escape_invisible(std::string_view text, EscapeMode mode) {

@@ -12,9 +12,9 @@ class TextTable {
  public:
   explicit TextTable(std::vector<std::string> header);
   void add_row(std::vector<std::string> row);  // as many cells as the header; escaped by escape_for_terminal()
-  std::string render() const;             // aligned columns, two spaces between, no trailing blanks
-  // Fits the table into `max_width` terminal cells. Removes empty columns, then the columns in `optional_columns`, in that order, and
-  // finally shortens the last column.
+  std::string render() const;                  // aligned columns, two spaces between, no trailing blanks
+  // Fits the table into `max_width` terminal cells. Removes empty columns, then the columns in `optional_columns`, in
+  // that order, and finally shortens the last column.
   std::string render(std::size_t max_width, const std::vector<std::string_view>& optional_columns) const;
   std::size_t row_count() const { return rows_.size(); }
 

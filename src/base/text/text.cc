@@ -27,12 +27,12 @@ constexpr std::array<Unit, 5> kDurationUnits = {
     {{"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}}};
 
 constexpr std::array<Unit, 7> kSizeUnits = {{{"KiB", 1u << 10},
-                                         {"MiB", 1u << 20},
-                                         {"GiB", 1u << 30},
-                                         {"KB", 1000},
-                                         {"MB", 1'000'000},
-                                         {"GB", 1'000'000'000},
-                                         {"B", 1}}};
+                                             {"MiB", 1u << 20},
+                                             {"GiB", 1u << 30},
+                                             {"KB", 1000},
+                                             {"MB", 1'000'000},
+                                             {"GB", 1'000'000'000},
+                                             {"B", 1}}};
 
 constexpr std::uint64_t kMaxSizeBytes = 1ull << 62;
 constexpr std::uint64_t kMaxDurationMs = 36'500ull * 24 * 3600 * 1000;  // 100 years in milliseconds
@@ -88,7 +88,8 @@ Result<std::uint64_t> parse_size(std::string_view text) {
   if (parsed) {
     if (parsed->second.empty()) return parsed->first;
     for (const Unit& unit : kSizeUnits) {
-      if (parsed->second == unit.suffix && parsed->first <= kMaxSizeBytes / unit.factor) return parsed->first * unit.factor;
+      if (parsed->second == unit.suffix && parsed->first <= kMaxSizeBytes / unit.factor)
+        return parsed->first * unit.factor;
     }
   }
   return fail(errors::NotASize{.text = text});

@@ -42,9 +42,10 @@ constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 std::size_t find_invalid_utf8(std::string_view text) noexcept;
 
 // Escapes untrusted text for logs, messages and terminals: control characters and invalid UTF-8 become \xNN, characters
-// in `extra_escapes` get a backslash. Text longer than `max_bytes` bytes is cut at a character boundary and ends in "…".
+// in `extra_escapes` get a backslash. Text longer than `max_bytes` bytes is cut at a character boundary and ends in
+// "…".
 std::string escape_unprintable(std::string_view text, std::size_t max_bytes = std::string_view::npos,
-                      std::string_view extra_escapes = {});
+                               std::string_view extra_escapes = {});
 
 // For ASCII; other characters are returned unchanged.
 constexpr char to_ascii_lower(char c) noexcept {

@@ -9,11 +9,11 @@
 #include "cli/administration/dependents_output.h"
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
-#include "cli/name_validation.h"
 #include "contract/identity/access_keys.h"
 
 namespace cc::cli {
@@ -48,9 +48,8 @@ std::string format_incomplete_usage_warning(const contract::AccessKeyResponse& i
   nodes.reserve(info.missing_nodes.size());
   for (const NodeId& node : info.missing_nodes)
     nodes.push_back(node.text());
-  return nodes.empty()
-             ? std::string()
-             : tr("these nodes did not respond and may have seen more recent use: {}", format_list(nodes));
+  return nodes.empty() ? std::string()
+                       : tr("these nodes did not respond and may have seen more recent use: {}", format_list(nodes));
 }
 
 std::string join_with_commas(const std::vector<std::string>& items) {
@@ -75,18 +74,19 @@ Result<WorkloadRule> parse_workload_rule(const AccessKeyOptions& options) {
   return rule;
 }
 
-std::vector<std::string> access_key_row(const contract::AccessKeyResponse& info, const ApplicationNameFormatter& names) {
+std::vector<std::string> access_key_row(const contract::AccessKeyResponse& info,
+                                        const ApplicationNameFormatter& names) {
   const AccessKey& key = info.key;
   std::vector<std::string> applications = key.applications;
   for (std::string& application : applications)
     application = names.display_name(application);
   return make_row(key.id, key.name, applications.empty() ? tr("all") : join_with_commas(applications),
-               key.environment.empty() ? tr("all") : key.environment, to_string(key.role),
-               key.can_read_secrets ? tr("yes") : tr("no"),
-               key.allowed_ips.empty() ? tr("any") : join_with_commas(key.allowed_ips), access_key_state(key),
-               key.expires_at ? format_display_time(*key.expires_at) : tr("never"), format_last_used(info), key.created_by,
-               format_rotation_reason(info.replace_reason), key.description,
-               info.workload ? format_workload_rule(*info.workload) : "");
+                  key.environment.empty() ? tr("all") : key.environment, to_string(key.role),
+                  key.can_read_secrets ? tr("yes") : tr("no"),
+                  key.allowed_ips.empty() ? tr("any") : join_with_commas(key.allowed_ips), access_key_state(key),
+                  key.expires_at ? format_display_time(*key.expires_at) : tr("never"), format_last_used(info),
+                  key.created_by, format_rotation_reason(info.replace_reason), key.description,
+                  info.workload ? format_workload_rule(*info.workload) : "");
 }
 
 Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
@@ -97,11 +97,13 @@ Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
     keys.push_back(all_keys[i]);
     keys.json.as_array().push_back(all_keys.json.at(i));
   }
-  if (!keys.empty() && !keys.front().missing_nodes.empty()) session.add_notice(format_incomplete_usage_warning(keys.front()));
+  if (!keys.empty() && !keys.front().missing_nodes.empty())
+    session.add_notice(format_incomplete_usage_warning(keys.front()));
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
-    TextTable table(translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
-                         "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
+    TextTable table(
+        translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
+                           "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::AccessKeyResponse& key : keys)
       table.add_row(access_key_row(key, names));
     return keys.empty() ? tr("no access keys\n") : render_table(table);
@@ -143,8 +145,8 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   const std::string applications = join_with_commas(display_names);
   if (session.dry_run) {
     return session.validate_and_print_dry_run(api_client::make_request(contract::kCreateAccessKey, request),
-                                 all_applications ? tr("create an access key for all applications")
-                                         : tr("create an access key for {}", applications));
+                                              all_applications ? tr("create an access key for all applications")
+                                                               : tr("create an access key for {}", applications));
   }
   TRY(const auto created, session.call(contract::kCreateAccessKey, request));
   if (request.environment.empty())
@@ -152,28 +154,30 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   if (created.key.delegated) {
     session.add_notice(
         tr("this access key works only while you have its permissions and the keys role; those that "
-                   "administrators create for applications do not depend on a user"));
+           "administrators create for applications do not depend on a user"));
   }
   if (created.key.role == Role::viewer && !created.key.can_read_secrets && !options.no_secrets)
     session.add_notice(
         tr("this access key cannot read secret configs or encrypted values, because you cannot (that requires "
-                   "the secrets role)"));
+           "the secrets role)"));
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;
     const std::string success_message = all_applications ? tr("created the access key {} for all applications\n", id)
-                                     : tr("created the access key {} for {}\n", id, applications);
+                                                         : tr("created the access key {} for {}\n", id, applications);
     if (created.workload)
-      return success_message + tr("It has no secret. It accepts tokens from: {}\n", format_workload_rule(*created.workload));
+      return success_message +
+             tr("It has no secret. It accepts tokens from: {}\n", format_workload_rule(*created.workload));
     return success_message + fmt::format("\n  {}\n\n", created.token) +
            (for_pipeline ? tr("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
-                                      "it as a bearer token.\n")
+                              "it as a bearer token.\n")
                          : tr("It is shown only once; set it in the application as CONFIG_CENTER_TOKEN, or "
-                                      "send it as a bearer token.\n"));
+                              "send it as a bearer token.\n"));
   });
 }
 
-Result<api_client::ParsedResponse<contract::AccessKeyResponse>> preview_revocation(Session& session, const std::string& id) {
+Result<api_client::ParsedResponse<contract::AccessKeyResponse>> preview_revocation(Session& session,
+                                                                                   const std::string& id) {
   http::ClientRequest dry_run = api_client::make_request(contract::kRevokeAccessKey, {id});
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
@@ -181,8 +185,7 @@ Result<api_client::ParsedResponse<contract::AccessKeyResponse>> preview_revocati
 }
 
 std::string describe_revocation(const std::string& id, const contract::AccessKeyResponse& info) {
-  if (info.in_use)
-    return tr("revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
+  if (info.in_use) return tr("revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
   const std::string action = tr("revoke the access key {}", id);
   return info.missing_nodes.empty() ? action : fmt::format("{} ({})", action, format_incomplete_usage_warning(info));
 }
@@ -196,7 +199,8 @@ Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
     // A leaked access key must also be revoked when the check fails.
     const auto preview = preview_revocation(session, options.id);
     const contract::AccessKeyResponse unknown{};
-    TRYV(session.confirm(preview ? describe_revocation(options.id, *preview) : describe_revocation(options.id, unknown)));
+    TRYV(session.confirm(preview ? describe_revocation(options.id, *preview)
+                                 : describe_revocation(options.id, unknown)));
   }
   TRY(const auto revoked, session.call(contract::kRevokeAccessKey, {options.id}));
   return session.print(revoked.json, [&] {
@@ -215,7 +219,8 @@ void add_access_key_command(CLI::App& root, Session& session) {
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
   add_page_options(*command, options->page);
-  command->add_flag("--replace", options->only_needing_rotation, "Only those that expire soon, or whose creator has left");
+  command->add_flag("--replace", options->only_needing_rotation,
+                    "Only those that expire soon, or whose creator has left");
   command->footer(format_examples({"config-center key list", "config-center key list --replace"}));
   set_handler(*command, session, [&session, options] { return list_access_keys(session, *options); });
 
@@ -253,13 +258,13 @@ void add_access_key_command(CLI::App& root, Session& session) {
           ->needs(issuer)
           ->type_name("NAME=VALUE"));
   add_dry_run_flag(*command, session);
-  command->footer(
-      format_examples({"config-center key add shop --environment prod --expires 90d",
-                "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
-                "config-center key add --environment prod --role viewer --no-secrets",
-                "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
-                "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
-                "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
+  command->footer(format_examples(
+      {"config-center key add shop --environment prod --expires 90d",
+       "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
+       "config-center key add --environment prod --role viewer --no-secrets",
+       "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
+       "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
+       "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
   set_handler(*command, session, [&session, options] { return create_access_key(session, *options); });
 
   command = add_command(*group, "delete", "Revoke an access key");

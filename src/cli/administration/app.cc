@@ -9,8 +9,8 @@
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
 #include "contract/scopes/applications.h"
 
@@ -21,7 +21,7 @@ struct AppOptions {
   contract::PutApplicationRequest change;  // with the options that need no conversion
   std::vector<std::string> parsers;
   std::vector<std::string> allow_anonymous_environments, deny_anonymous_environments;  // environments
-  std::optional<std::string> config;           // with it, the team is that of this config
+  std::optional<std::string> config;  // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
 };
@@ -46,10 +46,12 @@ contract::PutApplicationRequest build_application_change(const AppOptions& optio
 Result<> list_applications(Session& session, const AppOptions& options) {
   TRY(const auto items, session.list_all(contract::kListApplications, {}, options.page));
   const ApplicationNameFormatter names(session);
-  const bool has_teams = std::ranges::any_of(items, [](const Application& application) { return !application.team.empty(); });
+  const bool has_teams =
+      std::ranges::any_of(items, [](const Application& application) { return !application.team.empty(); });
   return session.print_list(
       items,
-      has_teams ? translate_headers({"NAME", "TEAM", "DESCRIPTION", "CREATED"}) : translate_headers({"NAME", "DESCRIPTION", "CREATED"}),
+      has_teams ? translate_headers({"NAME", "TEAM", "DESCRIPTION", "CREATED"})
+                : translate_headers({"NAME", "DESCRIPTION", "CREATED"}),
       [&](const Application& application) {
         const std::string name = names.display_name(application.name);
         return has_teams ? make_row(name, application.team, application.description, application.created_at)
@@ -75,10 +77,11 @@ Result<bool> application_exists(Session& session, const contract::PutApplication
     if (existing.error().code != Code::permission_denied) return fail(existing.error());
     return fail(Code::permission_denied,
                 tr("you do not have permission to add this application: ask an administrator, or specify a "
-                           "team that you administer with --team"));
+                   "team that you administer with --team"));
   }
   TRY(const auto applications, session.list_all(contract::kListApplications));
-  return std::ranges::any_of(applications, [&](const Application& application) { return application.name == change.name; });
+  return std::ranges::any_of(applications,
+                             [&](const Application& application) { return application.name == change.name; });
 }
 
 Result<> add_application(Session& session, const AppOptions& options) {
@@ -89,8 +92,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
                 tr("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
   return session.apply_change(contract::kPutApplication, build_application_change(options),
-                        tr("add the application \"{}\"", name),
-                        tr("added the application \"{}\"\n", name));
+                              tr("add the application \"{}\"", name), tr("added the application \"{}\"\n", name));
 }
 
 Result<> set_application(Session& session, const AppOptions& options) {
@@ -99,17 +101,17 @@ Result<> set_application(Session& session, const AppOptions& options) {
     return usage_error(tr("specify what to change: --team, --description, --parser or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
-    session.notice_text = tr(
-        "Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
+    session.notice_text =
+        tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
   return session.apply_change(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
-                        tr("changed the application \"{}\"\n", change.name));
+                              tr("changed the application \"{}\"\n", change.name));
 }
 
 std::string format_deletion_preview(const contract::DeleteApplicationResponse& preview) {
   std::string text = render_dependents_table(preview.dependents, ChangePhase::planned);
   for (const contract::ConfigUsage& config : preview.configs_in_use) {
-    text += tr_plural(config.instances, "{} instance would lose {}\n", "{} instances would lose {}\n",
-                              config.instances, config.address);
+    text += tr_plural(config.instances, "{} instance would lose {}\n", "{} instances would lose {}\n", config.instances,
+                      config.address);
   }
   if (preview.instances_incomplete)
     text += tr("There may be more instances: a node did not respond or has just started.\n");
@@ -126,13 +128,15 @@ Result<> remove_application(Session& session, const AppOptions& options) {
     TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
     TRY(const auto preview, api_client::parse_response(contract::kDeleteApplication, response));
     if (session.dry_run) {
-      return session.print(
-          preview.json, [&] { return format_deletion_preview(preview) + tr("would {}; nothing was changed\n", action); });
+      return session.print(preview.json, [&] {
+        return format_deletion_preview(preview) + tr("would {}; nothing was changed\n", action);
+      });
     }
     fmt::print(stderr, "{}", format_deletion_preview(preview));
     request.preview_revision = preview.revision;
   }
-  if (session.dry_run) return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request), action);
+  if (session.dry_run)
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request), action);
   TRYV(session.confirm(action));
   TRY(const auto result, session.call(contract::kDeleteApplication, request));
   return session.print(result.json, [&] {
@@ -179,7 +183,8 @@ void add_app_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center app add shop", "config-center app add cart --team sales"}));
   set_handler(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = add_named_command("set", "Change team, description, parsers or anonymous access; omitted options stay unchanged");
+  command =
+      add_named_command("set", "Change team, description, parsers or anonymous access; omitted options stay unchanged");
   CLI::Option* team = command->add_option("--team", options->change.team, "Team that owns the application; \"\": none")
                           ->type_name("TEAM");
   command->add_option("--config", options->config, "For the shared application: assign only this config to the team")
@@ -190,15 +195,17 @@ void add_app_command(CLI::App& root, Session& session) {
                    "Allow anonymous reads of its non-secret configs in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
-  command->add_option("--no-anonymous-read", options->deny_anonymous_environments, "Require credentials again in this environment")
+  command
+      ->add_option("--no-anonymous-read", options->deny_anonymous_environments,
+                   "Require credentials again in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
   add_application_options(*command, *options);
   add_dry_run_flag(*command, session);
   command->footer(
       format_examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
-                "config-center app set application --config redis.yaml --team sales",
-                "config-center app set shop --parser spring-boot@3.5 --parser pyyaml"}));
+                       "config-center app set application --config redis.yaml --team sales",
+                       "config-center app set shop --parser spring-boot@3.5 --parser pyyaml"}));
   set_handler(*command, session, [&session, options] { return set_application(session, *options); });
 
   command = add_named_command("delete", "Delete an application with its roles and access keys; the history is kept");
@@ -206,8 +213,8 @@ void add_app_command(CLI::App& root, Session& session) {
   add_emergency_option(*command, session);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(
-      format_examples({"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
+  command->footer(format_examples(
+      {"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
   set_handler(*command, session, [&session, options] { return remove_application(session, *options); });
 
   add_app_access_command(*group, session);

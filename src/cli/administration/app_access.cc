@@ -12,9 +12,9 @@
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "contract/identity/access_report.h"
 
 namespace cc::cli {
@@ -60,13 +60,15 @@ std::string format_csv_line(const std::vector<std::string>& values) {
 }
 
 Result<> export_access_report(Session& session, const AccessReportOptions& options,
-                       const std::vector<contract::AccessEntry>& entries, const ApplicationNameFormatter& names) {
+                              const std::vector<contract::AccessEntry>& entries,
+                              const ApplicationNameFormatter& names) {
   // With the mark at the beginning, spreadsheets read it as UTF-8.
-  std::string text =
-      "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal", "publish", "reason"});
+  std::string text = "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal",
+                                                       "publish", "reason"});
   for (const contract::AccessEntry& entry : entries) {
-    text += format_csv_line({options.query.application, entry.kind, entry.name, entry.description, format_list(entry.read_environments),
-                      format_list(entry.reveal_environments), format_list(entry.publish_environments), format_access_reasons(entry, names)});
+    text += format_csv_line({options.query.application, entry.kind, entry.name, entry.description,
+                             format_list(entry.read_environments), format_list(entry.reveal_environments),
+                             format_list(entry.publish_environments), format_access_reasons(entry, names)});
   }
   TRYV(write_output_file(options.export_file, text, 0600));
   return session.print({{"to", options.export_file}, {"entries", entries.size()}},
@@ -80,8 +82,8 @@ Result<> run_access_report(Session& session, const AccessReportOptions& options)
   return session.print_list(
       entries, translate_headers({"WHO", "READS", "REVEALS", "PUBLISHES", "WHY"}),
       [&](const contract::AccessEntry& entry) {
-        return make_row(entry.name, format_list(entry.read_environments), format_list(entry.reveal_environments), format_list(entry.publish_environments),
-                     format_access_reasons(entry, names));
+        return make_row(entry.name, format_list(entry.read_environments), format_list(entry.reveal_environments),
+                        format_list(entry.publish_environments), format_access_reasons(entry, names));
       },
       tr("no user or access key has a role here"));
 }

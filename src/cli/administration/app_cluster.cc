@@ -6,8 +6,8 @@
 #include "cli/address.h"
 #include "cli/administration/application_name_formatter.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "contract/scopes/applications.h"
 
 namespace cc::cli {
@@ -23,22 +23,24 @@ std::string app_cluster_path(const AppClusterOptions& options) {
 
 Result<> list_clusters(Session& session, const AppClusterOptions& options) {
   TRY(const AddressFilter filter, parse_address_filter(options.scope));
-  if (!filter.cluster.empty())
-    return usage_error(tr("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
+  if (!filter.cluster.empty()) return usage_error(tr("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
   TRY(const auto items, session.list_all(contract::kListClusters, {filter.environment, filter.application}));
   const ApplicationNameFormatter names(session);
   return session.print_list(
       items, translate_headers({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
       [&](const Cluster& cluster) {
-        return make_row(cluster.environment, names.display_name(cluster.application), cluster.name, cluster.description, cluster.created_at);
+        return make_row(cluster.environment, names.display_name(cluster.application), cluster.name, cluster.description,
+                        cluster.created_at);
       },
       tr("no clusters; the first publish creates one"));
 }
 
 // `action`, `success_message`: the sentences for --dry-run and for the result.
-Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action, const std::string& success_message) {
+Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action,
+                         const std::string& success_message) {
   return session.apply_change(contract::kPutCluster,
-                        {{options.environment, options.application, options.name}, options.description}, action, success_message);
+                              {{options.environment, options.application, options.name}, options.description}, action,
+                              success_message);
 }
 
 Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& options) {
@@ -49,43 +51,42 @@ Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& optio
 Result<> require_app_cluster(Session& session, const AppClusterOptions& options) {
   TRY(const bool exists, app_cluster_exists(session, options));
   if (exists) return {};
-  return fail(Code::not_found,
-              tr("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
-                         app_cluster_path(options), options.environment, options.application));
+  return fail(Code::not_found, tr("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
+                                  app_cluster_path(options), options.environment, options.application));
 }
 
 Result<> create_app_cluster(Session& session, const AppClusterOptions& options) {
   TRY(const bool exists, app_cluster_exists(session, options));
   if (exists) {
-    return fail(
-        Code::already_exists,
-        tr("the cluster {} already exists; to change it: config-center app cluster set", app_cluster_path(options)));
+    return fail(Code::already_exists, tr("the cluster {} already exists; to change it: config-center app cluster set",
+                                         app_cluster_path(options)));
   }
   // The server would create an application with a mistyped name.
   TRYV(session.call(contract::kReadApplication, {options.application}));
   return put_app_cluster(session, options, tr("add the cluster {}", app_cluster_path(options)),
-             tr("added the cluster {}\n", app_cluster_path(options)));
+                         tr("added the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> set_cluster(Session& session, const AppClusterOptions& options) {
   TRYV(require_app_cluster(session, options));
   return put_app_cluster(session, options, tr("change the cluster {}", app_cluster_path(options)),
-             tr("changed the cluster {}\n", app_cluster_path(options)));
+                         tr("changed the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
   const std::string action = tr("delete the cluster {}", app_cluster_path(options));
   TRYV(session.confirm(action));
-  return session.apply_change(contract::kDeleteCluster, {options.environment, options.application, options.name}, action,
-                        tr("deleted the cluster {}\n", app_cluster_path(options)));
+  return session.apply_change(contract::kDeleteCluster, {options.environment, options.application, options.name},
+                              action, tr("deleted the cluster {}\n", app_cluster_path(options)));
 }
 
 }  // namespace
 
 void add_app_cluster_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<AppClusterOptions>();
-  CLI::App* group = add_command(parent, "cluster", "Manage application clusters (config variants, such as one per site)")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command(parent, "cluster", "Manage application clusters (config variants, such as one per site)")
+          ->require_subcommand(1);
   group->footer(
       format_examples({"config-center app cluster list dev/shop", "config-center app cluster add dev shop beijing"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {
@@ -105,7 +106,8 @@ void add_app_cluster_command(CLI::App& parent, Session& session) {
   command->add_option("--description", options->description, "Description of the cluster")->type_name("TEXT");
   add_emergency_option(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
+  command->footer(
+      format_examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
   set_handler(*command, session, [&session, options] { return create_app_cluster(session, *options); });
 
   command = add_named_command("set", "Change a cluster's description");
@@ -113,7 +115,8 @@ void add_app_cluster_command(CLI::App& parent, Session& session) {
       ->required()
       ->type_name("TEXT");
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center app cluster set dev shop beijing --description \"the second site\""}));
+  command->footer(
+      format_examples({"config-center app cluster set dev shop beijing --description \"the second site\""}));
   set_handler(*command, session, [&session, options] { return set_cluster(session, *options); });
 
   command = add_named_command("delete", "Delete a cluster that has no configs");

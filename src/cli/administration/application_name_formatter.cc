@@ -1,7 +1,7 @@
 #include "cli/administration/application_name_formatter.h"
 
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {

@@ -11,9 +11,9 @@
 #include "cli/administration/audit_filter_validation.h"
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -56,9 +56,9 @@ class ExportLineCounter {
     const std::uint64_t complete = count_ > 0 ? count_ - 1 : 0;
     return fail(Code::unavailable,
                 tr_plural(complete, "the export was interrupted after {} audit record: {}",
-                                  "the export was interrupted after {} audit records: {}", complete,
-                                  failure != nullptr ? localize_error(error_from_json(*failure).value_or(Error{}))
-                                                     : tr("the response is truncated")));
+                          "the export was interrupted after {} audit records: {}", complete,
+                          failure != nullptr ? localize_error(error_from_json(*failure).value_or(Error{}))
+                                             : tr("the response is truncated")));
   }
 
  private:
@@ -76,7 +76,8 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   }
   ExportLineCounter lines;
   Result<> written;
-  http::ClientRequest request = api_client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
+  http::ClientRequest request =
+      api_client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
   request.headers.emplace_back("Accept", contract::kAuditExportMediaType);
   request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {
@@ -93,13 +94,14 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   TRYV(file->finish());
   return session.print({{"to", options.export_file}, {"records", lines.count()}}, [&] {
     return tr_plural(lines.count(), "exported {} audit record to {}\n", "exported {} audit records to {}\n",
-                             lines.count(), options.export_file);
+                     lines.count(), options.export_file);
   });
 }
 
 // The error of a refusal; of a change, what its action and target do not say.
 std::string format_audit_message(const AuditRecord& record) {
-  const boost::json::object details = parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json);
+  const boost::json::object details =
+      parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json);
   const auto text = [&](std::string_view member) {
     const boost::json::value* const found = details.if_contains(member);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
@@ -137,8 +139,9 @@ Result<> run_audit(Session& session, const AuditOptions& options) {
           {"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "NODE", "MESSAGE"}),
       [](const AuditRecord& record) {
         return make_row(record.id, record.time, record.actor, record.client_ip, record.action, record.target,
-                     translate_term("outcome", record.outcome), record.attempt_count > 1 ? to_cell(record.attempt_count) : "", record.revision,
-                     record.node, format_audit_message(record));
+                        translate_term("outcome", record.outcome),
+                        record.attempt_count > 1 ? to_cell(record.attempt_count) : "", record.revision, record.node,
+                        format_audit_message(record));
       },
       tr("no audit records match"));
 }
@@ -156,7 +159,8 @@ void add_audit_command(CLI::App& root, Session& session) {
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergencies_only, "Only emergency publishes");
-  command->add_flag("--config-changes", options->filter.config_changes_only, "Only changes to configs and gray releases");
+  command->add_flag("--config-changes", options->filter.config_changes_only,
+                    "Only changes to configs and gray releases");
   add_time_range_options(*command, options->period);
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")

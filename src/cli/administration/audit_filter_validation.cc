@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "cli/session.h"
-#include "cli/suggestion.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/session.h"
+#include "cli/suggestion.h"
 #include "contract/identity/audit.h"
 #include "contract/identity/login.h"
 #include "model/audit_action.h"
@@ -33,12 +33,13 @@ std::vector<std::string> audit_choices(std::string_view value, const std::vector
   return examples;
 }
 
-Result<> validate_audit_option(std::string_view option, const std::string& value, const std::vector<std::string>& known) {
+Result<> validate_audit_option(std::string_view option, const std::string& value,
+                               const std::vector<std::string>& known) {
   if (value.empty() || std::ranges::find(known, value) != known.end()) return {};
   const std::string suggestion = value == "emergency" ? "--emergency" : suggest_name(value, known);
-  return usage_error(
-      tr("{}: unknown value \"{}\"", option, value) +
-      (suggestion.empty() ? tr("; available: {}", format_list(audit_choices(value, known))) : format_suggestion(suggestion)));
+  return usage_error(tr("{}: unknown value \"{}\"", option, value) +
+                     (suggestion.empty() ? tr("; available: {}", format_list(audit_choices(value, known)))
+                                         : format_suggestion(suggestion)));
 }
 
 Result<std::vector<AuditRecord>> fetch_latest_records(Session& session, const AuditFilter& filter, std::size_t count) {
@@ -46,9 +47,9 @@ Result<std::vector<AuditRecord>> fetch_latest_records(Session& session, const Au
   return std::move(page.items);
 }
 
-// One member of the newest records.
+// One member of the latest records.
 Result<std::vector<std::string>> fetch_recent_values(Session& session, const AuditFilter& filter,
-                                               std::string AuditRecord::* member) {
+                                                     std::string AuditRecord::* member) {
   TRY(const auto records, fetch_latest_records(session, filter, PageRequest::kMaxLimit));
   std::vector<std::string> values;
   values.reserve(records.size());

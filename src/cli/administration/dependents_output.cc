@@ -6,8 +6,8 @@
 #include <boost/json.hpp>
 
 #include "base/text/table.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 
 namespace cc::cli {
 namespace {
@@ -27,15 +27,16 @@ std::string render_dependents_table(const std::vector<contract::DependentResourc
   if (dependents.empty()) return "";
   TextTable table(translate_headers({"DEPENDENT", "NAME", "SCOPE", "STATE"}));
   for (const contract::DependentResource& dependent : dependents)
-    table.add_row(
-        {translate_term("dependent", dependent.kind), dependent.name, dependent.scope, format_dependent_effect(dependent.effect, phase)});
+    table.add_row({translate_term("dependent", dependent.kind), dependent.name, dependent.scope,
+                   format_dependent_effect(dependent.effect, phase)});
   return render_table(table);
 }
 
 std::string format_dependents(const std::vector<contract::DependentResource>& dependents, ChangePhase phase) {
   const auto has = [&dependents](std::string_view kind, std::string_view effect) {
-    return std::ranges::any_of(
-        dependents, [&](const contract::DependentResource& dependent) { return dependent.kind == kind && dependent.effect == effect; });
+    return std::ranges::any_of(dependents, [&](const contract::DependentResource& dependent) {
+      return dependent.kind == kind && dependent.effect == effect;
+    });
   };
   std::string text = render_dependents_table(dependents, phase);
   if (has("access_key", "kept")) {
@@ -46,8 +47,7 @@ std::string format_dependents(const std::vector<contract::DependentResource>& de
   if (has("access_key", "ended") || has("access_key", "paused"))
     text += tr("Pipelines need new access keys: config-center key add APP --role ROLE\n");
   if (has("subscription", "paused"))
-    text += tr(
-        "Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");
+    text += tr("Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");
   return text;
 }
 

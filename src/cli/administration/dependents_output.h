@@ -14,9 +14,11 @@ namespace cc::cli {
 enum class ChangePhase { applied, planned };
 
 // Empty if there are none.
-std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents, ChangePhase phase = ChangePhase::applied);
+std::string render_dependents_table(const std::vector<contract::DependentResource>& dependents,
+                                    ChangePhase phase = ChangePhase::applied);
 // The same, and what to do about those of a user or an access key.
-std::string format_dependents(const std::vector<contract::DependentResource>& dependents, ChangePhase phase = ChangePhase::applied);
+std::string format_dependents(const std::vector<contract::DependentResource>& dependents,
+                              ChangePhase phase = ChangePhase::applied);
 
 // As Session::print_dry_run(), with the dependents that the change would have.
 Result<> print_dry_run_with_dependents(Session& session, std::string_view action,
@@ -25,7 +27,7 @@ Result<> print_dry_run_with_dependents(Session& session, std::string_view action
 // As Session::validate_and_print_dry_run(), for an operation whose dry run returns the dependents.
 template <class Request, class Response>
 Result<> preview_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
-                                       const std::type_identity_t<Request>& request, std::string_view action) {
+                                 const std::type_identity_t<Request>& request, std::string_view action) {
   http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));

@@ -11,9 +11,9 @@
 #include "base/clock.h"
 #include "cli/administration/rule_options.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 #include "cli/structured_output.h"
 #include "contract/scopes/environments.h"
 #include "model/environment_colors.h"
@@ -57,11 +57,13 @@ Result<> list_environments(Session& session) {
   TRY(const auto items, session.list_all(contract::kListEnvironments));
   return session.print_list(
       items,
-      translate_headers({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
+      translate_headers(
+          {"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
       [](const Environment& environment) {
-        return make_row(environment.name, to_cell_if_nonzero(environment.sort_order), environment.color, environment.production, to_cell_if_nonzero(environment.approvals),
-                     environment.steps ? to_string(*environment.steps) : std::string(),
-                     format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
+        return make_row(environment.name, to_cell_if_nonzero(environment.sort_order), environment.color,
+                        environment.production, to_cell_if_nonzero(environment.approvals),
+                        environment.steps ? to_string(*environment.steps) : std::string(),
+                        format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
       },
       tr("no environments; to add one: config-center env add NAME"));
 }
@@ -88,8 +90,9 @@ Result<> copy_environment(Session& session, const std::string& from, const Envir
     TRY(const auto preview,
         session.call(contract::kCopyEnvironment, {.target = created, .source = from, .dry_run = true}));
     if (session.dry_run) {
-      return session.print(
-          preview.json, [&] { return format_environment_copy(preview, from) + tr("would {}; nothing was changed\n", action); });
+      return session.print(preview.json, [&] {
+        return format_environment_copy(preview, from) + tr("would {}; nothing was changed\n", action);
+      });
     }
     fmt::print(stderr, "{}", format_environment_copy(preview, from));
     TRYV(session.confirm(action));
@@ -112,7 +115,7 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
   return session.apply_change(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
-                        tr("added the environment {}\n", name));
+                              tr("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
@@ -120,12 +123,12 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   if (contract::to_json(change).as_object().empty()) {
     return usage_error(
         tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
-                   "--freeze, --steps or --exempt"));
+           "--freeze, --steps or --exempt"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_if_rules_weakened(session, before, change));
   return session.apply_change(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
-                        tr("changed the environment {}\n", change.name));
+                              tr("changed the environment {}\n", change.name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {
@@ -164,7 +167,8 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
 void add_env_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<EnvOptions>();
   CLI::App* group = add_command(root, "env", "Manage environments and their rules")->require_subcommand(1);
-  group->footer(format_examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
+  group->footer(
+      format_examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {
     CLI::App* command = add_command(*group, name, description);
     command->add_option("name", options->change.name, "Environment name")->required()->type_name("ENV");
@@ -185,8 +189,8 @@ void add_env_command(CLI::App& root, Session& session) {
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center env add qa --description \"quality assurance\"",
-                            "config-center env add live --production --color purple --order 4",
-                            "config-center env add load-test --from staging --dry-run"}));
+                                   "config-center env add live --production --color purple --order 4",
+                                   "config-center env add load-test --from staging --dry-run"}));
   set_handler(*command, session, [&session, options] { return add_environment(session, *options); });
 
   command = add_named_command("set", "Change an environment's settings");
@@ -195,11 +199,11 @@ void add_env_command(CLI::App& root, Session& session) {
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center env set qa --description \"acceptance\"",
-                            "config-center env set prod --refuse-warnings all",
-                            "config-center env set prod --approvals 1", "config-center env set prod --steps default",
-                            "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
-                            "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
+  command->footer(format_examples(
+      {"config-center env set qa --description \"acceptance\"", "config-center env set prod --refuse-warnings all",
+       "config-center env set prod --approvals 1", "config-center env set prod --steps default",
+       "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
+       "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   set_handler(*command, session, [&session, options] { return set_environment(session, *options); });
 
   command = add_named_command("delete", "Delete an environment that has no configs");

@@ -4,10 +4,10 @@
 
 #include "cli/administration/application_name_formatter.h"
 #include "cli/commands.h"
-#include "cli/session.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/session.h"
+#include "cli/table_output.h"
 #include "contract/configs/environment_keys.h"
 
 namespace cc::cli {
@@ -18,7 +18,8 @@ struct EnvKeysOptions {
   std::string application;
 };
 
-Result<> print_environment_keys(Session& session, const api_client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
+Result<> print_environment_keys(Session& session,
+                                const api_client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
     TextTable table(translate_headers({"APPLICATION", "KEY"}));
@@ -43,10 +44,10 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
                               std::optional<std::vector<std::string>> patterns) {
   const contract::PutEnvironmentKeysRequest change{options.application, std::move(patterns)};
   if (session.dry_run) {
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutEnvironmentKeys, change),
-                                 options.application.empty()
-                                     ? tr("change the environment-specific keys for all applications")
-                                     : tr("change the environment-specific keys for {}", options.application));
+    return session.validate_and_print_dry_run(
+        api_client::make_request(contract::kPutEnvironmentKeys, change),
+        options.application.empty() ? tr("change the environment-specific keys for all applications")
+                                    : tr("change the environment-specific keys for {}", options.application));
   }
   TRY(const auto keys, session.call(contract::kPutEnvironmentKeys, change));
   return print_environment_keys(session, keys);
@@ -75,8 +76,8 @@ Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
   for (const std::string& pattern : options.patterns) {
     if (std::erase(patterns, pattern) == 0) {
       return fail(Code::not_found, tr("pattern {} not found. To list all patterns: config-center env keys "
-                                              "list. To exclude a matching key, add '!KEY'",
-                                              pattern));
+                                      "list. To exclude a matching key, add '!KEY'",
+                                      pattern));
     }
   }
   return put_environment_keys(session, options, std::move(patterns));
@@ -108,7 +109,7 @@ void add_env_keys_command(CLI::App& parent, Session& session) {
 
   command = add_write_command("add", "Add patterns; the last matching pattern wins, and ! excludes keys", true);
   command->footer(format_examples({"config-center env keys add '*.region' spring.datasource.hikari.maximum-pool-size",
-                            "config-center env keys add '!docs.url' --app shop"}));
+                                   "config-center env keys add '!docs.url' --app shop"}));
   set_handler(*command, session, [&session, options] { return add_patterns(session, *options); });
 
   command = add_write_command("delete", "Remove patterns", true);

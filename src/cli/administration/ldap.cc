@@ -10,9 +10,9 @@
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -38,8 +38,7 @@ std::string format_ldap_check(Session& session, const contract::LdapCheckRespons
   }
   if (!check.can_log_in) return text;
   if (check.grants.empty()) return text + tr("no roles yet; add one of the groups to a team\n");
-  return text +
-         tr("ok      {}: {}\n", tr("roles"), format_grants(check.grants, ApplicationNameFormatter(session)));
+  return text + tr("ok      {}: {}\n", tr("roles"), format_grants(check.grants, ApplicationNameFormatter(session)));
 }
 
 Result<> check_ldap_login(Session& session, const std::string& name) {

@@ -7,10 +7,10 @@
 #include "cli/administration/password_option.h"
 #include "cli/administration/sso_login.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -42,7 +42,8 @@ Result<http::ClientRequest> build_password_login_request(const std::string& url,
 Result<http::ClientRequest> build_login_request(Session& session, const std::string& url, const LoginOptions& options) {
   if (!options.username.empty() || options.password.from_stdin || !options.password.file.empty())
     return build_password_login_request(url, options);
-  TRY(const http::ClientResponse response, session.send_with_token("", api_client::make_request(contract::kGetSession, {})));
+  TRY(const http::ClientResponse response,
+      session.send_with_token("", api_client::make_request(contract::kGetSession, {})));
   TRY(const auto session_info, api_client::parse_response(contract::kGetSession, response));
   if (session_info.sso) return run_sso_flow(session, *session_info.sso, options.device_code);
   if (options.device_code)
@@ -61,8 +62,7 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   if (response.status >= 400) return fail(http::parse_response_error(response));
   const auto issued = api_client::parse_response(contract::kLogIn, response);
   if (!issued || issued->token.empty() || issued->expires_at == Timestamp{}) {
-    return fail(Code::corruption,
-                tr("the response from {} contains no token; is it a config-center server?", url));
+    return fail(Code::corruption, tr("the response from {} contains no token; is it a config-center server?", url));
   }
   const std::string expires = format_timestamp(issued->expires_at);
   TRY(const std::string responding_url, session.current_server_url());

@@ -4,8 +4,8 @@
 #include <boost/json.hpp>
 
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -14,7 +14,8 @@ namespace {
 Result<> run_logout(Session& session) {
   TRY(const std::vector<std::string> servers, session.server_urls());
   TRY(SavedCredentials saved, session.credential_store().load());
-  const auto known = std::ranges::find_if(servers, [&](const auto& server) { return saved.by_server.contains(server); });
+  const auto known =
+      std::ranges::find_if(servers, [&](const auto& server) { return saved.by_server.contains(server); });
   if (known == servers.end()) return fail(Code::not_found, tr("not logged in to {}", servers.front()));
   const std::string& url = *known;
   const auto found = saved.by_server.find(url);
@@ -26,8 +27,7 @@ Result<> run_logout(Session& session) {
 
   // 401: the token had expired, or was already revoked.
   if (response && (response->status < 400 || response->status == 401)) {
-    return session.print({{"server", url}, {"logged_out", true}},
-                         [&] { return tr("logged out of {}\n", url); });
+    return session.print({{"server", url}, {"logged_out", true}}, [&] { return tr("logged out of {}\n", url); });
   }
   Error error = response ? http::parse_response_error(*response) : response.error();
   return fail(std::move(error).with_context(
@@ -38,7 +38,8 @@ Result<> run_logout(Session& session) {
 
 void add_logout_command(CLI::App& parent, Session& session) {
   CLI::App* command = add_command(parent, "logout", "Log out: revoke the token and delete the local copy");
-  command->footer(format_examples({"config-center user logout", "config-center --server https://config.example user logout"}));
+  command->footer(
+      format_examples({"config-center user logout", "config-center --server https://config.example user logout"}));
   set_handler(*command, session, [&session] { return run_logout(session); });
 }
 

@@ -9,9 +9,9 @@
 
 #include "base/text/table.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/session.h"
 #include "contract/configs/mappings.h"
 
 namespace cc::cli {
@@ -32,8 +32,8 @@ Result<> list_mappings(Session& session) {
   TRY(const auto mappings, session.call(contract::kListMappings));
   return session.print_list(
       api_client::ParsedResponse<std::vector<contract::MappingInfo>>{mappings.items, mappings.json.at("items")},
-      translate_headers({"KIND", "NAME", "TARGET"}), [](const auto& mapping) { return make_row(mapping.kind, mapping.name, mapping.target); },
-      tr("no mappings"));
+      translate_headers({"KIND", "NAME", "TARGET"}),
+      [](const auto& mapping) { return make_row(mapping.kind, mapping.name, mapping.target); }, tr("no mappings"));
 }
 
 std::string format_mapping_losses(const contract::MappingPreview& preview) {
@@ -41,11 +41,12 @@ std::string format_mapping_losses(const contract::MappingPreview& preview) {
   for (const contract::MappingImpact& loss : preview.impacts) {
     const std::string names = escape_lines_for_terminal(fmt::to_string(fmt::join(loss.instances, ", "))) +
                               (loss.instance_count > loss.instances.size() ? ", …" : "");
-    text += loss.replacement_address.empty() ? tr_plural(loss.instance_count, "{} instance would lose {}: {}\n",
-                                                     "{} instances would lose {}: {}\n", loss.instance_count, loss.address, names)
-                                 : tr_plural(loss.instance_count, "{} instance would get {} instead of {}: {}\n",
-                                                     "{} instances would get {} instead of {}: {}\n", loss.instance_count,
-                                                     loss.replacement_address, loss.address, names);
+    text += loss.replacement_address.empty()
+                ? tr_plural(loss.instance_count, "{} instance would lose {}: {}\n", "{} instances would lose {}: {}\n",
+                            loss.instance_count, loss.address, names)
+                : tr_plural(loss.instance_count, "{} instance would get {} instead of {}: {}\n",
+                            "{} instances would get {} instead of {}: {}\n", loss.instance_count,
+                            loss.replacement_address, loss.address, names);
   }
   if (preview.instances_incomplete)
     text += tr("There may be more instances: a node did not respond or has just started.\n");
@@ -55,7 +56,8 @@ std::string format_mapping_losses(const contract::MappingPreview& preview) {
 // Shows the preview, and asks if instances would be left without a config, or if `always_confirm`.
 template <class Request, class Response>
 Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
-                        const Request& request, bool always_confirm, const std::string& action, const std::string& success_message) {
+                        const Request& request, bool always_confirm, const std::string& action,
+                        const std::string& success_message) {
   http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
@@ -68,8 +70,8 @@ Result<> change_mapping(Session& session, const contract::Operation<Request, Res
     boost::json::object output = contract::to_json(preview).as_object();
     output["dry_run"] = true;
     output["would"] = action;
-    return session.print(output,
-                         [&] { return format_mapping_losses(preview) + tr("would {}; nothing was changed\n", action); });
+    return session.print(
+        output, [&] { return format_mapping_losses(preview) + tr("would {}; nothing was changed\n", action); });
   }
   fmt::print(stderr, "{}", format_mapping_losses(preview));
   const auto has_no_replacement = [](const contract::MappingImpact& loss) { return loss.replacement_address.empty(); };
@@ -98,8 +100,8 @@ void add_mapping_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MappingOptions>();
   CLI::App* group =
       add_command(parent, "mapping", "Map the names that Nacos, Spring and Consul clients send")->require_subcommand(1);
-  group->footer(
-      format_examples({"config-center app mapping list", "config-center app mapping set nacos-group DEFAULT_GROUP shop"}));
+  group->footer(format_examples(
+      {"config-center app mapping list", "config-center app mapping set nacos-group DEFAULT_GROUP shop"}));
   const auto add_write_command = [&](const std::string& name, const std::string& description) {
     CLI::App* command = add_command(*group, name, description);
     command
@@ -127,9 +129,9 @@ void add_mapping_command(CLI::App& parent, Session& session) {
       ->required()
       ->type_name("TARGET");
   command->footer(format_examples({"config-center app mapping set nacos-namespace public prod",
-                            "config-center app mapping set nacos-group 'DEFAULT_GROUP/order*' order",
-                            "config-center app mapping set spring-label develop default",
-                            "config-center app mapping set consul-datacenter eu local"}));
+                                   "config-center app mapping set nacos-group 'DEFAULT_GROUP/order*' order",
+                                   "config-center app mapping set spring-label develop default",
+                                   "config-center app mapping set consul-datacenter eu local"}));
   set_handler(*command, session, [&session, options] { return set_mapping(session, *options); });
 
   command = add_write_command("delete", "Delete a mapping, so that the name is used unchanged");

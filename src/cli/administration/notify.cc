@@ -9,13 +9,13 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
-#include "cli/option_validators.h"
-#include "cli/session.h"
-#include "cli/table_output.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/option_validators.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/table_output.h"
+#include "cli/terminal.h"
 #include "contract/subscriptions/subscriptions.h"
 
 namespace cc::cli {
@@ -38,9 +38,9 @@ Result<std::string> read_trimmed_file(const std::string& file) {
 
 Result<contract::PutSubscriptionRequest> build_subscription_change(const NotifyOptions& options) {
   contract::PutSubscriptionRequest change{.name = options.name,
-                                      .environment = options.environment,
-                                      .application = options.application,
-                                      .address = options.address};
+                                          .environment = options.environment,
+                                          .application = options.application,
+                                          .address = options.address};
   if (options.form) {
     TRY(change.receiver_type, parse_receiver_type(*options.form));
   }
@@ -80,9 +80,9 @@ Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
   return session.print(items.json, [&] {
     TextTable table(translate_headers({"NAME", "SCOPE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
     for (const contract::SubscriptionResponse& subscription : items)
-      table.add_row({subscription.name, format_subscription_scope(subscription), subscription.receiver_type, subscription.address, format_receiver_status(subscription), format_events(subscription)});
-    return items.empty() ? tr("no subscriptions; add one with: config-center notify add NAME\n")
-                         : render_table(table);
+      table.add_row({subscription.name, format_subscription_scope(subscription), subscription.receiver_type,
+                     subscription.address, format_receiver_status(subscription), format_events(subscription)});
+    return items.empty() ? tr("no subscriptions; add one with: config-center notify add NAME\n") : render_table(table);
   });
 }
 
@@ -96,27 +96,26 @@ std::string format_saved_subscription(const contract::PutSubscriptionResponse& i
   std::string out = is_new ? tr("added the subscription {}: {}, {}\n", name, scope, events)
                            : tr("changed the subscription {}: {}, {}\n", name, scope, events);
   if (!item.secret.empty() && item.receiver_type == to_string(ReceiverType::webhook))
-    out +=
-        tr("\n  {}\n\nThis secret signs the messages. It is shown only once: configure it on the receiver.\n",
-                   item.secret);
+    out += tr("\n  {}\n\nThis secret signs the messages. It is shown only once: configure it on the receiver.\n",
+              item.secret);
   return out + tr("To send a test message: config-center notify test {}\n", name);
 }
 
 Result<> add_subscription(Session& session, const NotifyOptions& options) {
   TRY(const auto change, build_subscription_change(options));
   if (!change.address)
-    return usage_error(tr(
-        "specify the address of the receiver with --address, or with --address-file if it contains a token"));
+    return usage_error(
+        tr("specify the address of the receiver with --address, or with --address-file if it contains a token"));
   TRY(const auto existing, session.call_if_found(contract::kReadSubscription, {options.name}));
   if (existing) {
-    return fail(Code::already_exists,
-                tr("the subscription \"{0}\" already exists; to change it: config-center notify set {0}",
-                           options.name));
+    return fail(
+        Code::already_exists,
+        tr("the subscription \"{0}\" already exists; to change it: config-center notify set {0}", options.name));
   }
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
-                                 tr("add the subscription \"{}\"", options.name));
+                                              tr("add the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, true); });
 }
@@ -129,7 +128,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
-                                 tr("change the subscription \"{}\"", options.name));
+                                              tr("change the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, false); });
 }
@@ -138,7 +137,7 @@ Result<> remove_subscription(Session& session, const NotifyOptions& options) {
   const std::string action = tr("delete the subscription \"{}\"", options.name);
   TRYV(session.confirm(action));
   return session.apply_change(contract::kDeleteSubscription, {options.name}, action,
-                        tr("deleted the subscription {}\n", options.name));
+                              tr("deleted the subscription {}\n", options.name));
 }
 
 // The exit status is 1 if the receiver did not accept the test.
@@ -160,11 +159,13 @@ Result<> list_deliveries(Session& session, const NotifyOptions& options) {
   }
   TRY(const auto items, session.list_all(contract::kListDeliveries, filter, options.page));
   return session.print(items.json, [&] {
-    TextTable table(translate_headers({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
+    TextTable table(translate_headers(
+        {"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
     for (const NotificationDelivery& delivery : items)
-      table.add_row(make_row(delivery.first_audit_id, delivery.time, delivery.action, delivery.target, delivery.change_count,
-                      translate_term("delivery", std::string(to_string(delivery.state))), delivery.attempt_count, delivery.status_code,
-                      delivery.duration.count(), delivery.response));
+      table.add_row(make_row(delivery.first_audit_id, delivery.time, delivery.action, delivery.target,
+                             delivery.change_count, translate_term("delivery", std::string(to_string(delivery.state))),
+                             delivery.attempt_count, delivery.status_code, delivery.duration.count(),
+                             delivery.response));
     return items.empty() ? tr("no messages yet\n") : render_table(table);
   });
 }
@@ -174,13 +175,11 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
   const std::string ids = format_list(options.deliveries);
   if (session.dry_run) {
     TRYV(session.call(contract::kReadSubscription, {options.name}));
-    return session.print_dry_run(retry_all ? tr("resend all failed messages")
-                                     : tr("resend messages {}", ids));
+    return session.print_dry_run(retry_all ? tr("resend all failed messages") : tr("resend messages {}", ids));
   }
   TRY(const auto outcome, session.call(contract::kRetryDeliveries, {{options.name}, options.deliveries}));
   return session.print(outcome.json, [&] {
-    return (retry_all ? tr("all failed messages will be sent again")
-                : tr("the messages {} will be sent again", ids)) +
+    return (retry_all ? tr("all failed messages will be sent again") : tr("the messages {} will be sent again", ids)) +
            tr("; for the results: config-center notify deliveries {}\n", options.name);
   });
 }
@@ -222,8 +221,9 @@ void add_notify_command(CLI::App& root, Session& session) {
           root, "notify",
           "Send change notifications: Slack, Teams, DingTalk, WeCom, Feishu, email, webhooks, Spring applications")
           ->require_subcommand(1);
-  group->footer(format_examples({"config-center notify add shop-team --application shop --form slack --address-file slack-url",
-                          "config-center notify test shop-team", "config-center notify deliveries shop-team"}));
+  group->footer(
+      format_examples({"config-center notify add shop-team --application shop --form slack --address-file slack-url",
+                       "config-center notify test shop-team", "config-center notify deliveries shop-team"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {
     CLI::App* command = add_command(*group, name, description);
     command->add_option("name", options->name, "Subscription name")->required()->type_name("NAME");
@@ -276,7 +276,7 @@ void add_notify_command(CLI::App& root, Session& session) {
   command = add_named_command("test", "Send a test message, and show the receiver's response");
   command->footer(format_examples({"config-center notify test shop-team"}));
   set_handler(*command, session,
-         std::function<Result<int>()>([&session, options] { return test_subscription(session, *options); }));
+              std::function<Result<int>()>([&session, options] { return test_subscription(session, *options); }));
 
   command = add_named_command("delete", "Delete a subscription");
   add_yes_flag(*command, session);
@@ -297,7 +297,8 @@ void add_notify_command(CLI::App& root, Session& session) {
   command->add_option("deliveries", options->deliveries, "IDs of the messages, from config-center notify deliveries")
       ->type_name("ID");
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center notify retry shop-team", "config-center notify retry shop-team 4711"}));
+  command->footer(
+      format_examples({"config-center notify retry shop-team", "config-center notify retry shop-team 4711"}));
   set_handler(*command, session, [&session, options] { return retry_deliveries(session, *options); });
 }
 

@@ -3,9 +3,9 @@
 #include <CLI/CLI.hpp>
 
 #include "base/system/file.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -40,8 +40,7 @@ Result<std::string> read_password(const PasswordSource& source, std::string_view
   }
   if (require_confirmation) {
     TRY(const std::string second, prompt_line(tr("Confirm password: "), true));
-    if (second != *first)
-      return fail(Code::invalid_argument, tr("the passwords do not match; nothing was changed"));
+    if (second != *first) return fail(Code::invalid_argument, tr("the passwords do not match; nothing was changed"));
   }
   return first;
 }

@@ -1,8 +1,8 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "contract/identity/roles.h"
 
 namespace cc::cli {

@@ -6,11 +6,11 @@
 
 #include "base/clock.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/gray/gray.h"
 #include "model/weakened_rules.h"
 

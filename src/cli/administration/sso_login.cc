@@ -91,8 +91,8 @@ Result<std::string> receive_code_from_browser(const std::string& link) {
   const std::string login_url = fmt::format("{}&port={}", link, server->port());
   fmt::print(stderr, "{}",
              tr("Log in with the browser that opens:\n  {}\nIf your browser is on another machine, use "
-                        "--device-code.\n",
-                        login_url));
+                "--device-code.\n",
+                login_url));
   start_browser(login_url);
   for (const SteadyTime deadline = clock.now() + kBrowserLoginTimeout; !received && clock.now() < deadline;)
     io.run_one_for(std::chrono::seconds(1));
@@ -105,9 +105,8 @@ Result<std::string> receive_code_from_browser(const std::string& link) {
 }
 
 Result<std::string> prompt_for_code(const std::string& link) {
-  fmt::print(
-      stderr, "{}",
-      tr("Open this link in a browser on any device, and log in:\n  {}\nPaste the code that it shows: ", link));
+  fmt::print(stderr, "{}",
+             tr("Open this link in a browser on any device, and log in:\n  {}\nPaste the code that it shows: ", link));
   std::array<char, 4096> line{};
   if (std::fgets(line.data(), static_cast<int>(line.size()), stdin) == nullptr)
     return usage_error(tr("no code was entered; to log in with a password, specify --username"));
@@ -120,18 +119,19 @@ Result<> require_same_server(const std::string& server, const std::string& sso_u
   if (normalize_server_url(sso_url).value_or("") == server) return {};
   return fail(Code::invalid_argument,
               tr("single sign-on is at {0}, not at {1}; if you trust that address: config-center login "
-                         "--server {0}",
-                         escape_unprintable(sso_url, 200), server));
+                 "--server {0}",
+                 escape_unprintable(sso_url, 200), server));
 }
 
 }  // namespace
 
 Result<http::ClientRequest> run_sso_flow(Session& session, const contract::SsoProvider& provider,
-                                               bool use_device_code) {
+                                         bool use_device_code) {
   TRY(const std::string server, session.current_server_url());
   if (!provider.url.empty()) TRYV(require_same_server(server, provider.url));
   const std::string verifier = to_base64url(random_bytes(32));
-  const std::string link = fmt::format("{}/v1/sso/login?challenge={}", server, identity::compute_code_challenge(verifier));
+  const std::string link =
+      fmt::format("{}/v1/sso/login?challenge={}", server, identity::compute_code_challenge(verifier));
   TRY(const std::string code,
       use_device_code || browser_program().empty() ? prompt_for_code(link) : receive_code_from_browser(link));
   const auto claimed = identity::parse_login_code(code);

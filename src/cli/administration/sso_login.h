@@ -10,7 +10,6 @@ namespace cc::cli {
 
 // Returns the request that redeems the code; its response is that of contract::kLogIn. Opens a browser and waits for
 // it. With `use_device_code`, or without a browser, it prints a link and reads the code from standard input.
-Result<http::ClientRequest> run_sso_flow(Session& session, const contract::SsoProvider& provider,
-                                               bool use_device_code);
+Result<http::ClientRequest> run_sso_flow(Session& session, const contract::SsoProvider& provider, bool use_device_code);
 
 }  // namespace cc::cli

@@ -13,11 +13,11 @@
 #include "cli/administration/grants_output.h"
 #include "cli/administration/rule_options.h"
 #include "cli/commands.h"
-#include "cli/session.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/table_output.h"
 #include "contract/identity/teams.h"
 
 namespace cc::cli {
@@ -36,9 +36,7 @@ struct TeamOptions {
 // "anna (admin), group payments"
 std::string format_team_members(const Team& team) {
   std::vector<std::string> names;
-  const auto add = [&](const std::string& name, bool admin) {
-    names.push_back(admin ? tr("{} (admin)", name) : name);
-  };
+  const auto add = [&](const std::string& name, bool admin) { names.push_back(admin ? tr("{} (admin)", name) : name); };
   for (const TeamMember& member : team.members)
     add(member.name, member.is_admin);
   for (const TeamMember& member : team.groups)
@@ -67,15 +65,14 @@ Result<> create_team(Session& session, const TeamOptions& options) {
   if (existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
   return session.apply_change(
       contract::kPutTeam, {.team = {name}, .description = options.description}, tr("add the team \"{}\"", name),
-      tr("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n",
-                 name));
+      tr("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n", name));
 }
 
 Result<> set_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRYV(session.call(contract::kReadTeam, {name}));
   return session.apply_change(contract::kPutTeam, {.team = {name}, .description = options.description},
-                        tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
+                              tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
 }
 
 Result<> remove_team(Session& session, const TeamOptions& options) {
@@ -84,10 +81,12 @@ Result<> remove_team(Session& session, const TeamOptions& options) {
   return session.apply_change(contract::kDeleteTeam, {options.name}, action, tr("deleted the team {}\n", options.name));
 }
 
-// Sends the requests in order, until one fails. `format_team` describes the team afterwards. requires: there is a request
+// Sends the requests in order, until one fails. `format_team` describes the team afterwards. requires: there is a
+// request
 template <class Request, class FormatTeam>
 Result<> apply_team_requests(Session& session, const contract::Operation<Request, contract::TeamResponse>& operation,
-                            const std::vector<Request>& requests, const std::string& action, const FormatTeam& format_team) {
+                             const std::vector<Request>& requests, const std::string& action,
+                             const FormatTeam& format_team) {
   std::vector<contract::DependentResource> dependents;
   boost::json::value last;
   Team team;
@@ -117,7 +116,7 @@ Result<> change_team_members(Session& session, const TeamOptions& options, bool 
   }
   if (requests.empty()) return usage_error(tr("specify a user, or a group with --group"));
   const std::string action = remove ? tr("remove {} from the team {}", format_list(names), options.name)
-                                   : tr("add {} to the team {}", format_list(names), options.name);
+                                    : tr("add {} to the team {}", format_list(names), options.name);
   if (remove) TRYV(session.confirm(action));
   const auto& operation = remove ? contract::kRemoveTeamMember : contract::kAddTeamMember;
   return apply_team_requests(session, operation, requests, action, [](const Team& team) {
@@ -136,8 +135,8 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
     scope.environment = environment;
     requests.push_back({.team = {options.name}, .grant = {.role = role, .scope = scope}});
   }
-  const std::string action = revoke ? tr("revoke {} from {}", options.role, options.name)
-                                 : tr("grant {} to {}", options.role, options.name);
+  const std::string action =
+      revoke ? tr("revoke {} from {}", options.role, options.name) : tr("grant {} to {}", options.role, options.name);
   if (revoke) TRYV(session.confirm(action));
   if (!revoke) warn_if_unknown_application(session, scope.application);
   const auto& operation = revoke ? contract::kRevokeTeamRole : contract::kGrantTeamRole;
@@ -159,18 +158,18 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
     TRYV(confirm_if_rules_weakened(session, previous, rules));
   }
   const contract::PutTeamRulesRequest change{.team = {options.name},
-                                         .environment = options.environment,
-                                         .approvals = rules.approvals,
-                                         .freezes = rules.freezes,
-                                         .added_freezes = rules.added_freezes,
-                                         .steps = rules.steps};
+                                             .environment = options.environment,
+                                             .approvals = rules.approvals,
+                                             .freezes = rules.freezes,
+                                             .added_freezes = rules.added_freezes,
+                                             .steps = rules.steps};
   return session.apply_change(contract::kPutTeamRules, change,
-                        tr("change the rules of the team {} in {}", options.name, options.environment),
-                        tr("changed the rules of the team {} in {}\n", options.name, options.environment));
+                              tr("change the rules of the team {} in {}", options.name, options.environment),
+                              tr("changed the rules of the team {} in {}\n", options.name, options.environment));
 }
 
 CLI::App* add_team_subcommand(CLI::App& parent, const std::string& name, const std::string& description,
-                               TeamOptions& options) {
+                              TeamOptions& options) {
   CLI::App* command = add_command(parent, name, description);
   command->add_option("name", options.name, "Team name")->required()->type_name("TEAM");
   return command;
@@ -193,13 +192,15 @@ void add_team_member_commands(CLI::App& team, Session& session, const std::share
   command->add_flag("--admin", options->admin,
                     "Make them team administrators, with the admin role for the team's applications");
   command->footer(format_examples({"config-center team member add sales lilei --admin",
-                            "config-center team member add sales --group sales-developers"}));
-  set_handler(*command, session, [&session, options] { return change_team_members(session, *options, /*removes=*/false); });
+                                   "config-center team member add sales --group sales-developers"}));
+  set_handler(*command, session,
+              [&session, options] { return change_team_members(session, *options, /*removes=*/false); });
 
   command = add_member_command("delete", "Remove users or groups from a team");
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center team member delete sales lilei --yes"}));
-  set_handler(*command, session, [&session, options] { return change_team_members(session, *options, /*removes=*/true); });
+  set_handler(*command, session,
+              [&session, options] { return change_team_members(session, *options, /*removes=*/true); });
 }
 
 void add_team_grant_options(CLI::App& command, Session& session, TeamOptions& options) {
@@ -215,8 +216,9 @@ void add_team_grant_options(CLI::App& command, Session& session, TeamOptions& op
 void add_team_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<TeamOptions>();
   CLI::App* group = add_command(root, "team", "Manage teams: their members, roles and rules")->require_subcommand(1);
-  group->footer(format_examples({"config-center team add sales", "config-center team member add sales lilei --admin",
-                          "config-center team grant sales developer", "config-center app add shop --team sales"}));
+  group->footer(
+      format_examples({"config-center team add sales", "config-center team member add sales lilei --admin",
+                       "config-center team grant sales developer", "config-center app add shop --team sales"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {
     return add_team_subcommand(*group, name, description, *options);
   };
@@ -253,9 +255,10 @@ void add_team_command(CLI::App& root, Session& session) {
   command = add_named_command("grant", "Grant a role to all members; by default for the team's applications");
   add_team_grant_options(*command, session, *options);
   command->footer(format_examples({"config-center team grant sales developer",
-                            "config-center team grant sales publisher --environment dev --environment staging",
-                            "config-center team grant platform admin --all-applications"}));
-  set_handler(*command, session, [&session, options] { return change_team_grants(session, *options, /*takes=*/false); });
+                                   "config-center team grant sales publisher --environment dev --environment staging",
+                                   "config-center team grant platform admin --all-applications"}));
+  set_handler(*command, session,
+              [&session, options] { return change_team_grants(session, *options, /*takes=*/false); });
 
   command = add_named_command("revoke", "Revoke a role; specify the same scope as in the grant");
   add_team_grant_options(*command, session, *options);
@@ -269,8 +272,9 @@ void add_team_command(CLI::App& root, Session& session) {
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center team rules sales prod --approvals 2",
-                            "config-center team rules sales prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
+  command->footer(
+      format_examples({"config-center team rules sales prod --approvals 2",
+                       "config-center team rules sales prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   set_handler(*command, session, [&session, options] { return set_team_rules(session, *options); });
 }
 

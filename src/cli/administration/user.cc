@@ -8,12 +8,12 @@
 #include "cli/administration/grants_output.h"
 #include "cli/administration/password_option.h"
 #include "cli/commands.h"
-#include "cli/servers/node/node_settings.h"
-#include "cli/session.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/servers/node/node_settings.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/table_output.h"
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"
 #include "server/node/control_socket.h"
@@ -53,7 +53,7 @@ Result<> list_users(Session& session, const UserOptions& options) {
     TextTable table(translate_headers({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
     for (const contract::UserResponse& user : users)
       table.add_row(make_row(user.name, user.display_name, format_user_state(user), user.failed_logins,
-                      format_grants_and_teams(user, names), format_display_time(user.created_at)));
+                             format_grants_and_teams(user, names), format_display_time(user.created_at)));
     return render_table(table);
   });
 }
@@ -75,15 +75,14 @@ Result<> create_user(Session& session, const UserOptions& options) {
       .name = options.name, .display_name = options.display_name.value_or(""), .password = password};
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutUser, change),
-                                 tr("add the user \"{}\"", options.name));
+                                              tr("add the user \"{}\"", options.name));
   TRY(auto user, session.call(contract::kPutUser, change));
   if (options.generate) user.json.as_object()["password"] = password;
   return session.print(user.json, [&] {
     return tr("added the user {}\n", options.name) +
            (options.generate ? tr("password (shown once): {}\n", password) : "") +
-           tr(
-               "to grant a role: config-center user grant {} developer --environment dev --application APPLICATION\n",
-               options.name);
+           tr("to grant a role: config-center user grant {} developer --environment dev --application APPLICATION\n",
+              options.name);
   });
 }
 
@@ -99,7 +98,7 @@ Result<> change_user(Session& session, const contract::PutUserRequest& change, c
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
   return session.apply_change(contract::kUnlockUser, {options.name}, tr("unlock the user \"{}\"", options.name),
-                        tr("unlocked the user {}\n", options.name));
+                              tr("unlocked the user {}\n", options.name));
 }
 
 Result<> set_password(Session& session, UserOptions options) {
@@ -119,14 +118,14 @@ Result<> set_password(Session& session, UserOptions options) {
   TRY(change.password, read_password(options.password, tr("New password for {}: ", options.name), true));
   TRYV(session.call(contract::kSetPassword, change));
   return session.print({{"name", options.name}, {"changed", true}}, [&] {
-    return is_self ? tr(
-                     "changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
-                     options.name)
+    return is_self
+               ? tr("changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
+                    options.name)
                : tr("changed the password of {}; all their logins were revoked\n", options.name);
   });
 }
 
-// Needs no login, only permission to read the node's data folder.
+// Needs no login, only permission to read the node's data directory.
 Result<> reset_user_password(Session& session, const UserOptions& options, const NodeOptions& node) {
   TRY(const node::Settings settings, load_node_settings_without_vault(node));
   const bool has_password = options.password.from_stdin || !options.password.file.empty();
@@ -138,8 +137,7 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
   boost::json::object output{{"name", options.name}, {"changed", true}};
   if (!has_password) output["password"] = password;
   return session.print(output, [&] {
-    return tr("reset the password of {}; all their logins were revoked, and the user is unlocked\n",
-                      options.name) +
+    return tr("reset the password of {}; all their logins were revoked, and the user is unlocked\n", options.name) +
            (has_password ? "" : tr("password (shown once): {}\n", password)) +
            tr("to log in: config-center login --username {}\n", options.name);
   });
@@ -150,17 +148,16 @@ Result<> remove_user(Session& session, const UserOptions& options) {
   if (session.dry_run) return preview_with_dependents(session, contract::kDeleteUser, {options.name}, action);
   TRYV(session.confirm(action));
   TRY(const auto deleted, session.call(contract::kDeleteUser, {options.name}));
-  return session.print(deleted.json, [&] {
-    return tr("deleted the user {}\n", options.name) + format_dependents(deleted.dependents);
-  });
+  return session.print(
+      deleted.json, [&] { return tr("deleted the user {}\n", options.name) + format_dependents(deleted.dependents); });
 }
 
 Result<> change_grants(Session& session, const UserOptions& options, bool revoke) {
   TRY(const Role role, parse_role(options.role));
   const contract::UserGrantRequest request{{options.name}, {role, options.scope}};
   const auto& operation = revoke ? contract::kRevokeRole : contract::kGrantRole;
-  const std::string action = revoke ? tr("revoke {} from {}", options.role, options.name)
-                                 : tr("grant {} to {}", options.role, options.name);
+  const std::string action =
+      revoke ? tr("revoke {} from {}", options.role, options.name) : tr("grant {} to {}", options.role, options.name);
   if (!revoke) warn_if_unknown_application(session, options.scope.application);
   if (session.dry_run) return preview_with_dependents(session, operation, request, action);
   if (revoke) TRYV(session.confirm(action));
@@ -178,9 +175,9 @@ void add_user_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<UserOptions>();
   CLI::App* group = add_command(root, "user", "Manage users and their permissions")->require_subcommand(1);
   group->footer(format_examples({"config-center user add lilei --generate",
-                          "config-center user grant lilei developer --environment dev --application shop",
-                          "config-center user grant lilei publisher --environment prod --application shop",
-                          "config-center user grant lilei secrets --environment prod --application shop"}));
+                                 "config-center user grant lilei developer --environment dev --application shop",
+                                 "config-center user grant lilei publisher --environment prod --application shop",
+                                 "config-center user grant lilei secrets --environment prod --application shop"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {
     CLI::App* command = add_command(*group, name, description);
     command->add_option("name", options->name, "Username")->required()->type_name("USER");
@@ -201,9 +198,9 @@ void add_user_command(CLI::App& root, Session& session) {
   command->add_flag("--generate", options->generate, "Generate a random password and print it once");
   add_password_options(*command, options->password);
   add_dry_run_flag(*command, session);
-  command->footer(
-      format_examples({"config-center user add lilei --display-name \"Li Lei\"", "config-center user add lilei --generate",
-                "config-center user add ci --password-file ci-password"}));
+  command->footer(format_examples({"config-center user add lilei --display-name \"Li Lei\"",
+                                   "config-center user add lilei --generate",
+                                   "config-center user add ci --password-file ci-password"}));
   set_handler(*command, session, [&session, options] { return create_user(session, *options); });
 
   command = add_named_command("set", "Change a user's display name");
@@ -212,8 +209,7 @@ void add_user_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center user set lilei --display-name \"Li Lei\""}));
   set_handler(*command, session, [&session, options] {
     return change_user(session, {.name = options->name, .display_name = options->display_name},
-                       tr("change the user \"{}\"", options->name),
-                       tr("changed the user {}\n", options->name));
+                       tr("change the user \"{}\"", options->name), tr("changed the user {}\n", options->name));
   });
 
   command = add_named_command("disable", "Disable a user, blocking their logins and tokens");
@@ -221,8 +217,7 @@ void add_user_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user disable lilei --yes"}));
   set_handler(*command, session, [&session, options] {
-    return change_user(session, {.name = options->name, .disabled = true},
-                       tr("disable the user \"{}\"", options->name),
+    return change_user(session, {.name = options->name, .disabled = true}, tr("disable the user \"{}\"", options->name),
                        tr("disabled the user {}\n", options->name));
   });
 
@@ -230,8 +225,7 @@ void add_user_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user enable lilei"}));
   set_handler(*command, session, [&session, options] {
-    return change_user(session, {.name = options->name, .disabled = false},
-                       tr("enable the user \"{}\"", options->name),
+    return change_user(session, {.name = options->name, .disabled = false}, tr("enable the user \"{}\"", options->name),
                        tr("enabled the user {}\n", options->name));
   });
 
@@ -243,10 +237,12 @@ void add_user_command(CLI::App& root, Session& session) {
   command = add_command(*group, "password", "Change your password, or another user's if you are an administrator");
   command->add_option("name", options->name, "Username; default: the current user")->type_name("USER");
   add_password_options(*command, options->password);
-  command->add_option("--current-password-file", options->current_password.file, "Read the current password from a file")
+  command
+      ->add_option("--current-password-file", options->current_password.file, "Read the current password from a file")
       ->type_name("FILE");
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center user password", "config-center user password lilei --password-file new"}));
+  command->footer(
+      format_examples({"config-center user password", "config-center user password lilei --password-file new"}));
   set_handler(*command, session, [&session, options] { return set_password(session, *options); });
 
   command = add_named_command("reset-password", "Reset a password without logging in; run this on a node's machine");
@@ -255,7 +251,7 @@ void add_user_command(CLI::App& root, Session& session) {
   add_password_options(*command, options->password);
   command->add_flag("--generate", options->generate, "Generate a random password and print it once (default)");
   command->footer(format_examples({"config-center user reset-password admin --config /etc/config-center/config.yaml",
-                            "config-center user reset-password admin --data-dir ./data --password-file new"}));
+                                   "config-center user reset-password admin --data-dir ./data --password-file new"}));
   set_handler(*command, session, [&session, options, node] { return reset_user_password(session, *options, *node); });
 
   command = add_named_command("delete", "Delete a user");
@@ -268,14 +264,15 @@ void add_user_command(CLI::App& root, Session& session) {
   add_grant_options(*command, options->role, options->scope);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user grant lilei developer",
-                            "config-center user grant lilei publisher --environment prod --application shop"}));
+                                   "config-center user grant lilei publisher --environment prod --application shop"}));
   set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/false); });
 
   command = add_named_command("revoke", "Revoke a role; specify the same scope as in the grant");
   add_grant_options(*command, options->role, options->scope);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));
+  command->footer(
+      format_examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));
   set_handler(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/true); });
 
   add_roles_command(*group, session);

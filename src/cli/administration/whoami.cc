@@ -4,9 +4,9 @@
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -17,8 +17,8 @@ Result<> run_whoami(Session& session) {
   TRY(const auto caller, session.call(contract::kWhoAmI));
   return session.print(caller.json, [&] {
     return tr("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, caller.name,
-                      translate_term("caller", caller.kind), format_grants(caller.grants, ApplicationNameFormatter(session)),
-                      caller.expires_at == Timestamp{} ? tr("never") : format_display_time(caller.expires_at)) +
+              translate_term("caller", caller.kind), format_grants(caller.grants, ApplicationNameFormatter(session)),
+              caller.expires_at == Timestamp{} ? tr("never") : format_display_time(caller.expires_at)) +
            (caller.workload.empty() ? "" : tr("workload {}\n", caller.workload));
   });
 }

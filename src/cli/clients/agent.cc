@@ -13,9 +13,9 @@
 #include "base/text/text.h"
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 namespace {
@@ -124,8 +124,7 @@ Result<int> run_file_agent(Session& session, const FileAgentOptions& options) {
   DeferredSignals signals;
   for (;;) {
     agent::ServerPool servers(prepared.servers);
-    auto all_synced =
-        agent::run_agent(prepared.settings, servers, prepared.cache, options.once, signals.wakeup_fd());
+    auto all_synced = agent::run_agent(prepared.settings, servers, prepared.cache, options.once, signals.wakeup_fd());
     const int signal = DeferredSignals::pending_signal();
     if (!all_synced) {  // for example, the access key may not read one of the configs
       if (!previous) return fail(std::move(all_synced).error());
@@ -203,8 +202,7 @@ void add_agent_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options]() -> Result<int> {
     if (!options->probe_file.empty()) {
       if (agent::ready_file_exists(options->probe_file)) return 0;
-      return fail(Code::unavailable,
-                  tr("not ready: {} does not exist yet; see the agent's log", options->probe_file));
+      return fail(Code::unavailable, tr("not ready: {} does not exist yet; see the agent's log", options->probe_file));
     }
     if (options->config.empty() && options->files.empty())
       return usage_error(tr("specify the files to update: --config FILE, or --file CONFIG=PATH"));

@@ -5,12 +5,12 @@
 
 #include <CLI/CLI.hpp>
 
+#include "api_client/token_source.h"
 #include "base/log.h"
 #include "base/system/file.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
 #include "cli/option_validators.h"
-#include "api_client/token_source.h"
 
 namespace cc::cli {
 namespace {
@@ -59,7 +59,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
 }
 
 Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, const AgentOptions& options,
-                                            std::chrono::milliseconds timeout) {
+                                                          std::chrono::milliseconds timeout) {
   TRY(std::vector<std::string> urls, session.server_urls());
   TRY(const TlsFiles tls, session.tls_files());
   api_client::TokenSource token;
@@ -70,21 +70,22 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
     if (auto readable = token(); !readable) return usage_error(std::move(readable).error());
   }
   return agent::ServerPoolOptions{.urls = std::move(urls),
-                              .token_source = std::move(token),
-                              .ca_file = tls.ca_file,
-                              .cert_file = tls.cert_file,
-                              .key_file = tls.key_file,
-                              .user_agent = "config-center-agent/" CC_VERSION,
-                              .timeout = std::clamp(timeout, kMinRequestTimeout, kMaxRequestTimeout),
-                              .instance_headers = headers_with_host_name()};
+                                  .token_source = std::move(token),
+                                  .ca_file = tls.ca_file,
+                                  .cert_file = tls.cert_file,
+                                  .key_file = tls.key_file,
+                                  .user_agent = "config-center-agent/" CC_VERSION,
+                                  .timeout = std::clamp(timeout, kMinRequestTimeout, kMaxRequestTimeout),
+                                  .instance_headers = headers_with_host_name()};
 }
 
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
-                          const std::vector<std::string>& addresses) {
+                                   const std::vector<std::string>& addresses) {
   const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
   const std::string directory = options.cache_dir.empty() && variable != nullptr ? variable : options.cache_dir;
   if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
-  return {directory.empty() ? default_cache_dir() : Path(directory), servers.urls, servers.token_source().value_or(""), addresses};
+  return {directory.empty() ? default_cache_dir() : Path(directory), servers.urls, servers.token_source().value_or(""),
+          addresses};
 }
 
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout) {

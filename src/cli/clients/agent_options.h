@@ -1,12 +1,12 @@
-// Common options of `agent` and `run`: servers, authentication, timeouts, and the folder of the last copy.
+// Common options of `agent` and `run`: servers, authentication, timeouts, and the directory of the last copy.
 #pragma once
 
 #include <chrono>
 #include <string>
 
-#include "cli/session.h"
 #include "agent/disk_cache.h"
 #include "agent/server_pool.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 
@@ -21,9 +21,9 @@ void add_agent_options(CLI::App& command, AgentOptions& options);
 // Builds the server options of the session. `token_file` has priority over CONFIG_CENTER_TOKEN and logins. The timeout
 // of single requests is derived from `timeout`, the maximum waiting time of the caller.
 Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, const AgentOptions& options,
-                                            std::chrono::milliseconds timeout);
+                                                          std::chrono::milliseconds timeout);
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
-                          const std::vector<std::string>& addresses);
+                                   const std::vector<std::string>& addresses);
 // Applies --log-format, and writes `start_timeout` to `start_timeout` if it is given.
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout);
 

@@ -1,3 +1,5 @@
+#include "cli/clients/instances.h"
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -11,12 +13,11 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/clients/instances.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -52,9 +53,9 @@ std::string format_missing_nodes(const std::set<NodeId>& nodes) {
   names.reserve(nodes.size());
   for (const NodeId& node : nodes)
     names.push_back(node.text());
-  return tr_plural(
-      names.size(), "incomplete: node {} did not respond, so its instances are missing or outdated",
-      "incomplete: nodes {} did not respond, so their instances are missing or outdated", format_list(names));
+  return tr_plural(names.size(), "incomplete: node {} did not respond, so its instances are missing or outdated",
+                   "incomplete: nodes {} did not respond, so their instances are missing or outdated",
+                   format_list(names));
 }
 
 void warn_about_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
@@ -66,9 +67,9 @@ namespace {
 // "release 2: the pool is empty"
 std::string format_last_refusal(const std::optional<contract::InstanceRefusal>& refusal) {
   if (!refusal) return {};
-  const std::string content = !refusal->gray_name.empty()  ? gray_display_name(refusal->gray_name)
+  const std::string content = !refusal->gray_name.empty()    ? gray_display_name(refusal->gray_name)
                               : refusal->release_number != 0 ? tr("release {}", refusal->release_number)
-                                                      : tr("earlier content");
+                                                             : tr("earlier content");
   return refusal->reason.empty() ? content : tr("{}: {}", content, refusal->reason);
 }
 
@@ -77,9 +78,11 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
   constexpr std::size_t kMaxReasons = 3;
   std::set<std::string> reasons;
   for (const contract::Instance& instance : instances) {
-    if (!instance.refusal || instance.refusal->reason.empty() || !reasons.insert(instance.refusal->reason).second) continue;
-    session.add_notice(tr("{} last refused {}", escape_for_terminal(instance.name.empty() ? instance.ip : instance.name),
-                                  escape_for_terminal(format_last_refusal(instance.refusal))));
+    if (!instance.refusal || instance.refusal->reason.empty() || !reasons.insert(instance.refusal->reason).second)
+      continue;
+    session.add_notice(tr("{} last refused {}",
+                          escape_for_terminal(instance.name.empty() ? instance.ip : instance.name),
+                          escape_for_terminal(format_last_refusal(instance.refusal))));
     if (reasons.size() == kMaxReasons) return;
   }
 }
@@ -90,7 +93,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::string> all_instances, behind;
-  std::map<std::string, std::uint64_t> foreign_reader_counts;  // by application: the instances that read a config of another one
+  std::map<std::string, std::uint64_t>
+      foreign_reader_counts;  // by application: the instances that read a config of another one
   InstanceStateCounts states;
   std::set<NodeId> missing;
   bool is_warming_up = false;
@@ -100,7 +104,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
       const std::string& application = page.items[i].application;
       const std::string identity =
           (page.items[i].name.empty() ? page.items[i].ip : page.items[i].name) + '\n' + application;
-      if (filter.address && !application.empty() && application != split_config_address(page.items[i].address).application)
+      if (filter.address && !application.empty() &&
+          application != split_config_address(page.items[i].address).application)
         ++foreign_reader_counts[application];
       states.add(page.items[i].state);
       all_instances.insert(identity);
@@ -116,7 +121,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
 
   if (!all_instances.empty())
     session.add_notice(tr_plural(all_instances.size(), "{} of {} instance behind", "{} of {} instances behind",
-                                         behind.size(), all_instances.size()));
+                                 behind.size(), all_instances.size()));
   if (!all_instances.empty()) session.add_notice(format_state_counts(states));
   std::vector<std::string> readers;
   readers.reserve(foreign_reader_counts.size());
@@ -124,30 +129,34 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     readers.push_back(tr("{} ({})", application, count));
   if (!readers.empty()) session.add_notice(tr("read by the applications {}", format_list(readers)));
   report_refusal_reasons(session, rows);
-  const auto has_no_reason = [](const contract::Instance& instance) { return instance.refusal && instance.refusal->reason.empty(); };
+  const auto has_no_reason = [](const contract::Instance& instance) {
+    return instance.refusal && instance.refusal->reason.empty();
+  };
   if (std::ranges::any_of(rows, has_no_reason)) {
     session.add_notice(
         tr("a refusal is shown without a reason: the instance gave none, or you lack the reveal or read_draft "
-                   "permission"));
+           "permission"));
   }
   warn_about_missing_nodes(session, missing);
   if (is_warming_up)
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       rows,
-      translate_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION", "CLIENT",
-               "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
+      translate_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION",
+                         "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& instance) {
         return make_row(instance.address, to_cell_if_nonzero(instance.release_number),
-                     translate_term("instance", std::string(to_string(instance.state))), instance.is_outdated, instance.gray_name,
-                     instance.ip, instance.name, instance.application, instance.user_agent, instance.protocol, instance.node.text(), instance.site,
-                     instance.access_key_name.empty() ? instance.access_key_id : instance.access_key_name + ":" + instance.access_key_id,
-                     instance.last_seen_at, format_last_refusal(instance.refusal));
+                        translate_term("instance", std::string(to_string(instance.state))), instance.is_outdated,
+                        instance.gray_name, instance.ip, instance.name, instance.application, instance.user_agent,
+                        instance.protocol, instance.node.text(), instance.site,
+                        instance.access_key_name.empty() ? instance.access_key_id
+                                                         : instance.access_key_name + ":" + instance.access_key_id,
+                        instance.last_seen_at, format_last_refusal(instance.refusal));
       },
-      !missing.empty() ? tr("none on the nodes that responded")
-      : is_warming_up     ? tr("none so far")
-      : all_instances.empty()    ? tr("no client is watching it or has read it in the last 15 minutes")
-                       : tr("all have the latest release"));
+      !missing.empty()        ? tr("none on the nodes that responded")
+      : is_warming_up         ? tr("none so far")
+      : all_instances.empty() ? tr("no client is watching it or has read it in the last 15 minutes")
+                              : tr("all have the latest release"));
 }
 
 }  // namespace

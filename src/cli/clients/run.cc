@@ -1,11 +1,11 @@
 #include <CLI/CLI.hpp>
 
+#include "agent/action.h"
+#include "agent/program_runner.h"
 #include "base/text/text.h"
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "agent/action.h"
-#include "agent/program_runner.h"
 
 namespace cc::cli {
 namespace {
@@ -64,7 +64,8 @@ void add_run_command(CLI::App& root, Session& session) {
   command->add_option("command", options->program.command, "The program and its arguments, after --")
       ->required()
       ->type_name("COMMAND");
-  command->add_option("--variable-prefix", options->program.variable_prefix, "Prefix for variable names")->type_name("TEXT");
+  command->add_option("--variable-prefix", options->program.variable_prefix, "Prefix for variable names")
+      ->type_name("TEXT");
   command
       ->add_option_function<std::string>(
           "--variable-style",

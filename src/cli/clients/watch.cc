@@ -10,6 +10,9 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "agent/status_reporter.h"
+#include "api_client/delta_read.h"
+#include "api_client/watch.h"
 #include "base/crypto/crypto.h"
 #include "base/lru_cache.h"
 #include "base/text/text.h"
@@ -18,17 +21,14 @@
 #include "cli/clients/hook.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
-#include "cli/option_validators.h"
-#include "cli/session.h"
 #include "cli/deferred_signals.h"
-#include "cli/table_output.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/option_validators.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
-#include "agent/status_reporter.h"
-#include "api_client/watch.h"
-#include "api_client/delta_read.h"
+#include "cli/table_output.h"
+#include "cli/terminal.h"
 #include "contract/scopes/environments.h"
 
 namespace cc::cli {
@@ -98,7 +98,8 @@ class ConfigWatcher {
     }
     TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::read_snapshot(sender(), items_, {}); }));
     for (const contract::WatchEvent& change : batch.changes) {
-      const bool should_report = options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
+      const bool should_report =
+          options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
       if (!should_report) states_[change.address] = ConfigState::from_change(change);
     }
     skip_until_revision_ = options_.after_revision.value_or(0);
@@ -133,7 +134,8 @@ class ConfigWatcher {
   api_client::RequestSender sender() {
     return [this](http::ClientRequest request) -> Result<http::ClientResponse> {
       TRY(http::ClientResponse response, session_.send(std::move(request)));
-      if (response.status >= 400) return fail(api_client::downgrade_stale_auth_error(response, session_.to_error(response)));
+      if (response.status >= 400)
+        return fail(api_client::downgrade_stale_auth_error(response, session_.to_error(response)));
       return response;
     };
   }
@@ -151,7 +153,8 @@ class ConfigWatcher {
     }
     for (const auto& change : batch.changes) {
       const auto known = states_.find(change.address);
-      if (known != states_.end() && (known->second == ConfigState::from_change(change) || (known->second.deleted && change.deleted)))
+      if (known != states_.end() &&
+          (known->second == ConfigState::from_change(change) || (known->second.deleted && change.deleted)))
         continue;
       if (change.revision > skip_until_revision_) {
         std::optional<Result<http::ClientResponse>> content;
@@ -232,8 +235,7 @@ class ConfigWatcher {
   std::invoke_result_t<Fn&> with_retry(Fn fn) {
     for (bool retried = false;; retried = true) {
       auto response = fn();
-      if (response && retried)
-        fmt::print(stderr, "{}", tr("watching again, after revision {}\n", position_.revision));
+      if (response && retried) fmt::print(stderr, "{}", tr("watching again, after revision {}\n", position_.revision));
       if (response || !is_transient_error(response.error())) return response;
       TRYV(back_off(response.error()));
     }
@@ -248,14 +250,15 @@ class ConfigWatcher {
     const std::string message = localize_error(error);
     fmt::print(stderr, "{}",
                tr("{}; retrying in {:.1f}s\n", message.substr(0, message.find('\n')),
-                          static_cast<double>(jittered.count()) / 1000));
+                  static_cast<double>(jittered.count()) / 1000));
     std::this_thread::sleep_for(jittered);
     backoff_ = std::min(backoff_ * 2, kMaxWatchBackoff);
     return {};
   }
 
   Result<> print(const contract::WatchEvent& change, const json::value& raw_json) {
-    if (session_.output_format == OutputFormat::json) return write_stdout(escape_json_for_terminal(json::serialize(raw_json)) + "\n");
+    if (session_.output_format == OutputFormat::json)
+      return write_stdout(escape_json_for_terminal(json::serialize(raw_json)) + "\n");
     if (session_.output_format == OutputFormat::yaml) return write_stdout("---\n" + to_yaml(raw_json));
     return write_stdout(fmt::format("{}  {}  {}  {}\n", format_display_time(clock_.wall_time()),
                                     change.deleted ? tr("deleted  ") : tr("published"), change.address,
@@ -277,13 +280,14 @@ class ConfigWatcher {
     latest_read_revision_ = std::max(latest_read_revision_, api_client::response_revision(response).value_or(0));
     if (response.header("X-Config-Secret") == "true") return response;
     const ReleaseNumber release_number = parse_uint(response.header("X-Config-Release"), "release").value_or(0);
-    content_cache_.put(change.address, {.release_number = release_number, .content = response.body}, change.address.size() + response.body.size());
+    content_cache_.put(change.address, {.release_number = release_number, .content = response.body},
+                       change.address.size() + response.body.size());
     return response;
   }
 
   // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
   Result<std::optional<http::ClientResponse>> resolve_hook_content(const std::string& address,
-                                                                  Result<http::ClientResponse> response) {
+                                                                   Result<http::ClientResponse> response) {
     if (!response && response.error().code == Code::not_found) {
       fmt::print(stderr, "{}", tr("{} was deleted in the meantime; the deletion is reported next\n", address));
       return std::nullopt;
@@ -322,7 +326,7 @@ class ConfigWatcher {
       revision = api_client::response_revision(*response).value_or(0);
       content = std::move(response->body);
     }
-    // Signals are deferred until the folder is deleted, because it contains configs.
+    // Signals are deferred until the directory is deleted, because it contains configs.
     DeferredSignals signals;
     TRY(const TempDirectory directory, TempDirectory::create());
     Path input = "/dev/null";
@@ -353,8 +357,8 @@ class ConfigWatcher {
   milliseconds backoff_ = kInitialWatchBackoff;
   api_client::WatchPosition position_;
   std::map<std::string, ConfigState> states_;  // by key
-  Revision skip_until_revision_ = 0;             // --after, which may be ahead of the cluster
-  Revision latest_read_revision_ = 0;            // of the contents that the command got
+  Revision skip_until_revision_ = 0;           // --after, which may be ahead of the cluster
+  Revision latest_read_revision_ = 0;          // of the contents that the command got
   bool has_printed_ = false;
   LruCache<CachedContent> content_cache_{kMaxContentCacheBytes};  // by key: the server sends differences from them
   std::vector<agent::ConfigReport> reports_;

@@ -9,10 +9,9 @@ namespace {
 
 template <class Request, class Item>
 Result<std::vector<Item>> list_matching(Session& session, const contract::Operation<Request, Page<Item>>& list,
-                                         const std::string& pattern, std::string not_found_message) {
+                                        const std::string& pattern, std::string not_found_message) {
   const std::string environment = pattern.substr(0, pattern.find('/'));
-  if (is_glob(environment))
-    return usage_error(tr("{}: the pattern must contain the name of one environment", pattern));
+  if (is_glob(environment)) return usage_error(tr("{}: the pattern must contain the name of one environment", pattern));
   // NOLINTNEXTLINE(cppcoreguidelines-slicing): the JSON is not needed
   TRY(std::vector<Item> items, session.list_all(list, {.filter = {.environment = environment}}));
   std::erase_if(items,

@@ -10,13 +10,13 @@
 #include "cli/address.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/compare.h"
-#include "documents/diff/diff.h"
 #include "documents/diff/abbreviate_values.h"
+#include "documents/diff/diff.h"
 
 namespace cc::cli {
 namespace {
@@ -42,19 +42,20 @@ void add_comparison_rows(TextTable& table, const contract::ConfigDiff& config) {
     }
     return;
   }
-  const std::string summary = config.kind == DiffKind::text_changed     ? tr("(same keys, different text)")
-                           : config.kind == DiffKind::hidden ? tr("(secret, not compared)")
-                           : config.kind == DiffKind::other  ? tr("(different text)")
-                                                                     : "";
+  const std::string summary = config.kind == DiffKind::text_changed ? tr("(same keys, different text)")
+                              : config.kind == DiffKind::hidden     ? tr("(secret, not compared)")
+                              : config.kind == DiffKind::other      ? tr("(different text)")
+                                                                    : "";
   table.add_row({config.name, summary, release_cell(config.left_release), release_cell(config.right_release)});
 }
 
 // One side of a comparison. Encrypted values stay encrypted; nullopt if the whole config is secret.
 Result<std::optional<std::string>> fetch_side_content(Session& session, const std::string& name,
-                                                std::optional<ReleaseNumber> release_number) {
+                                                      std::optional<ReleaseNumber> release_number) {
   if (!release_number) return std::optional<std::string>("");
   TRY(const ConfigAddress address, parse_config_address(name));
-  TRY(http::ClientResponse response, session.call(api_client::make_request(contract::kReadConfig, {address, release_number})));
+  TRY(http::ClientResponse response,
+      session.call(api_client::make_request(contract::kReadConfig, {address, release_number})));
   if (!response.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(response.body);
 }
@@ -65,14 +66,15 @@ std::string format_side_title(const std::string& name, std::optional<ReleaseNumb
 
 // The unified diff of both texts; nullopt if one is secret.
 Result<std::optional<std::string>> compute_text_diff(Session& session, const DiffOptions& options,
-                                                 const contract::ConfigDiff& config) {
+                                                     const contract::ConfigDiff& config) {
   if (config.kind == contract::DiffKind::hidden) return std::nullopt;
   const std::string suffix = config.name.empty() ? "" : "/" + config.name;
   const std::string left = options.left + suffix, right = options.right + suffix;
   TRY(const auto old_text, fetch_side_content(session, left, config.left_release));
   TRY(const auto new_text, fetch_side_content(session, right, config.right_release));
   if (!old_text || !new_text) return std::nullopt;
-  return format_unified_diff(*old_text, *new_text, format_side_title(left, config.left_release), format_side_title(right, config.right_release));
+  return format_unified_diff(*old_text, *new_text, format_side_title(left, config.left_release),
+                             format_side_title(right, config.right_release));
 }
 
 // Adds "diff" to the JSON of each config, and returns all as text.
@@ -82,7 +84,8 @@ Result<std::string> add_diffs(Session& session, const DiffOptions& options,
   for (std::size_t index = 0; const contract::ConfigDiff& config : comparison.configs) {
     TRY(const auto diff, compute_text_diff(session, options, config));
     comparison.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
-    text += diff ? render_diff_for_terminal(*diff) : secret_diff_placeholder(config.name.empty() ? options.left : config.name);
+    text += diff ? render_diff_for_terminal(*diff)
+                 : secret_diff_placeholder(config.name.empty() ? options.left : config.name);
   }
   return text;
 }
@@ -95,8 +98,8 @@ Result<contract::CompareSide> parse_comparison_side(const std::string& scope, co
 }
 
 // Two environments are compared in parts, each within the time of one request.
-Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(Session& session, contract::CompareRequest request,
-                                                               const contract::ReadConsistency& consistency) {
+Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(
+    Session& session, contract::CompareRequest request, const contract::ReadConsistency& consistency) {
   const auto read_page = [&]() -> Result<api_client::ParsedResponse<contract::CompareResponse>> {
     TRY(const http::ClientResponse response,
         session.call(api_client::with_consistency(api_client::make_request(contract::kCompare, request), consistency)));
@@ -128,7 +131,7 @@ std::string format_compared_key(const contract::KeyDiff& key_diff) {
 }
 
 std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
-                                                         const std::optional<std::string>& right) {
+                                                           const std::optional<std::string>& right) {
   std::optional<std::string> short_left = left, short_right = right;
   abbreviate_values(short_left, short_right, std::string::npos);
   return {short_left.value_or("-"), short_right.value_or("-")};
@@ -142,17 +145,19 @@ Result<bool> print_scope_diff(Session& session, DiffOptions options) {
   TRY(const auto left, parse_comparison_side(options.left, options.left_as_of));
   TRY(const auto right, parse_comparison_side(options.right, options.right_as_of));
   const auto environment = [](const std::string& scope) { return scope.substr(0, scope.find('/')); };
-  const bool ignore_specific = !options.include_environment_specific && environment(options.left) != environment(options.right);
+  const bool ignore_specific =
+      !options.include_environment_specific && environment(options.left) != environment(options.right);
   TRY(auto comparison, read_comparison(session, {left, right, ignore_specific}, options.read_consistency));
   const auto& configs = comparison.configs;
-  TRY(const std::string diffs, options.show_text_diff ? add_diffs(session, options, comparison) : Result<std::string>());
+  TRY(const std::string diffs,
+      options.show_text_diff ? add_diffs(session, options, comparison) : Result<std::string>());
   TRYV(session.print(comparison.json, [&] {
     const auto title = [](const std::string& name, const std::string& at) {
       return at.empty() ? name : tr("{} at {}", name, at);
     };
     const auto render = [&](const std::vector<contract::ConfigDiff>& entries) {
       TextTable table({tr("CONFIG"), tr("KEY"), title(options.left, options.left_as_of),
-                   title(options.right, options.right_as_of)});
+                       title(options.right, options.right_as_of)});
       for (const contract::ConfigDiff& config : entries)
         add_comparison_rows(table, config);
       return table.render();  // not fitted to the terminal, which could cut off the difference
@@ -165,8 +170,8 @@ Result<bool> print_scope_diff(Session& session, DiffOptions options) {
     if (configs.empty() && specific.empty()) return tr("no differences; {} equal\n", comparison.equal_count);
     if (configs.empty()) return ignored + tr("no other differences; {} equal\n", comparison.equal_count);
     return ignored + render(configs) + diffs +
-           tr_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
-                             configs.size(), comparison.equal_count);
+           tr_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n", configs.size(),
+                     comparison.equal_count);
   }));
   return !configs.empty();
 }

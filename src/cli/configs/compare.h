@@ -23,7 +23,7 @@ std::string format_compared_key(const contract::KeyDiff& key_diff);
 
 // The two values of a row. Of long texts, all differences remain, and "…" stands for what is equal.
 std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
-                                                         const std::optional<std::string>& right);
+                                                           const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.
 Result<bool> print_scope_diff(Session& session, DiffOptions options);

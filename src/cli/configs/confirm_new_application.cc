@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "cli/administration/application_name_formatter.h"
+#include "cli/i18n.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/scopes/applications.h"
 #include "contract/scopes/environments.h"
 
@@ -16,7 +16,7 @@ namespace {
 
 struct NewScopePrompt {
   std::string notice, action;  // "this makes the application \"shpo\"", "make the application \"shpo\""
-  std::string suggestion;        // an existing name, or ""
+  std::string suggestion;      // an existing name, or ""
 };
 
 template <class Item>
@@ -40,15 +40,16 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
           tr("create the shared application \"{}\", which every application can read", address.application), ""};
     }
     return NewScopePrompt{tr("this creates the application \"{}\"", address.application),
-                    tr("create the application \"{}\"", address.application),
-                    suggest_item_name(applications, address.application)};
+                          tr("create the application \"{}\"", address.application),
+                          suggest_item_name(applications, address.application)};
   }
   if (address.cluster.empty()) return std::nullopt;
   TRY(const auto clusters, session.list_all(contract::kListClusters, {address.environment, address.application}));
-  if (clusters.empty() || std::ranges::find(clusters, address.cluster, &Cluster::name) != clusters.end()) return std::nullopt;
+  if (clusters.empty() || std::ranges::find(clusters, address.cluster, &Cluster::name) != clusters.end())
+    return std::nullopt;
   return NewScopePrompt{tr("the cluster \"{}\" of {} is new", address.cluster, address.application),
-                  tr("use the new cluster \"{}\" of {}", address.cluster, address.application),
-                  suggest_item_name(clusters, address.cluster)};
+                        tr("use the new cluster \"{}\" of {}", address.cluster, address.application),
+                        suggest_item_name(clusters, address.cluster)};
 }
 
 }  // namespace

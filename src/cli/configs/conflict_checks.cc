@@ -1,8 +1,8 @@
 #include "cli/configs/conflict_checks.h"
 
 #include "base/text/text.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"
@@ -13,15 +13,14 @@ namespace cc::cli {
 
 Result<> check_draft_ownership(Session& session, const ConfigAddress& address) {
   const std::string name = address.to_string();
-  TRY(const auto drafts,
-      session.list_all(contract::kListDrafts, {.filter = {address.environment, address.application, address.cluster, address.name}}));
+  TRY(const auto drafts, session.list_all(contract::kListDrafts, {.filter = {address.environment, address.application,
+                                                                             address.cluster, address.name}}));
   for (const Draft& draft : drafts) {
     if (draft.address != name) continue;
     TRY(const auto caller, session.call(contract::kWhoAmI));
     if (draft.author == caller.name) return {};
-    return fail(Code::conflict,
-                tr("{} saved a draft of {} at {}: review it, then rerun this command with --force",
-                           draft.author, name, format_display_time(draft.saved_at)));
+    return fail(Code::conflict, tr("{} saved a draft of {} at {}: review it, then rerun this command with --force",
+                                   draft.author, name, format_display_time(draft.saved_at)));
   }
   return {};
 }
@@ -31,9 +30,8 @@ Result<std::string> describe_latest_change(Session& session, const ConfigAddress
   if (history.items.empty()) return tr("the config was never published");
   const ReleaseInfo& latest = history.items.front();
   const std::string time = format_display_time(latest.published_at);
-  const std::string change = latest.deleted
-                                 ? tr("{} deleted the config at {}", latest.author, time)
-                                 : tr("{} published release {} at {}", latest.author, latest.number, time);
+  const std::string change = latest.deleted ? tr("{} deleted the config at {}", latest.author, time)
+                                            : tr("{} published release {} at {}", latest.author, latest.number, time);
   return latest.comment.empty() ? change : tr("{} ({})", change, latest.comment);
 }
 

@@ -2,8 +2,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "documents/formats/format.h"
 
 namespace cc::cli {
@@ -16,7 +16,7 @@ Result<std::string> read_content(const std::string& path, bool allow_empty) {
   TRY(std::string content, read_file_or_stdin(path));
   if (path != "-" || allow_empty || !is_blank_text(content)) return content;
   return fail(Code::invalid_argument, tr("standard input is empty, so the previous command in the pipe "
-                                                 "probably failed; to use empty content, add --empty"));
+                                         "probably failed; to use empty content, add --empty"));
 }
 
 }  // namespace cc::cli

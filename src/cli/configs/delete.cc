@@ -2,9 +2,9 @@
 
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -19,15 +19,18 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   if (options.change_request.is_set()) {
     return propose_changes(session, options.change_request, options.message,
-                   {{.address = address, .remove = true, .expected_revision = options.if_match}});
+                           {{.address = address, .remove = true, .expected_revision = options.if_match}});
   }
   const std::string action = tr("delete {}", options.address);
-  const contract::DeleteConfigRequest config{.address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
-  if (session.dry_run) return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
+  const contract::DeleteConfigRequest config{
+      .address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
+  if (session.dry_run)
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
   TRYV(session.confirm(action));
   TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
   return session.print(deleted.json, [&] {
-    return tr("deleted {}: release {}, revision {}\n", deleted.address, to_cell(deleted.release_number), deleted.revision);
+    return tr("deleted {}: release {}, revision {}\n", deleted.address, to_cell(deleted.release_number),
+              deleted.revision);
   });
 }
 
@@ -37,7 +40,9 @@ void add_delete_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DeleteOptions>();
   CLI::App* command =
       add_command(root, "delete", "Delete a config; watching clients are notified, and the history is kept");
-  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
   add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");

@@ -11,9 +11,9 @@
 #include "cli/commands.h"
 #include "cli/configs/compare.h"
 #include "cli/configs/release_output.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
 #include "model/errors.h"
@@ -23,7 +23,7 @@ namespace {
 
 // Returns whether there are differences, as all functions here that print them.
 Result<bool> print_unified_diff(Session& session, const std::string& unified, const std::string& from,
-                           const std::string& to) {
+                                const std::string& to) {
   if (unified.empty() && session.output_format == OutputFormat::table)
     fmt::print(stderr, "{}", tr("{} and {} are identical\n", from, to));
   TRYV(session.print({{"from", from}, {"to", to}, {"equal", unified.empty()}, {"diff", unified}},
@@ -37,7 +37,8 @@ Result<bool> diff_with_file(Session& session, const DiffOptions& options, const 
   if (!before) return fail(Code::not_found, tr("{} is not published", options.left));
   if (before->is_masked) return fail(reveal_required_error(options.left));
   const std::string from = tr("{} (release {})", options.left, before->release_number);
-  return print_unified_diff(session, format_unified_diff(before->content, content, from, options.file), from, options.file);
+  return print_unified_diff(session, format_unified_diff(before->content, content, from, options.file), from,
+                            options.file);
 }
 
 // A draft, its base version, and the published version.
@@ -49,9 +50,11 @@ struct DraftComparison {
   bool is_outdated() const { return base_release != published_release(); }
 };
 
-Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAddress& address, const ReadConsistency& read_consistency) {
+Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAddress& address,
+                                               const ReadConsistency& read_consistency) {
   DraftComparison sides;
-  auto response = session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), read_consistency));
+  auto response = session.call(
+      api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), read_consistency));
   if (!response && response.error().is<errors::DraftNotFound>())
     return fail(std::move(response).error().with_advice(tr("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(response));
@@ -60,10 +63,12 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   sides.draft = std::move(draft.body);
   TRY(sides.published, fetch_published_config(session, address, read_consistency));
   if (!sides.is_outdated()) return sides;
-  if (is_masked(draft) || (sides.published && sides.published->is_masked)) return fail(reveal_required_error(address.to_string()));
+  if (is_masked(draft) || (sides.published && sides.published->is_masked))
+    return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
-  TRY(http::ClientResponse base, session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
+  TRY(http::ClientResponse base,
+      session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
   if (is_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;
@@ -72,10 +77,10 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
 // For a config that has changed since the draft was created: shows the changes of others first, then those of the
 // draft.
 Result<bool> diff_three_way(Session& session, const DiffOptions& options, const DraftComparison& sides) {
-  const std::string base =
-      sides.base_release == "0" ? tr("nothing") : tr("release {}", sides.base_release);
+  const std::string base = sides.base_release == "0" ? tr("nothing") : tr("release {}", sides.base_release);
   const std::string current = sides.published ? tr("release {}", sides.published->release_number) : tr("deleted");
-  const std::string theirs = format_unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
+  const std::string theirs =
+      format_unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
   const std::string yours = format_unified_diff(sides.base, sides.draft, base, tr("draft"));
   TRYV(session.print(
       {{"base_release", sides.base_release},
@@ -95,8 +100,7 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
 Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.left));
   if (!options.file.empty()) {
-    if (!options.right.empty())
-      return usage_error(tr("--file compares with the published release; omit the range"));
+    if (!options.right.empty()) return usage_error(tr("--file compares with the published release; omit the range"));
     return diff_with_file(session, options, address);
   }
   if (options.right.empty()) {
@@ -111,7 +115,8 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   const contract::DiffQuery query{
       .address = address, .diff_range = range.from + ".." + range.to, .output_format = structured ? "json" : "unified"};
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDiff, query), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDiff, query),
+                                                options.read_consistency)));
   if (structured) {
     TRY(const boost::json::value lines, session.parse_json_body(response));
     TRYV(session.print(lines, [] { return std::string(); }));
@@ -131,7 +136,8 @@ bool is_release_diff(const DiffOptions& options) {
 }
 
 Result<int> run_diff(Session& session, const DiffOptions& options) {
-  TRY(const bool differs, is_release_diff(options) ? diff_releases(session, options) : print_scope_diff(session, options));
+  TRY(const bool differs,
+      is_release_diff(options) ? diff_releases(session, options) : print_scope_diff(session, options));
   return options.fail_on_diff && differs ? 1 : 0;
 }
 
@@ -157,7 +163,8 @@ void add_diff_command(CLI::App& root, Session& session) {
   command->add_option("-f,--file", options->file, "Compare the published content with this file; - for standard input")
       ->excludes("--left-at", "--right-at")
       ->type_name("FILE");
-  command->add_flag("--all", options->include_environment_specific, "Count environment-specific values as differences, and show passwords");
+  command->add_flag("--all", options->include_environment_specific,
+                    "Count environment-specific values as differences, and show passwords");
   command->add_flag("--text", options->show_text_diff, "Also show a text diff");
   command->add_flag("--exit-code", options->fail_on_diff, "Exit with status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);

@@ -15,7 +15,7 @@ namespace cc::cli {
 namespace {
 
 struct DiffDisplayLine {
-  std::string_view text;   // with '+' or '-', without newline
+  std::string_view text;          // with '+' or '-', without newline
   std::string escaped_text = {};  // text with escapes; empty: same as `text`
 };
 
@@ -91,8 +91,8 @@ void escape_invisible_changes(DiffDisplayLine& removed, DiffDisplayLine& added) 
   for (DiffDisplayLine* const line : {&removed, &added}) {
     const std::string_view text = line->text.substr(1);
     line->escaped_text = fmt::format("{}{}{}{}", line->text.front(), escape_lines_for_terminal(text.substr(0, head)),
-                              escape_non_printable(text.substr(head, text.size() - head - tail)),
-                              escape_lines_for_terminal(text.substr(text.size() - tail)));
+                                     escape_non_printable(text.substr(head, text.size() - head - tail)),
+                                     escape_lines_for_terminal(text.substr(text.size() - tail)));
   }
 }
 
@@ -145,7 +145,8 @@ std::string escape_diff_for_terminal(std::string_view diff_text) {
       out += fmt::format("{}{}  \\ufeff {}\n", line.text.front(), escape_for_terminal(text),
                          tr("(byte order mark before the line)"));
     } else {
-      out += line.escaped_text.empty() ? escape_lines_for_terminal(fmt::format("{}\n", line.text)) : line.escaped_text + "\n";
+      out += line.escaped_text.empty() ? escape_lines_for_terminal(fmt::format("{}\n", line.text))
+                                       : line.escaped_text + "\n";
     }
   }
   return out;

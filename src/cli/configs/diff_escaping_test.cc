@@ -15,7 +15,8 @@ std::string escaped_diff(std::string_view before, std::string_view after) {
 
 TEST(VisibleDiff, ShowsInvisibleDifferencesBetweenLines) {
   EXPECT_EQ(escaped_diff("size=5\n", "size=5\r\n"), "-size=5\n+size=5\\r\n");
-  EXPECT_EQ(escaped_diff("size=5\n", "\xEF\xBB\xBFsize=5\n"), "-size=5\n+size=5  \\ufeff (byte order mark before the line)\n");
+  EXPECT_EQ(escaped_diff("size=5\n", "\xEF\xBB\xBFsize=5\n"),
+            "-size=5\n+size=5  \\ufeff (byte order mark before the line)\n");
   EXPECT_EQ(escaped_diff("size=5\n", "size=5 \n"), "-size=5\n+size=5\\x20\n");
   EXPECT_EQ(escaped_diff("a: 1\n", "a:\u00a01\n"), "-a:\\x201\n+a:\\u00a01\n");
   EXPECT_EQ(escaped_diff("  a: 1\n", "\ta: 1\n"), "-\\x20\\x20a: 1\n+\\ta: 1\n");

@@ -13,12 +13,12 @@
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
-#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 
 namespace cc::cli {
@@ -34,10 +34,10 @@ struct EditOptions {
 struct EditBase {
   std::string content;
   std::optional<std::string> published_content;
-  Revision published_revision = 0;    // of the config; 0: there was none
-  Revision draft_revision = 0;        // of its draft, with --draft; 0: there was none
-  ReleaseNumber base_release = 0;  // the version on which a new draft is based
-  bool masked = false;       // `content` is the placeholder for a secret
+  Revision published_revision = 0;  // of the config; 0: there was none
+  Revision draft_revision = 0;      // of its draft, with --draft; 0: there was none
+  ReleaseNumber base_release = 0;   // the version on which a new draft is based
+  bool masked = false;              // `content` is the placeholder for a secret
 };
 
 std::string editor_command() {
@@ -73,8 +73,7 @@ Result<std::string> run_editor(const Path& file) {
   TRY(const int status,
       run_hook(command + " \"$CONFIG_CENTER_FILE\"", {{"CONFIG_CENTER_FILE", file.string()}}, {}, signals));
   if (status != 0) {
-    return fail(Code::conflict,
-                tr("the editor ({}) failed with status {}; nothing was changed", command, status));
+    return fail(Code::conflict, tr("the editor ({}) failed with status {}; nothing was changed", command, status));
   }
   signals.clear();  // Ctrl-C was for the editor
   return read_file(file);
@@ -83,18 +82,19 @@ Result<std::string> run_editor(const Path& file) {
 Result<http::ClientResponse> submit_edit(Session& session, const EditOptions& options, const ConfigAddress& address,
                                          const EditBase& base, const std::string& content) {
   if (!options.draft) {
-    return session.call(
-        api_client::make_request(contract::kPublishConfig, {.address = address,
-                                                      .content = content,
-                                                      .comment = options.message,
-                                                      .allow_empty = options.allow_empty,
-                                                      .precondition = contract::make_precondition(base.published_revision)}));
+    return session.call(api_client::make_request(
+        contract::kPublishConfig, {.address = address,
+                                   .content = content,
+                                   .comment = options.message,
+                                   .allow_empty = options.allow_empty,
+                                   .precondition = contract::make_precondition(base.published_revision)}));
   }
-  return session.call(api_client::make_request(contract::kSaveDraft, {.address = address,
-                                                                .content = content,
-                                                                .base_release = base.base_release,
-                                                                .allow_empty = options.allow_empty,
-                                                                .precondition = contract::make_precondition(base.draft_revision)}));
+  return session.call(api_client::make_request(contract::kSaveDraft,
+                                               {.address = address,
+                                                .content = content,
+                                                .base_release = base.base_release,
+                                                .allow_empty = options.allow_empty,
+                                                .precondition = contract::make_precondition(base.draft_revision)}));
 }
 
 // Saves a text that was not published, and returns its file name.
@@ -111,7 +111,7 @@ Result<std::string> save_recovery_file(const ConfigAddress& address, const std::
 Error add_recovery_advice(Error error, const ConfigAddress& address, const std::string& content) {
   const auto saved_path = save_recovery_file(address, content);
   return std::move(error).with_advice(saved_path ? tr("\nYour text is saved in {}", *saved_path)
-                                           : "\n" + localize_error(saved_path.error()));
+                                                 : "\n" + localize_error(saved_path.error()));
 }
 
 Result<> print_edit_result(Session& session, const EditOptions& options, const http::ClientResponse& response) {
@@ -121,8 +121,7 @@ Result<> print_edit_result(Session& session, const EditOptions& options, const h
   }
   TRY(const auto draft, api_client::parse_response(contract::kSaveDraft, response));
   if (draft.problem)
-    session.notice_text =
-        tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
+    session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
   return session.print(draft.json,
                        [&] { return tr("saved the draft of {}: revision {}\n", options.address, draft.revision); });
 }
@@ -134,9 +133,13 @@ Result<> finish_edit(Session& session, const EditOptions& options, const ConfigA
     TRY(const http::ClientResponse response, submit_edit(session, options, address, base, content));
     return print_edit_result(session, options, response);
   }
-  if (content == base.published_content) return propose_changes(session, options.change_request, options.message, {}, {address});
+  if (content == base.published_content)
+    return propose_changes(session, options.change_request, options.message, {}, {address});
   return propose_changes(session, options.change_request, options.message,
-                 {{.address = address, .content = content, .expected_revision = base.published_revision, .allow_empty = options.allow_empty}});
+                         {{.address = address,
+                           .content = content,
+                           .expected_revision = base.published_revision,
+                           .allow_empty = options.allow_empty}});
 }
 
 Result<> run_edit(Session& session, const EditOptions& options) {
@@ -151,8 +154,9 @@ Result<> run_edit(Session& session, const EditOptions& options) {
     auto edited = run_editor(file);
     if (!edited) {
       const auto unsaved = read_file(file);
-      return fail(unsaved && *unsaved != base.content ? add_recovery_advice(std::move(edited).error(), address, *unsaved)
-                                                  : std::move(edited).error());
+      return fail(unsaved && *unsaved != base.content
+                      ? add_recovery_advice(std::move(edited).error(), address, *unsaved)
+                      : std::move(edited).error());
     }
     const std::string content = *std::move(edited);
     if (content == base.content) {
@@ -175,7 +179,9 @@ Result<> run_edit(Session& session, const EditOptions& options) {
 void add_edit_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<EditOptions>();
   CLI::App* command = add_command(root, "edit", "Edit a config in an editor ($VISUAL, $EDITOR or vi), and publish it");
-  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
   command->add_flag("--draft", options->draft, "Edit the draft, or create one, instead of publishing");

@@ -10,12 +10,12 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "cli/option_validators.h"
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
-#include "cli/name_validation.h"
 
 namespace cc::cli {
 namespace {
@@ -53,7 +53,8 @@ std::string format_last_change(const ChangeAttribution& change) {
 
 struct ExplainOptions {
   std::string scope;
-  contract::ExplainKeyRequest request;  // without a key: all keys of the application `scope`, or the lines of that config
+  contract::ExplainKeyRequest
+      request;  // without a key: all keys of the application `scope`, or the lines of that config
   std::optional<std::uint64_t> release_number;
   ReadConsistency read_consistency;
 };
@@ -76,8 +77,7 @@ std::string unread_source_warning(const contract::UnreadableSource& unread) {
     return tr("The instance may get a different value: {} is secret, and requires the reveal permission", name);
   if (unread.reason == contract::kUnreadableSharedApplication)
     return tr("The instance may get a different value: you cannot read the shared application ({})", name);
-  return tr("The instance may get a different value: an encrypted value in {} selects profiles or imports",
-                    name);
+  return tr("The instance may get a different value: an encrypted value in {} selects profiles or imports", name);
 }
 
 std::string format_explained_instance(const contract::InstanceSummary& instance) {
@@ -91,25 +91,29 @@ std::string format_explanation(const contract::ExplainKeyResponse& explanation) 
   std::string out;
   if (explanation.source) {
     const contract::KeySource& source = *explanation.source;
-    out += fmt::format("{} = {}\n\n", escape_for_terminal(explanation.key), escape_for_terminal(format_source_value(source)));
+    out += fmt::format("{} = {}\n\n", escape_for_terminal(explanation.key),
+                       escape_for_terminal(format_source_value(source)));
     out += tr("From:      {}:{}, {}\n", escape_for_terminal(source.config), source.line,
-                      format_release_label(source.release_number, source.gray_name));
+              format_release_label(source.release_number, source.gray_name));
   } else {
     out += tr("{} has no value\n\n", escape_for_terminal(explanation.key));
     out += tr("Searched:  {}\n",
-                      explanation.configs.empty() ? tr("no configs") : escape_for_terminal(format_list(explanation.configs)));
+              explanation.configs.empty() ? tr("no configs") : escape_for_terminal(format_list(explanation.configs)));
     if (!explanation.omitted_configs.empty())
-      out += tr("Left out:  {}; include them with --configs\n", escape_for_terminal(format_list(explanation.omitted_configs)));
+      out += tr("Left out:  {}; include them with --configs\n",
+                escape_for_terminal(format_list(explanation.omitted_configs)));
   }
   if (explanation.last_change) out += tr("Changed:   {}\n", format_last_change(*explanation.last_change));
   if (explanation.previous_value) out += tr("Before:    {}\n", escape_for_terminal(*explanation.previous_value));
   if (explanation.origin) out += tr("First set: {}\n", format_last_change(*explanation.origin));
   if (explanation.instance) out += format_explained_instance(*explanation.instance);
-  if (!explanation.similar_keys.empty()) out += tr("Similar:   {}\n", escape_for_terminal(format_list(explanation.similar_keys)));
+  if (!explanation.similar_keys.empty())
+    out += tr("Similar:   {}\n", escape_for_terminal(format_list(explanation.similar_keys)));
   if (!explanation.overridden.empty()) {
     TextTable table(translate_headers({"OVERRIDDEN", "REASON", "VALUE"}));
     for (const contract::KeySource& entry : explanation.overridden)
-      table.add_row({fmt::format("{}:{}", entry.config, entry.line), format_override_reason(entry), format_source_value(entry)});
+      table.add_row(
+          {fmt::format("{}:{}", entry.config, entry.line), format_override_reason(entry), format_source_value(entry)});
     out += "\n" + render_table(table);
   }
   if (!explanation.unreadable.empty()) out += "\n";
@@ -129,7 +133,7 @@ std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
   TextTable table(translate_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
   for (const contract::KeyInheritance& entry : explanation.keys) {
     table.add_row({entry.key, format_listed_value(entry.local), format_listed_value(entry.inherited),
-               entry.inherited ? entry.inherited->config : std::string()});
+                   entry.inherited ? entry.inherited->config : std::string()});
   }
   std::string out = render_table(table);
   if (explanation.has_more_keys) out += tr("Only {} keys are listed\n", explanation.keys.size());
@@ -143,23 +147,25 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
   if (!scope.name_prefix.empty()) {
     return usage_error(
         tr("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
-                   "of a config, leave out the key: explain {}",
-                   options.scope));
+           "of a config, leave out the key: explain {}",
+           options.scope));
   }
   if (scope.application.empty()) {
-    return usage_error(tr(
-        "{} is not an application. Use environment/application or environment/application/cluster", options.scope));
+    return usage_error(
+        tr("{} is not an application. Use environment/application or environment/application/cluster", options.scope));
   }
   contract::ExplainKeyRequest request = options.request;
   request.environment = scope.environment;
   request.application = scope.application;
   request.cluster = scope.cluster.empty() ? "default" : scope.cluster;
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kExplainKey, request), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kExplainKey, request),
+                                                options.read_consistency)));
   TRY(const auto explanation, api_client::parse_response(contract::kExplainKey, response));
   TRYV(validate_merged_scope(session, options.scope, explanation.configs));
   const bool list_all = request.key.empty();
-  TRYV(session.print(explanation.json, [&] { return list_all ? format_key_list(explanation) : format_explanation(explanation); }));
+  TRYV(session.print(explanation.json,
+                     [&] { return list_all ? format_key_list(explanation) : format_explanation(explanation); }));
   return list_all || explanation.source ? 0 : 1;
 }
 
@@ -172,11 +178,13 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
     const ChangeAttribution& change = blame.changes.at(range.change_index);
     const bool is_known = change.unknown_reason.empty();
     const std::string& author = change.draft_author.empty() ? change.author : change.draft_author;
-    for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size(); ++line) {
+    for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size();
+         ++line) {
       std::string_view text = lines.at(line - 1);
       if (text.ends_with('\r')) text.remove_suffix(1);
-      table.add_row(make_row((is_known ? "" : "<=") + to_cell(change.release_number), is_known ? change.time : Timestamp{},
-                      is_known ? author : "?", to_cell_if_nonzero(change.change_request), line, text));
+      table.add_row(make_row((is_known ? "" : "<=") + to_cell(change.release_number),
+                             is_known ? change.time : Timestamp{}, is_known ? author : "?",
+                             to_cell_if_nonzero(change.change_request), line, text));
     }
   }
   std::string out = render_table(table);
@@ -192,13 +200,15 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
 Result<> run_blame(Session& session, const ExplainOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const http::ClientResponse response,
-      session.call(
-          api_client::with_consistency(api_client::make_request(contract::kBlameConfig, {.address = address, .release_number = options.release_number}),
-                             options.read_consistency)));
+      session.call(api_client::with_consistency(
+          api_client::make_request(contract::kBlameConfig,
+                                   {.address = address, .release_number = options.release_number}),
+          options.read_consistency)));
   TRY(const auto result, api_client::parse_response(contract::kBlameConfig, response));
   if (session.output_format != OutputFormat::table) return session.print(result.json, {});
   TRY(const http::ClientResponse release,
-      session.call(api_client::make_request(contract::kReadConfig, {.address = address, .release_number = result.release_number})));
+      session.call(api_client::make_request(contract::kReadConfig,
+                                            {.address = address, .release_number = result.release_number})));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 

@@ -8,12 +8,12 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "cli/name_validation.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
 
@@ -69,25 +69,27 @@ Result<> print_config_value(Session& session, const GetOptions& options, const h
 Result<> get_merged(Session& session, const GetOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.address));
   if (scope.application.empty() || !scope.name_prefix.empty()) {
-    return usage_error(tr(
-        "{} is not an application. Use environment/application or environment/application/cluster", options.address));
+    return usage_error(tr("{} is not an application. Use environment/application or environment/application/cluster",
+                          options.address));
   }
   contract::ReadMergedConfigRequest request{.environment = scope.environment,
-                                  .application = scope.application,
-                                  .cluster = scope.cluster.empty() ? "default" : scope.cluster,
-                                  .resolve_placeholders = options.resolve};
+                                            .application = scope.application,
+                                            .cluster = scope.cluster.empty() ? "default" : scope.cluster,
+                                            .resolve_placeholders = options.resolve};
   if (!options.profiles.empty()) request.profiles = options.profiles;
   if (!options.configs.empty()) request.configs = options.configs;
   if (options.output_format != "properties") request.output_format = options.output_format;
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMerged, request), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMerged, request),
+                                                options.read_consistency)));
   TRY(const auto merged, api_client::parse_response(contract::kReadMerged, response));
   FlatKeyValues keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
   TRYV(validate_merged_scope(session, options.address, merged.sources));
   if (!merged.omitted_configs.empty())
-    session.add_notice(tr("left out: {}; include them with --configs", escape_for_terminal(format_list(merged.omitted_configs))));
+    session.add_notice(
+        tr("left out: {}; include them with --configs", escape_for_terminal(format_list(merged.omitted_configs))));
   if (!options.key.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : format_properties(keys);
   if (!options.output_file.empty() && options.output_file != "-")
@@ -99,12 +101,13 @@ Result<> run_get(Session& session, const GetOptions& options) {
   if (options.merged) return get_merged(session, options);
   TRY(const ConfigAddress address, parse_config_address(options.address));
   const contract::ReadConfigRequest request{.address = address,
-                                      .release_number = options.release_number,
-                                      .gray_name = options.gray,
-                                      .if_none_match = format_etag(options.if_none_match),
-                                      .value_mode = options.encrypted ? contract::kValueModeEncrypted : ""};
+                                            .release_number = options.release_number,
+                                            .gray_name = options.gray,
+                                            .if_none_match = format_etag(options.if_none_match),
+                                            .value_mode = options.encrypted ? contract::kValueModeEncrypted : ""};
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request),
+                                                options.read_consistency)));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
     if (!human_readable) return session.print({{"address", options.address}, {"changed", false}}, {});
@@ -121,8 +124,8 @@ Result<> run_get(Session& session, const GetOptions& options) {
     TRYV(write_output_file(options.output_file, response.body, secret ? kPrivateFileMode : kDefaultFileMode));
     if (human_readable) {
       fmt::print(stderr, "{}",
-                 tr("wrote {}: release {}, revision {}\n", options.output_file,
-                            response.header("X-Config-Release"), response.header("X-Config-Revision")));
+                 tr("wrote {}: release {}, revision {}\n", options.output_file, response.header("X-Config-Release"),
+                    response.header("X-Config-Revision")));
       return {};
     }
   }
@@ -153,10 +156,10 @@ void add_get_command(CLI::App& root, Session& session) {
   command->add_option("config", options->address, "environment/application/cluster/name; omit the name with --merged")
       ->required()
       ->type_name("CONFIG");
-  CLI::Option* name = command
-                          ->add_option("key", options->key,
-                                       "Print only the value of this key, such as pool.size, or the keys under it")
-                          ->type_name("KEY");
+  CLI::Option* name =
+      command
+          ->add_option("key", options->key, "Print only the value of this key, such as pool.size, or the keys under it")
+          ->type_name("KEY");
   CLI::Option* release_number =
       command->add_option("--release", options->release_number, "Print this release instead of the current one")
           ->check(positive_integer())

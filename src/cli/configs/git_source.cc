@@ -55,9 +55,11 @@ ReleaseSource detect_release_source(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path canonical_path = std::filesystem::canonical(path, error);
   if (error) return source;
-  const std::filesystem::path directory = std::filesystem::is_directory(canonical_path, error) ? canonical_path : canonical_path.parent_path();
+  const std::filesystem::path directory =
+      std::filesystem::is_directory(canonical_path, error) ? canonical_path : canonical_path.parent_path();
   if (run_git(directory, {"ls-files", "--", canonical_path.string()}).value_or("").empty()) return source;
-  if (!is_running_in_ci() && run_git(directory, {"status", "--porcelain", "--", canonical_path.string()}) != "") return source;
+  if (!is_running_in_ci() && run_git(directory, {"status", "--porcelain", "--", canonical_path.string()}) != "")
+    return source;
   const std::string commit = run_git(directory, {"rev-parse", "--verify", "HEAD"}).value_or(source.commit);
   if (commit == source.commit && !source.repository.empty()) return source;
   source.commit = commit;

@@ -8,8 +8,8 @@
 
 namespace cc::cli {
 
-// From Git if it has the file or folder, otherwise from the variables of the CI. Outside of a CI, there is no commit if
-// the files differ from it.
+// From Git if it has the file or directory, otherwise from the variables of the CI. Outside of a CI, there is no commit
+// if the files differ from it.
 ReleaseSource detect_release_source(const std::filesystem::path& path);
 
 // Session::pipeline for a command that people use too: "" outside of a CI. `file` can be empty.

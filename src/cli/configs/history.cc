@@ -9,10 +9,10 @@
 #include "cli/configs/git_source.h"
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {
@@ -57,25 +57,28 @@ std::string gray_content_comment(const GrayContentInfo& gray) {
 
 Result<> print_config_history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
-  TRY(const auto releases, session.list_all(contract::kReadHistory, {.address = address}, options.page, options.read_consistency));
+  TRY(const auto releases,
+      session.list_all(contract::kReadHistory, {.address = address}, options.page, options.read_consistency));
   if (!releases.empty() && options.page.cursor.empty())
     warn_if_release_failed(session, address, releases.front().revision, releases.front().published_at);
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& release) { return !release.warnings_json.empty(); });
-    std::vector<std::string> header = translate_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
+    std::vector<std::string> header =
+        translate_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(tr("WARNINGS"));
     TextTable table(header);
     for (const contract::HistoryEntry& release : releases) {
       for (const GrayContentInfo& gray : release.gray_contents) {
-        std::vector<std::string> row =
-            make_row("@" + to_cell(gray.revision), gray.revision, gray.time, gray.author, "", "", gray_content_comment(gray));
+        std::vector<std::string> row = make_row("@" + to_cell(gray.revision), gray.revision, gray.time, gray.author, "",
+                                                "", gray_content_comment(gray));
         row.resize(header.size());
         table.add_row(std::move(row));
       }
       std::vector<std::string> row =
-          make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at, release.author,
-                release.deleted ? "" : format_size(release.size_bytes), release.md5, release_comment(release));
+          make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at,
+                   release.author, release.deleted ? "" : format_size(release.size_bytes), release.md5,
+                   release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));
     }
@@ -93,8 +96,7 @@ Result<> run_history(Session& session, const HistoryOptions& options) {
   const ConfigAddressParts scope = split_config_address(prefix);
   if (std::ranges::count(prefix, '/') > 2) {
     if (!is_filtered) return print_config_history(session, options);
-    return usage_error(
-        tr("--since, --until, --author and --emergency apply only to an environment or an application"));
+    return usage_error(tr("--since, --until, --author and --emergency apply only to an environment or an application"));
   }
   query.environment = scope.environment;
   query.application = scope.application;

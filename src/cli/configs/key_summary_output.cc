@@ -14,7 +14,8 @@ std::string format_key_change(const KeyChangeSummary& change) {
     if (!text) return tr("(none)");
     return text->empty() ? std::string("\"\"") : escape_unprintable(*text);
   };
-  std::string text = fmt::format("{} {} → {}", escape_unprintable(change.key), value(change.before), value(change.after));
+  std::string text =
+      fmt::format("{} {} → {}", escape_unprintable(change.key), value(change.before), value(change.after));
   if (change.config_count == 1) return text;
   return tr("{} in {} configs", text, change.config_count);
 }
@@ -27,8 +28,7 @@ std::string format_key_summary(const KeyDiffSummary& summary) {
   if (const auto count = summary.omitted_key_count; count > 0)
     text += tr_plural(count, "and {} more key\n", "and {} more keys\n", count);
   if (const auto count = summary.omitted_config_count; count > 0) {
-    text +=
-        tr_plural(count, "{} config is not in this summary\n", "{} configs are not in this summary\n", count);
+    text += tr_plural(count, "{} config is not in this summary\n", "{} configs are not in this summary\n", count);
   }
   return text;
 }

@@ -8,10 +8,10 @@
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "documents/lint/check.h"
 #include "documents/schema/schema.h"
 #include "model/formats.h"
@@ -69,7 +69,7 @@ void check_schema(const schema::Schema& schema, Format format, std::string_view 
 }
 
 Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::Parsers& parsers,
-                             const schema::Schema* schema) {
+                                 const schema::Schema* schema) {
   TRY(std::string content, read_file_or_stdin(name));
   Format format = format_from_extension(name);
   if (!options.format.empty()) {
@@ -141,7 +141,7 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
     if (file.fixed_count > 0)
       fmt::print(stderr, "{}",
                  tr_plural(file.fixed_count, "{}: {} problem fixed\n", "{}: {} problems fixed\n",
-                                   escape_for_terminal(file.name), file.fixed_count));
+                           escape_for_terminal(file.name), file.fixed_count));
     for (const lint::Problem& problem : file.problems) {
       fmt::print("{}:{}:{}: {}: {} [{}]\n", escape_for_terminal(file.name), problem.line, problem.column,
                  translate_term("severity", std::string(to_string(problem.severity))),
@@ -176,7 +176,8 @@ void add_lint_command(CLI::App& root, Session& session) {
       "config-center lint --schema schema.json application.yaml",
       "config-center lint -o json application.properties",
   }));
-  set_handler(*command, session, std::function<Result<int>()>([options, &session] { return run_lint(session, *options); }));
+  set_handler(*command, session,
+              std::function<Result<int>()>([options, &session] { return run_lint(session, *options); }));
 }
 
 }  // namespace cc::cli

@@ -3,8 +3,8 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 namespace {
@@ -22,14 +22,16 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
     return usage_error(tr("--content requires --search WORDS"));
   }
   TRY(const auto configs,
-      session.list_all(contract::kListConfigs,
-                   {.filter = scope, .search_text = options.search, .search_in = options.in_content ? "content" : ""}, options.page,
-                   options.read_consistency));
+      session.list_all(
+          contract::kListConfigs,
+          {.filter = scope, .search_text = options.search, .search_in = options.in_content ? "content" : ""},
+          options.page, options.read_consistency));
   return session.print_list(
-      configs, translate_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      configs,
+      translate_headers({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
       [](const contract::ConfigInfo& config) {
-        return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision, format_size(config.size),
-                     config.author, config.time, config.comment);
+        return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision,
+                        format_size(config.size), config.author, config.time, config.comment);
       },
       tr("no config matches"));
 }

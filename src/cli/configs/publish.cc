@@ -9,12 +9,12 @@
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 #include "documents/formats/env.h"
@@ -30,7 +30,8 @@ struct PublishOptions {
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, allow_empty = false;
 };
 
-Result<> preview_publish(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
+Result<> preview_publish(Session& session, const PublishOptions& options,
+                         const contract::PublishConfigRequest& config) {
   const ConfigAddress& address = config.address;
   std::string content = config.content;
   std::optional<Format> requested_format = config.format;
@@ -54,17 +55,18 @@ Result<> preview_publish(Session& session, const PublishOptions& options, const 
   TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
   const std::string action = secret ? tr("publish {} ({}, {}, secret)", options.address, to_string(format), size)
-                                  : tr("publish {} ({}, {})", options.address, to_string(format), size);
+                                    : tr("publish {} ({}, {})", options.address, to_string(format), size);
   return print_release_preview(session, action, address, before, content, hidden);
 }
 
 Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
   const ConfigAddress& address = config.address;
-  contract::ChangeRequestItem proposed{.address = address,
-                                .format = config.format,
-                                .secret = config.secret,
-                                .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
-                                .allow_empty = options.allow_empty};
+  contract::ChangeRequestItem proposed{
+      .address = address,
+      .format = config.format,
+      .secret = config.secret,
+      .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
+      .allow_empty = options.allow_empty};
   if (options.from_draft) {
     TRY(const std::vector<Draft> drafts, list_matching_drafts(session, options.address));
     proposed.draft_revision = drafts.front().revision;
@@ -115,7 +117,9 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
 void add_publish_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<PublishOptions>();
   CLI::App* command = add_command(root, "publish", "Publish a new release of a config from a file or from its draft");
-  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
       ->type_name("FILE");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")

@@ -10,10 +10,10 @@
 #include "cli/clients/instances.h"
 #include "cli/configs/compare.h"
 #include "cli/configs/key_summary_output.h"
-#include "cli/releases/gray_title.h"
-#include "cli/releases/open_change_request.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/releases/gray_title.h"
+#include "cli/releases/open_change_request.h"
 #include "contract/gray/gray.h"
 #include "contract/scopes/environments.h"
 #include "model/audit_action.h"
@@ -44,8 +44,8 @@ Result<> add_waiting_reviews(Session& session, const RecentChangesQuery& query, 
   TRYV(requests);
   pending.reviews = requests->json.as_array();
   for (const contract::ChangeRequestResponse& request : *requests) {
-    pending.text += tr("waiting for you: {}, by {}: {}\n", summarize_change_request(request), escape_unprintable(request.author),
-                               escape_unprintable(request.title));
+    pending.text += tr("waiting for you: {}, by {}: {}\n", summarize_change_request(request),
+                       escape_unprintable(request.author), escape_unprintable(request.title));
   }
   return {};
 }
@@ -57,10 +57,10 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
     if (!matches_query(query, split_config_address(gray.address))) continue;
     pending.gray_releases.push_back(running.json.at("items").at(i));
     const std::string percent = format_slot_percent(gray.rule.slot_count());
-    pending.text += gray.paused ? tr("{} of {} is paused: {}%, instances: {}\n", gray_display_name(gray.name), gray.address,
-                                           percent, gray.instances)
-                              : tr("{} of {} is running: {}%, instances: {}\n", gray_display_name(gray.name), gray.address,
-                                           percent, gray.instances);
+    pending.text += gray.paused ? tr("{} of {} is paused: {}%, instances: {}\n", gray_display_name(gray.name),
+                                     gray.address, percent, gray.instances)
+                                : tr("{} of {} is running: {}%, instances: {}\n", gray_display_name(gray.name),
+                                     gray.address, percent, gray.instances);
   }
   return {};
 }
@@ -83,13 +83,14 @@ Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, P
     std::string text;
     if (environment.frozen_until) {
       text = tr("{} is frozen until {}{}\n", environment.name, format_display_time(*environment.frozen_until),
-                        format_freeze_reason(environment.frozen_reason));
+                format_freeze_reason(environment.frozen_reason));
     }
     for (const contract::EffectiveTeamRules& team : environment.teams) {
       // Its rules include those of the environment.
-      if (!team.frozen_until || team.frozen_until == environment.frozen_until || !query_covers_team(query, team)) continue;
+      if (!team.frozen_until || team.frozen_until == environment.frozen_until || !query_covers_team(query, team))
+        continue;
       text += tr("{} is frozen for the team {} until {}{}\n", environment.name, team.team,
-                         format_display_time(*team.frozen_until), format_freeze_reason(team.frozen_reason));
+                 format_display_time(*team.frozen_until), format_freeze_reason(team.frozen_reason));
     }
     if (text.empty()) continue;
     pending.freezes.push_back(environments.json.at(i));
@@ -101,7 +102,8 @@ Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, P
 std::vector<std::string> change_labels(const contract::RecentChange& change) {
   const std::string& action = change.action;
   std::vector<std::string> labels;
-  if (!change.emergency_reason.empty()) labels.push_back(tr("EMERGENCY: {}", escape_unprintable(change.emergency_reason)));
+  if (!change.emergency_reason.empty())
+    labels.push_back(tr("EMERGENCY: {}", escape_unprintable(change.emergency_reason)));
   if (action == AuditAction::config_rollback) labels.push_back(tr("rollback"));
   if (action == AuditAction::config_import) labels.push_back(tr("import"));
   if (action == AuditAction::config_restore) labels.push_back(tr("restore from a backup"));
@@ -126,17 +128,13 @@ std::string format_change_failure(const contract::RecentChange& change) {
   const contract::ChangeFailure& failure = *change.failure;
   const std::string reason = escape_unprintable(failure.reason);
   // Their reasons can quote a value, so the history does not have them.
-  const std::string reports =
-      "  " + tr("to see what instances report: config-center instances {}\n", failure.address);
-  if (change.action == AuditAction::gray_abandon)
-    return "  " + tr("ABANDONED automatically: {}\n", reason) + reports;
-  if (change.action == AuditAction::gray_change)
-    return "  " + tr("PAUSED automatically: {}\n", reason) + reports;
+  const std::string reports = "  " + tr("to see what instances report: config-center instances {}\n", failure.address);
+  if (change.action == AuditAction::gray_abandon) return "  " + tr("ABANDONED automatically: {}\n", reason) + reports;
+  if (change.action == AuditAction::gray_change) return "  " + tr("PAUSED automatically: {}\n", reason) + reports;
   std::string text = "  " + tr("FAILED: {}: {}\n", failure.address, reason);
   if (failure.inconclusive) {
-    text += "  " + tr(
-                       "inconclusive: the evidence comes from anonymous callers, or from just one of the applications "
-                       "that read a shared config\n");
+    text += "  " + tr("inconclusive: the evidence comes from anonymous callers, or from just one of the applications "
+                      "that read a shared config\n");
   }
   if (failure.superseded) return text + "  " + tr("the config has changed since\n");
   return text + reports + "  " + tr("to roll it back: config-center rollback --revision {}\n", change.revision);
@@ -144,7 +142,7 @@ std::string format_change_failure(const contract::RecentChange& change) {
 
 std::string format_recent_change(const contract::RecentChange& change) {
   std::string text = tr("revision {}  {}  {}  {}", change.revision, format_display_time(change.time),
-                                escape_unprintable(change.author), format_list(change.scopes));
+                        escape_unprintable(change.author), format_list(change.scopes));
   if (change.scope_count > change.scopes.size()) text += " …";
   for (const std::string& label : change_labels(change))
     text += "  [" + label + "]";
@@ -186,8 +184,8 @@ std::string format_config_diff_summary(const contract::ConfigDiffSummary& config
   std::vector<std::string> lines;
   lines.reserve(config.keys.size());
   for (const contract::KeyDiff& key : config.keys)
-    lines.push_back(
-        format_key_change({.key = format_compared_key(key), .before = key.left, .after = key.right, .config_count = 1}));
+    lines.push_back(format_key_change(
+        {.key = format_compared_key(key), .before = key.left, .after = key.right, .config_count = 1}));
   if (const std::uint64_t more = config.omitted_key_count; more != 0)
     lines.push_back(tr_plural(more, "and {} other key", "and {} other keys", more));
   if (config.kind == DiffKind::right_only) lines.push_back(tr("created"));
@@ -205,8 +203,10 @@ std::string format_config_diff_summary(const contract::ConfigDiffSummary& config
 void warn_if_release_failed(Session& session, const ConfigAddress& address, Revision revision, Timestamp published_at) {
   // The list has no filter for a revision.
   constexpr std::chrono::seconds kTolerance(1);
-  const RecentChangesQuery query{
-      .environment = address.environment, .application = address.application, .since = published_at - kTolerance, .until = published_at + kTolerance};
+  const RecentChangesQuery query{.environment = address.environment,
+                                 .application = address.application,
+                                 .since = published_at - kTolerance,
+                                 .until = published_at + kTolerance};
   const auto page = session.call(contract::kListRecentChanges, query);
   if (!page) return;
   for (const contract::RecentChange& change : page->items) {
@@ -226,9 +226,9 @@ Result<> print_recent_changes(Session& session, const RecentChangesQuery& query,
     TRYV(add_active_freezes(session, query, pending));
   }
   const boost::json::object output{{"reviews", pending.reviews},
-                                {"gray_releases", pending.gray_releases},
-                                {"freezes", pending.freezes},
-                                {"changes", changes.json}};
+                                   {"gray_releases", pending.gray_releases},
+                                   {"freezes", pending.freezes},
+                                   {"changes", changes.json}};
   return session.print(output, [&] {
     std::string text = pending.text.empty() ? "" : pending.text + '\n';
     for (const contract::RecentChange& change : changes)

@@ -11,9 +11,9 @@
 #include "cli/address.h"
 #include "cli/configs/diff_escaping.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "documents/diff/diff.h"
 
 namespace cc::cli {
@@ -48,13 +48,12 @@ Result<> print_dry_run_diff(Session& session, std::string_view action, const std
 }  // namespace
 
 Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
-                       const std::string& success_message) {
+                              const std::string& success_message) {
   report_warnings(session, {static_cast<const contract::PublishResponse&>(result)});
   return session.print(result.json, [&] {
     if (!result.unchanged) return success_message;
-    return tr(
-        "unchanged {}: same content as release {}; nothing was published (to publish it anyway: --force)\n",
-        result.address, result.release_number);
+    return tr("unchanged {}: same content as release {}; nothing was published (to publish it anyway: --force)\n",
+              result.address, result.release_number);
   });
 }
 
@@ -65,7 +64,8 @@ Result<> wait_and_print_publish_result(Session& session, api_client::ParsedRespo
     result.json = contract::to_json<contract::PublishResponse>(result);
   }
   report_skipped_rollout(result.address, result.rollout_skip_reason);
-  if (is_rolling_out(result.rollout)) return print_publish_result(session, result, format_rollout_started(*result.rollout));
+  if (is_rolling_out(result.rollout))
+    return print_publish_result(session, result, format_rollout_started(*result.rollout));
   return print_publish_result(
       session, result,
       tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision));
@@ -77,23 +77,25 @@ Result<> wait_and_print_commit_result(Session& session, api_client::ParsedRespon
   return session.print(result.json, [&] {
     TextTable table(translate_headers({"CONFIG", "RELEASE"}));
     for (const contract::PublishResponse& config : result.published) {
-      const bool is_pending =
-          is_rolling_out(result.rollout) && config.release_number == 0 && config.rollout_skip_reason.empty() && !config.unchanged;
-      table.add_row(make_row(config.address, is_pending ? tr("rolling out") : to_cell_if_nonzero(config.release_number)));
+      const bool is_pending = is_rolling_out(result.rollout) && config.release_number == 0 &&
+                              config.rollout_skip_reason.empty() && !config.unchanged;
+      table.add_row(
+          make_row(config.address, is_pending ? tr("rolling out") : to_cell_if_nonzero(config.release_number)));
     }
     if (is_rolling_out(result.rollout)) return table.render() + format_rollout_started(*result.rollout);
     const std::size_t count = result.published.size();
     return table.render() + tr_plural(count, "published {} config; revision {}\n",
-                                               "published {} configs; revision {}\n", count, result.revision);
+                                      "published {} configs; revision {}\n", count, result.revision);
   });
 }
 
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
-                                           const ReadConsistency& read_consistency) {
+                                                              const ReadConsistency& read_consistency) {
   TRY(http::ClientResponse response,
-      session.send(
-          api_client::with_consistency(api_client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kValueModeEncrypted}),
-                             read_consistency)));
+      session.send(api_client::with_consistency(
+          api_client::make_request(contract::kReadConfig,
+                                   {.address = address, .value_mode = contract::kValueModeEncrypted}),
+          read_consistency)));
   if (response.status == 404) return std::nullopt;
   if (response.status >= 400) return fail(session.to_error(response));
   return parse_published_config(std::move(response));
@@ -101,10 +103,10 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
 
 Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
   PublishedConfig config{.content = std::move(response.body),
-                   .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
-                   .is_secret = !response.header("X-Config-Secret").empty(),
-                   .is_masked = is_masked(response),
-                   .gray_name = std::string(response.header("X-Config-Gray"))};
+                         .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                         .is_secret = !response.header("X-Config-Secret").empty(),
+                         .is_masked = is_masked(response),
+                         .gray_name = std::string(response.header("X-Config-Gray"))};
   TRY(config.release_number, parse_uint(response.header("X-Config-Release"), "X-Config-Release"));
   TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
@@ -112,7 +114,8 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
 
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address) {
   TRY(const http::ClientResponse response,
-      session.send(api_client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kValueModeEncrypted})));
+      session.send(api_client::make_request(contract::kReadConfigHead,
+                                            {.address = address, .value_mode = contract::kValueModeEncrypted})));
   if (response.status >= 400 && response.status != 404) return fail(session.to_error(response));
   return !response.header("X-Config-Secret").empty();
 }
@@ -125,11 +128,11 @@ Error reveal_required_error(std::string_view address) {
   return {Code::permission_denied, tr("{} is secret: reading its content requires the reveal permission", address)};
 }
 
-Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected) {
+Result<> check_draft_revision(std::string_view address, std::string_view actual,
+                              std::optional<std::uint64_t> expected) {
   if (!expected || actual == std::to_string(*expected)) return {};
   if (actual.empty()) {
-    return fail(Code::conflict,
-                tr("there is no draft of {}, but --if-match requires revision {}", address, *expected));
+    return fail(Code::conflict, tr("there is no draft of {}, but --if-match requires revision {}", address, *expected));
   }
   return fail(Code::conflict,
               tr("the draft of {} has revision {}, but --if-match requires {}", address, actual, *expected));
@@ -140,7 +143,8 @@ std::string secret_diff_placeholder(std::string_view address) {
 }
 
 std::string render_diff_for_terminal(std::string diff_text) {
-  return colorize_diff(is_stdout_tty() ? escape_diff_for_terminal(diff_text) : std::move(diff_text), is_color_enabled());
+  return colorize_diff(is_stdout_tty() ? escape_diff_for_terminal(diff_text) : std::move(diff_text),
+                       is_color_enabled());
 }
 
 std::string colorize_diff(std::string_view diff_text, bool use_color) {
@@ -160,18 +164,19 @@ std::string colorize_diff(std::string_view diff_text, bool use_color) {
 }
 
 bool could_expose_secret(const PublishedConfig& current, std::string_view content) {
-  return current.is_secret || !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
+  return current.is_secret ||
+         !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
 }
 
-std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current, std::string_view content,
-                         bool secret) {
+std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
+                              std::string_view content, bool secret) {
   const bool masked = current && current->is_masked;
   if (!masked && current && current->content == content) return "";
   if (current && could_expose_secret(*current, content)) secret = true;
   if (masked || (secret && !is_stdout_tty())) return secret_diff_placeholder(address);
   if (!current) return format_unified_diff("", content, tr("(nothing published)"), address);
   const std::string label = current->gray_name.empty() ? tr("{} (release {})", address, current->release_number)
-                                                 : tr("{} (gray release {})", address, current->gray_name);
+                                                       : tr("{} (gray release {})", address, current->gray_name);
   return format_unified_diff(current->content, content, label, address);
 }
 

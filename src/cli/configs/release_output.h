@@ -13,7 +13,8 @@ namespace cc::cli {
 // Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
 Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
 // Prints `success_message`, unless the config was unchanged.
-Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
+Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
+                              const std::string& success_message);
 
 // The same for the result of POST /v1/configs.
 Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result);
@@ -28,11 +29,11 @@ struct PublishedConfig {
   Revision revision = 0;
   Format format = Format::text;
   bool is_secret = false;
-  bool is_masked = false;    // the caller may not see it, and `content` is only a placeholder
+  bool is_masked = false;      // the caller may not see it, and `content` is only a placeholder
   std::string gray_name = {};  // the name of the gray release that has this content, if any
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
-                                           const ReadConsistency& read_consistency = {});
+                                                              const ReadConsistency& read_consistency = {});
 // From a successful response to contract::kReadConfig.
 Result<PublishedConfig> parse_published_config(http::ClientResponse response);
 
@@ -43,7 +44,8 @@ bool is_masked(const http::ClientResponse& response);
 // The error of a command that needs the content of a secret config, and has got the placeholder.
 Error reveal_required_error(std::string_view address);
 
-// Returns an error if the draft does not have the wanted revision. `actual`: its current revision; empty: there is none.
+// Returns an error if the draft does not have the wanted revision. `actual`: its current revision; empty: there is
+// none.
 Result<> check_draft_revision(std::string_view address, std::string_view actual, std::optional<std::uint64_t> expected);
 
 // The line that replaces the diff of a secret config.
@@ -58,12 +60,13 @@ bool could_expose_secret(const PublishedConfig& current, std::string_view conten
 
 // The difference between the published content and `content`. For secret contents only on a terminal, because other
 // output may be stored, for example by a pipeline. So also if could_expose_secret().
-std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current, std::string_view content,
-                         bool secret);
+std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
+                              std::string_view content, bool secret);
 
 // For --dry-run: prints the sentence, and the difference to the published content.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
-                               const std::optional<PublishedConfig>& current, std::string_view content, bool secret = false);
+                               const std::optional<PublishedConfig>& current, std::string_view content,
+                               bool secret = false);
 // The same for a content that was read from the server: a draft, an old version or a gray release.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content);

@@ -16,12 +16,12 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"
 
@@ -64,7 +64,7 @@ Result<bool> prompt_keep_passwords(Session& session, const contract::RollbackPre
 }
 
 bool confirm_abandon(const Session& session, const RollbackOptions& options, const std::string& address,
-                       const std::string& name) {
+                     const std::string& name) {
   if (options.abandon_gray) return true;
   if (!is_stdin_tty() || session.output_format != OutputFormat::table) return false;
   return is_affirmative(prompt_line(
@@ -93,9 +93,9 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   const std::string release_number = std::to_string(options.release_number);
   const contract::RollBackConfigRequest request{.address = address,
-                                        .release_number = options.release_number,
-                                        .comment = options.message,
-                                        .precondition = contract::make_precondition(options.if_match)};
+                                                .release_number = options.release_number,
+                                                .comment = options.message,
+                                                .precondition = contract::make_precondition(options.if_match)};
   TRY(const std::string rollout, fetch_active_rollout_name(session, address));
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackConfig, request)));
@@ -116,8 +116,8 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     return abandoned;
   }
   TRYV(print_publish_result(session, release,
-                     tr("rolled back {}: release {}, revision {} (the content of release {})\n", release.address,
-                                release.release_number, release.revision, release_number)));
+                            tr("rolled back {}: release {}, revision {} (the content of release {})\n", release.address,
+                               release.release_number, release.revision, release_number)));
   return abandoned;
 }
 
@@ -132,9 +132,8 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
     changed.push_back(tr("{}: {}", release.address_text, change));
   }
   if (changed.empty()) return {};
-  return fail(
-      Code::conflict,
-      tr_plural(changed.size(),
+  return fail(Code::conflict,
+              tr_plural(changed.size(),
                         "nothing was rolled back: {} config changed since revision {}. Roll back the others one by "
                         "one, or also revert this later change with --force:\n{}",
                         "nothing was rolled back: {} configs changed since revision {}. Roll back the others one by "
@@ -142,7 +141,8 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
                         changed.size(), commit.revision, fmt::join(changed, "\n")));
 }
 
-Result<> print_rollback(Session& session, const RollbackOptions& options, api_client::ParsedResponse<contract::CommitResponse>& commit,
+Result<> print_rollback(Session& session, const RollbackOptions& options,
+                        api_client::ParsedResponse<contract::CommitResponse>& commit,
                         const std::string& success_message) {
   Result<> abandoned;
   for (std::size_t i = 0; abandoned && i < commit.published.size(); ++i)
@@ -152,8 +152,9 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, api_cl
     std::string text;
     for (const contract::PublishResponse& release : commit.published) {
       if (release.unchanged) continue;
-      text += release.deleted.value_or(false) ? tr("deleted {}\n", release.address)
-                                           : tr("rolled back {}: release {}\n", release.address, release.release_number);
+      text += release.deleted.value_or(false)
+                  ? tr("deleted {}\n", release.address)
+                  : tr("rolled back {}: release {}\n", release.address, release.release_number);
     }
     return text + success_message;
   };
@@ -167,11 +168,12 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
   if (changed.changes.empty() && !changed.gray_contents.empty()) {
     // It is not found if the gray release had begun before, or has changed or ended since.
-    if (auto result = roll_back_with_preview(session, options); result || result.error().code != Code::not_found) return result;
+    if (auto result = roll_back_with_preview(session, options); result || result.error().code != Code::not_found)
+      return result;
     const GrayContentInfo& gray = changed.gray_contents.front();
     return fail(Code::not_found,
                 tr("revision {} only changed a gray release; to end it: config-center gray abandon {} {}",
-                           options.revision, gray.address, gray.name));
+                   options.revision, gray.address, gray.name));
   }
   if (!options.force) TRYV(check_unchanged_since(session, changed));
   const contract::RollBackRevisionRequest request{
@@ -182,7 +184,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     for (const contract::HistoryEntry& release : changed.changes) {
       const ReleaseNumber before = release.previous_release.value_or(0);
       table.add_row({release.address_text, release.deleted ? tr("deleted") : tr("release {}", release.number),
-                 before == 0 ? tr("would be deleted") : tr("same as release {}", before)});
+                     before == 0 ? tr("would be deleted") : tr("same as release {}", before)});
     }
     const std::string action = tr("revert the changes of revision {}", options.revision);
     return session.print({{"dry_run", true}, {"would", action}, {"changes", changed.json.at("changes")}},
@@ -206,7 +208,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
 
 // The output of --dry-run. For programs it has all of the preview.
 Result<> print_rollback_dry_run(Session& session, const api_client::ParsedResponse<contract::RollbackPreview>& preview,
-                         const std::string& action, const std::string& prefix = {}) {
+                                const std::string& action, const std::string& prefix = {}) {
   boost::json::object output{{"dry_run", true}, {"would", action}};
   for (const char* name : {"configs", "abandons", "not_undone", "old_passwords"}) {
     if (const auto* value = preview.json.as_object().if_contains(name)) output[name] = *value;
@@ -215,21 +217,22 @@ Result<> print_rollback_dry_run(Session& session, const api_client::ParsedRespon
 }
 
 Result<> open_rollback_request(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
-                          const api_client::ParsedResponse<contract::RollbackPreview>& preview) {
+                               const api_client::ParsedResponse<contract::RollbackPreview>& preview) {
   const contract::RollbackProposal body{.target = target,
-                                         .preview_revision = preview.revision,
-                                         .title = options.change_request.title,
-                                         .description = options.message,
-                                         .reviewers = options.change_request.reviewers};
+                                        .preview_revision = preview.revision,
+                                        .title = options.change_request.title,
+                                        .description = options.message,
+                                        .reviewers = options.change_request.reviewers};
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kOpenRollbackRequest, body)));
     const std::string action = tr_plural(preview.config_count, "open a change request for {} config",
-                                               "open a change request for {} configs", preview.config_count);
+                                         "open a change request for {} configs", preview.config_count);
     return print_rollback_dry_run(session, preview, action, format_rollback_preview(preview));
   }
   TRY(const auto request, session.call(contract::kOpenRollbackRequest, body));
-  return session.print(request.json,
-                       [&] { return format_rollback_preview(preview) + tr("opened {}\n", summarize_change_request(request)); });
+  return session.print(request.json, [&] {
+    return format_rollback_preview(preview) + tr("opened {}\n", summarize_change_request(request));
+  });
 }
 
 Result<contract::RollbackTarget> build_rollback_target(const RollbackOptions& options) {
@@ -265,21 +268,22 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
       return fail(Code::conflict, tr("nothing was rolled back: {} changed in the meantime", options.scope));
   }
   if (preview.config_count == 0 && !preview.unreverted_changes.empty()) {
-    return fail(
-        Code::conflict,
-        tr("nothing was rolled back, but instances get different content than they did at that time:\n{}",
+    return fail(Code::conflict,
+                tr("nothing was rolled back, but instances get different content than they did at that time:\n{}",
                    trim(format_warning_lines(preview.unreverted_changes))));
   }
   if (preview.config_count == 0) {
     return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
                          [] { return tr("nothing to roll back: the configs are already as they were\n"); });
   }
-  if (session.output_format != OutputFormat::table) fmt::print(stderr, "{}", format_warning_lines(preview.unreverted_changes));
+  if (session.output_format != OutputFormat::table)
+    fmt::print(stderr, "{}", format_warning_lines(preview.unreverted_changes));
   if (options.change_request.is_set()) return open_rollback_request(session, options, target, preview);
-  const contract::RollbackRequest request{.target = target, .preview_revision = preview.revision, .comment = options.message};
+  const contract::RollbackRequest request{
+      .target = target, .preview_revision = preview.revision, .comment = options.message};
   const std::string scope = target.scope.empty() ? tr("revision {}", target.revision) : target.scope;
-  const std::string action = tr_plural(preview.config_count, "roll back {} config in {}",
-                                             "roll back {} configs in {}", preview.config_count, scope);
+  const std::string action = tr_plural(preview.config_count, "roll back {} config in {}", "roll back {} configs in {}",
+                                       preview.config_count, scope);
   if (session.output_format == OutputFormat::table) TRYV(write_stdout(format_rollback_preview(preview)));
   // The preview knows of no emergency.
   if (session.dry_run || (preview.rejection && session.emergency_reason.empty()))
@@ -287,8 +291,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   if (session.dry_run) return print_rollback_dry_run(session, preview, action);
   if (options.release_number == 0) TRYV(session.confirm(action));
   TRY(auto commit, session.call(contract::kRollBack, request));
-  return print_rollback(session, options, commit,
-                        tr("rolled back {} with revision {}\n", scope, commit.revision));
+  return print_rollback(session, options, commit, tr("rolled back {} with revision {}\n", scope, commit.revision));
 }
 
 // For the forms that show no preview: whether the current passwords must be kept, which only the preview can do.
@@ -316,7 +319,8 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
   TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 20}}));
   std::span releases(history.items);
   // A restore that has published the same content again is no change to undo.
-  while (releases.size() > 1 && releases[0].author == "restore" && !releases[1].deleted && releases[0].sha256 == releases[1].sha256)
+  while (releases.size() > 1 && releases[0].author == "restore" && !releases[1].deleted &&
+         releases[0].sha256 == releases[1].sha256)
     releases = releases.subspan(1);
   // After the history, so that a promotion between the two requests is a conflict.
   TRY(const std::string rollout, fetch_active_rollout_name(session, address));
@@ -328,8 +332,8 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
   if (undoes_gray && rollout.empty() && !options.abandon_gray) {
     return fail(Code::conflict,
                 tr("the latest change of {} is the gray release {}. To end it, add --abandon-gray; to roll "
-                           "back the published release, add the number of an earlier one",
-                           options.scope, newer->name));
+                   "back the published release, add the number of an earlier one",
+                   options.scope, newer->name));
   }
   const auto previous = std::find_if(releases.begin() + (releases.empty() || undoes_gray ? 0 : 1), releases.end(),
                                      [](const ReleaseInfo& release) { return !release.deleted; });
@@ -338,8 +342,8 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
   if (const ReleaseInfo& latest = releases.front(); latest.rolled_back_from && !undoes_gray) {
     return fail(Code::conflict,
                 tr("{0} has already rolled {1} back to release {2}. To go to another release, add its number; "
-                           "to list them: config-center history {1}",
-                           latest.author, options.scope, *latest.rolled_back_from));
+                   "to list them: config-center history {1}",
+                   latest.author, options.scope, *latest.rolled_back_from));
   }
   options.release_number = previous->number;
   // After another publish, this would no longer be the previous version.
@@ -350,11 +354,11 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
 Result<> run_rollback(Session& session, RollbackOptions options) {
   // People mean a version here. As a revision, the number would usually delete the config, which did not exist then.
   if (parse_config_address(options.scope) && parse_uint(options.to, "revision")) {
-    return usage_error(
-        tr("--to does not select a release. For release {1}, run: config-center rollback {0} {1}", options.scope,
-                   options.to));
+    return usage_error(tr("--to does not select a release. For release {1}, run: config-center rollback {0} {1}",
+                          options.scope, options.to));
   }
-  if (options.release_number == 0 && options.revision == 0 && options.to.empty() && std::ranges::count(options.scope, '/') > 1) {
+  if (options.release_number == 0 && options.revision == 0 && options.to.empty() &&
+      std::ranges::count(options.scope, '/') > 1) {
     TRY(options, select_previous_release(session, options));
   }
   const bool by_release = options.release_number != 0, by_revision = options.revision != 0;
@@ -367,7 +371,8 @@ Result<> run_rollback(Session& session, RollbackOptions options) {
     return roll_back_with_preview(session, options);
   if (by_release) TRYV(parse_config_address(options.scope));
   TRY(options.keep_passwords, should_keep_passwords(session, options));
-  if (!options.keep_passwords) return by_release ? roll_back_config(session, options) : roll_back_revision(session, options);
+  if (!options.keep_passwords)
+    return by_release ? roll_back_config(session, options) : roll_back_revision(session, options);
   return roll_back_with_preview(session, options);
 }
 

@@ -7,10 +7,10 @@
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/warnings_output.h"
-#include "cli/session.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "cli/structured_output.h"
+#include "cli/terminal.h"
 #include "contract/schemas/schemas.h"
 
 namespace cc::cli {
@@ -34,7 +34,8 @@ std::string format_schema_violations(const contract::PutSchemaResponse& saved) {
       saved.violating_count, saved.checked_count);
   for (const contract::ViolatingConfig& config : saved.configs) {
     for (const contract::SchemaViolation& problem : config.problems)
-      text += fmt::format("{}:{}:{}: {}\n", config.address, problem.line, problem.column, escape_for_terminal(problem.message));
+      text += fmt::format("{}:{}:{}: {}\n", config.address, problem.line, problem.column,
+                          escape_for_terminal(problem.message));
   }
   return text;
 }
@@ -42,15 +43,16 @@ std::string format_schema_violations(const contract::PutSchemaResponse& saved) {
 Result<> put_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress pattern, parse_config_address(options.pattern));
   TRY(std::string content, read_content(options.file, false));
-  TRY(const auto saved, session.call(contract::kPutSchema, {.pattern = pattern,
-                                                            .content = std::move(content),
-                                                            .dry_run = session.dry_run,
-                                                            .precondition = contract::make_precondition(options.if_match)}));
+  TRY(const auto saved,
+      session.call(contract::kPutSchema, {.pattern = pattern,
+                                          .content = std::move(content),
+                                          .dry_run = session.dry_run,
+                                          .precondition = contract::make_precondition(options.if_match)}));
   report_warnings(session, saved.pattern, saved.warnings);
   return session.print(saved.json, [&] {
-    const std::string summary =
-        session.dry_run ? tr("would save the schema for {}\n", options.pattern)
-                        : tr("saved the schema for {}: revision {}\n", options.pattern, saved.revision);
+    const std::string summary = session.dry_run
+                                    ? tr("would save the schema for {}\n", options.pattern)
+                                    : tr("saved the schema for {}: revision {}\n", options.pattern, saved.revision);
     return summary + format_schema_violations(saved);
   });
 }
@@ -89,7 +91,8 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
 Result<> generate_schema(Session& session, const SchemaOptions& options) {
   for (const std::string& address : options.addresses)
     TRYV(parse_config_address(address));
-  TRY(const http::ClientResponse response, session.call(api_client::make_request(contract::kProposeSchema, {options.addresses})));
+  TRY(const http::ClientResponse response,
+      session.call(api_client::make_request(contract::kProposeSchema, {options.addresses})));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, [&] { return to_pretty_json(schema); });
 }
@@ -126,11 +129,12 @@ void add_schema_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return put_schema(session, *options); });
 
-  command = add_pattern_command("show", "Print the schema for a pattern, or a config's combined schema with --effective");
+  command =
+      add_pattern_command("show", "Print the schema for a pattern, or a config's combined schema with --effective");
   command->add_flag("--effective", options->effective,
                     "PATTERN is a config: print one schema that combines all matching ones");
   command->footer(format_examples({"config-center schema show '*/shop/*/application.yaml'",
-                            "config-center schema show prod/shop/default/application.yaml --effective"}));
+                                   "config-center schema show prod/shop/default/application.yaml --effective"}));
   set_handler(*command, session, [&session, options] { return get_schema(session, *options); });
 
   command = add_command(*group, "list", "List the patterns that have a schema");
@@ -152,7 +156,7 @@ void add_schema_command(CLI::App& root, Session& session) {
       ->required()
       ->type_name("CONFIG");
   command->footer(format_examples({"config-center schema propose prod/shop/default/application.yaml",
-                            "config-center schema propose '*/shop/default/application.yaml' > schema.json"}));
+                                   "config-center schema propose '*/shop/default/application.yaml' > schema.json"}));
   set_handler(*command, session, [&session, options] { return generate_schema(session, *options); });
 }
 

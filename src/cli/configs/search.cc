@@ -4,8 +4,8 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 namespace {
@@ -33,8 +33,9 @@ std::string format_search_results(const std::vector<contract::ConfigInfo>& confi
 Result<> run_search(Session& session, const SearchOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs,
-      session.list_all(contract::kListConfigs, {.filter = scope, .search_text = options.text, .search_in = options.keys_only ? "keys" : "all"},
-                   options.page, options.read_consistency));
+      session.list_all(contract::kListConfigs,
+                       {.filter = scope, .search_text = options.text, .search_in = options.keys_only ? "keys" : "all"},
+                       options.page, options.read_consistency));
   return session.print(configs.json, [&] { return format_search_results(configs); });
 }
 

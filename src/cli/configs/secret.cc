@@ -5,11 +5,11 @@
 #include "cli/commands.h"
 #include "cli/configs/address_glob.h"
 #include "cli/configs/content_option.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "cli/name_validation.h"
 
 namespace cc::cli {
 namespace {
@@ -42,7 +42,8 @@ struct DecryptOptions {
 Result<> run_decrypt(Session& session, const DecryptOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (scope.application.empty()) return usage_error(tr("specify the application: environment/application"));
-  TRY(const auto response, session.call(contract::kDecryptValue, {scope.environment, scope.application, options.ciphertext}));
+  TRY(const auto response,
+      session.call(contract::kDecryptValue, {scope.environment, scope.application, options.ciphertext}));
   return session.print(response.json, [&] { return escape_if_tty(response.value + "\n"); });
 }
 
@@ -53,7 +54,8 @@ struct FindSecretsOptions {
 
 Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
-  TRY(const auto configs, session.list_all(contract::kListConfigs, {.filter = scope, .search_in = "passwords"}, options.page));
+  TRY(const auto configs,
+      session.list_all(contract::kListConfigs, {.filter = scope, .search_in = "passwords"}, options.page));
   TextTable table(translate_headers({"CONFIG", "LINE", "KEY"}));
   for (const contract::ConfigInfo& config : configs) {
     for (const TextMatch& match : config.matches)

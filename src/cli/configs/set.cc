@@ -14,16 +14,16 @@
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/i18n.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
-#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "documents/diff/diff.h"
 #include "documents/edit/copy_keys.h"
-#include "documents/keys/flat_keys.h"
 #include "documents/edit/set_value.h"
+#include "documents/keys/flat_keys.h"
 #include "model/release_source.h"
 
 namespace cc::cli {
@@ -60,11 +60,11 @@ std::string missing_key_hint(Format format, std::string_view content, const Assi
 }
 
 // `with_hint`: whether an error for a missing key says what to do.
-Result<std::string> apply_assignments(Format format, std::string content, const std::vector<Assignment>& assignments, bool add_missing,
-                                bool with_hint) {
+Result<std::string> apply_assignments(Format format, std::string content, const std::vector<Assignment>& assignments,
+                                      bool add_missing, bool with_hint) {
   for (const Assignment& assignment : assignments) {
-    auto changed =
-        assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing) : remove_key(format, content, assignment.key);
+    auto changed = assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing)
+                                    : remove_key(format, content, assignment.key);
     if (!changed && with_hint && changed.error().code == Code::not_found)
       return fail(std::move(changed).error().with_advice(missing_key_hint(format, content, assignment)));
     TRY(content, std::move(changed));
@@ -78,7 +78,8 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
   if (names.shared_application().empty() || names.is_shared(address.application)) return std::nullopt;
   ConfigAddress shared{address.environment, names.shared_application(), address.cluster, address.name};
   auto found = fetch_published_config(session, shared);
-  if (found && !*found && std::exchange(shared.cluster, "default") != "default") found = fetch_published_config(session, shared);
+  if (found && !*found && std::exchange(shared.cluster, "default") != "default")
+    found = fetch_published_config(session, shared);
   if (!found || !*found || (*found)->is_secret || !can_flatten((*found)->format)) return std::nullopt;
   return *std::move(found);
 }
@@ -87,13 +88,16 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
 std::optional<std::size_t> find_document_with_key(Format format, std::string_view content, const std::string& key) {
   const FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
   for (std::size_t number = documents.size(); number-- > 0;) {
-    const auto matches = [&](const FlatKeyValue& entry) { return entry.key == key || entry.key.starts_with(key + "["); };
+    const auto matches = [&](const FlatKeyValue& entry) {
+      return entry.key == key || entry.key.starts_with(key + "[");
+    };
     if (std::ranges::any_of(documents[number].keys, matches)) return number;
   }
   return std::nullopt;
 }
 
-// Copies the keys of `assignments` that only `inherited` has, so that they keep their notation. A list is copied as a whole.
+// Copies the keys of `assignments` that only `inherited` has, so that they keep their notation. A list is copied as a
+// whole.
 Result<std::string> copy_inherited_keys(std::string content, const PublishedConfig& inherited,
                                         const std::vector<Assignment>& assignments) {
   const Format format = inherited.format;
@@ -101,7 +105,8 @@ Result<std::string> copy_inherited_keys(std::string content, const PublishedConf
     const std::string name = assignment.key.substr(0, assignment.key.find('['));
     const auto from = find_document_with_key(format, inherited.content, name);
     if (!assignment.value || !from || find_document_with_key(format, content, name)) continue;
-    const KeyCopySpec copied{.target_document_index = 0, .target_key = name, .source_document_index = *from, .source_key = name};
+    const KeyCopySpec copied{
+        .target_document_index = 0, .target_key = name, .source_document_index = *from, .source_key = name};
     if (content.empty() && format == Format::json) content = "{}";
     TRY(content, copy_keys(format, content, inherited.content, {&copied, 1}));
   }
@@ -110,14 +115,16 @@ Result<std::string> copy_inherited_keys(std::string content, const PublishedConf
 
 // Adds the config to `edits` if it changes. A config that was found by a pattern need not contain the values.
 Result<> prepare_config_edit(Session& session, const SetOptions& options, const std::string& name,
-                  const std::vector<Assignment>& assignments, bool is_explicit, EditableContentLoader& proposed,
-                  std::vector<ConfigEdit>& edits) {
+                             const std::vector<Assignment>& assignments, bool is_explicit,
+                             EditableContentLoader& proposed, std::vector<ConfigEdit>& edits) {
   TRY(const ConfigAddress address, parse_config_address(name));
   TRY(auto before, fetch_published_config(session, address));
   if (!before && !is_explicit) return {};
-  const std::optional<PublishedConfig> inherited = options.add_missing && is_explicit ? find_inherited_config(session, address) : std::nullopt;
+  const std::optional<PublishedConfig> inherited =
+      options.add_missing && is_explicit ? find_inherited_config(session, address) : std::nullopt;
   // In another cluster, a new config would replace all keys of the application's config in `default`.
-  const bool can_create = inherited && address.cluster == "default" && inherited->format == format_from_extension(address.name);
+  const bool can_create =
+      inherited && address.cluster == "default" && inherited->format == format_from_extension(address.name);
   if (!before && !can_create) return fail(Code::not_found, tr("{} not found", name));
   TRY(const EditableContent editable, proposed.load(address, before));
   if (!before) {
@@ -130,8 +137,8 @@ Result<> prepare_config_edit(Session& session, const SetOptions& options, const 
   if (inherited && inherited->format == before->format) {
     TRY(with_keys, copy_inherited_keys(content, *inherited, assignments));
   }
-  auto after =
-      masked ? fail(reveal_required_error(address.name)) : apply_assignments(before->format, with_keys, assignments, options.add_missing, is_explicit);
+  auto after = masked ? fail(reveal_required_error(address.name))
+                      : apply_assignments(before->format, with_keys, assignments, options.add_missing, is_explicit);
   if (!after && !is_explicit && (masked || after.error().code == Code::not_found)) {
     fmt::print(stderr, "{}", tr("left out: {}: {}\n", name, localize_error(after.error())));
     return {};
@@ -163,8 +170,10 @@ Result<> propose_edits(Session& session, const SetOptions& options, const std::v
     if (edit.after == edit.before.content) {
       unchanged.push_back(edit.address);
     } else {
-      configs.push_back(
-          {.address = edit.address, .content = edit.after, .expected_revision = edit.before.revision, .allow_empty = options.allow_empty});
+      configs.push_back({.address = edit.address,
+                         .content = edit.after,
+                         .expected_revision = edit.before.revision,
+                         .allow_empty = options.allow_empty});
     }
   }
   return propose_changes(session, options.change_request, options.message, std::move(configs), unchanged);
@@ -178,7 +187,7 @@ Result<> print_changes(Session& session, const std::vector<ConfigEdit>& edits) {
   }
   return session.print({{"dry_run", true}, {"configs", edits.size()}, {"diff", diff}}, [&] {
     return tr_plural(edits.size(), "would change {} config; nothing was changed\n",
-                             "would change {} configs; nothing was changed\n", edits.size()) +
+                     "would change {} configs; nothing was changed\n", edits.size()) +
            render_diff_for_terminal(diff);
   });
 }
@@ -196,7 +205,8 @@ Result<> set_values(Session& session, const SetOptions& options) {
   }
   for (const std::string& key : options.unset)
     assignments.push_back({key, std::nullopt});
-  if (addresses.empty() || assignments.empty()) return usage_error(tr("specify configs and values: CONFIG… KEY=VALUE…"));
+  if (addresses.empty() || assignments.empty())
+    return usage_error(tr("specify configs and values: CONFIG… KEY=VALUE…"));
 
   std::vector<ConfigEdit> edits;
   EditableContentLoader proposed(session, options.change_request);

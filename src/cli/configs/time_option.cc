@@ -8,9 +8,9 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "model/freeze.h"
 #include "model/time_zone.h"
 
@@ -54,8 +54,8 @@ std::string normalize_time_separators(std::string_view text) {
 }
 
 struct ParsedTime {
-  Timestamp civil_time;        // read as UTC
-  std::string zone;  // what follows: "", "Z", "+01:00", "Europe/Berlin"
+  Timestamp civil_time;  // read as UTC
+  std::string zone;      // what follows: "", "Z", "+01:00", "Europe/Berlin"
 };
 
 std::optional<ParsedTime> parse_civil_time(std::string_view input) {
@@ -64,7 +64,9 @@ std::optional<ParsedTime> parse_civil_time(std::string_view input) {
   const bool has_time_of_day = text.size() > kDateLength && text[kDateLength] == 'T';
   const std::size_t end =
       has_time_of_day ? std::min(text.find_first_not_of("0123456789:.", kDateLength + 1), text.size()) : kDateLength;
-  const auto civil_time = parse_timestamp(text.substr(0, end) + (!has_time_of_day ? "" : end == kDateTimeLength ? ":00Z" : "Z"));
+  const auto civil_time = parse_timestamp(text.substr(0, end) + (!has_time_of_day         ? ""
+                                                                 : end == kDateTimeLength ? ":00Z"
+                                                                                          : "Z"));
   if (!civil_time) return std::nullopt;
   return ParsedTime{*civil_time, std::string(trim(std::string_view(text).substr(end)))};
 }
@@ -85,7 +87,8 @@ bool has_no_zone(std::string_view text) {
 // How much later the last millisecond is that a table shows as this time. Tables have seconds, or their fraction.
 std::optional<std::chrono::milliseconds> precision_remainder(std::string_view input) {
   const std::string text = normalize_time_separators(trim(input));
-  if (!parse_civil_time(text) || text.size() <= kDateTimeLength || text[kDateLength] != 'T' || text[kDateTimeLength] != ':')
+  if (!parse_civil_time(text) || text.size() <= kDateTimeLength || text[kDateLength] != 'T' ||
+      text[kDateTimeLength] != ':')
     return std::nullopt;
   return std::chrono::milliseconds(text.contains('.') ? 0 : 999);
 }
@@ -107,7 +110,8 @@ bool looks_like_zone(std::string_view word) {
   if (word.empty()) return false;
   const std::string_view name = word.substr(0, word.find_first_of("+-"));
   if (name.empty()) return word.size() > 1 && word[1] >= '0' && word[1] <= '9';
-  return std::ranges::any_of(kAbbreviations, [&](std::string_view candidate) { return equals_ignore_case(candidate, name); }) ||
+  return std::ranges::any_of(kAbbreviations,
+                             [&](std::string_view candidate) { return equals_ignore_case(candidate, name); }) ||
          load_utc_offsets(std::string(word), Timestamp()).has_value();
 }
 
@@ -131,13 +135,14 @@ Result<Timestamp> parse_freeze_time(std::string_view text, std::string_view zone
 }
 
 // `rest`: an optional time zone, and the reason.
-Result<FreezeWindow> parse_one_time_freeze(std::string_view first, std::string_view last, std::string_view rest, Timestamp now) {
+Result<FreezeWindow> parse_one_time_freeze(std::string_view first, std::string_view last, std::string_view rest,
+                                           Timestamp now) {
   const auto next = split_after_words(rest, 1);
   const std::string_view zone = is_zone_name(next.first) ? next.first : std::string_view();
   if (zone.empty() && (has_no_zone(first) || has_no_zone(last)) && looks_like_zone(next.first)) {
     return usage_error(
         tr("\"{}\" may be a time zone or the reason; put a zone such as Europe/Berlin or UTC after the times",
-                   next.first));
+           next.first));
   }
   TRY(const Timestamp from, parse_freeze_time(first, zone, now));
   TRY(const Timestamp until, parse_freeze_time(last, zone, now));
@@ -157,8 +162,8 @@ Result<Timestamp> parse_time_option(std::string_view text, Timestamp now, TimeDi
   }
   return usage_error(
       tr("\"{}\" is not a valid time; use 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, "
-                 "2026-12-24T21:00Z, or a duration: 30m, 24h, 7d",
-                 text));
+         "2026-12-24T21:00Z, or a duration: 30m, 24h, 7d",
+         text));
 }
 
 Result<std::string> parse_revision_or_time(std::string_view text, Timestamp now) {
@@ -184,7 +189,7 @@ Result<TimeRange> parse_time_range(const TimeRangeOptions& options, Timestamp no
   }
   if (period.since && period.until && *period.until <= *period.since) {
     return usage_error(tr("the period is empty: it begins at {} and ends at {}", format_display_time(*period.since),
-                                  format_display_time(*period.until)));
+                          format_display_time(*period.until)));
   }
   return period;
 }

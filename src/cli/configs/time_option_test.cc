@@ -53,7 +53,8 @@ TEST(TimeOption, ATimeFromATableIncludesItsRow) {
   EXPECT_EQ(parse_revision_or_time("2026-01-10 11:00:05Z", kNoon).value(), "2026-01-10T11:00:05.999Z");
   EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00:05.120Z", kNoon).value(), "2026-01-10T11:00:05.120Z");
   EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00Z", kNoon).value(), "2026-01-10T11:00:00.000Z");
-  const TimeRange second = parse_time_range({.since = "2026-01-10 12:00:00Z", .until = "2026-01-10 12:00:00Z"}, kNoon).value();
+  const TimeRange second =
+      parse_time_range({.since = "2026-01-10 12:00:00Z", .until = "2026-01-10 12:00:00Z"}, kNoon).value();
   EXPECT_EQ(second.since, kNoon);
   EXPECT_EQ(second.until, kNoon + std::chrono::seconds(1));
 }
@@ -72,10 +73,11 @@ TEST(FreezeTimes, AcceptTheTimesOfOtherOptions) {
 }
 
 TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
-  EXPECT_EQ(contract::to_json(parse_test_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
-            (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
-                                 {"until", "2026-12-27T07:00:00.000Z"},
-                                 {"reason", "Christmas and after"}}));
+  EXPECT_EQ(
+      contract::to_json(parse_test_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
+      (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
+                           {"until", "2026-12-27T07:00:00.000Z"},
+                           {"reason", "Christmas and after"}}));
   EXPECT_EQ(contract::to_json(parse_test_freeze("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
             (boost::json::object{
                 {"weekly", "Fri 16:00-Mon 08:00"}, {"zone", "Europe/Berlin"}, {"reason", "no weekend work"}}));

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "base/errors.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "contract/configs/check.h"
 #include "documents/formats/errors.h"
 #include "documents/lint/problem.h"
@@ -38,16 +38,17 @@ class WarningReporter {
 
   void add(const std::string& address, const contract::Warning& warning, const std::string& message) {
     if (++count_ > kMaxListedWarnings) return;
-    session_.add_notice(
-        tr("warning: {}:{}:{}: {} [{}]", address, warning.line, warning.column, escape_for_terminal(message), warning.code));
-    if (!warning.text.empty()) session_.add_notice(fmt::format("{:>5} | {}", warning.line, escape_for_terminal(warning.text)));
+    session_.add_notice(tr("warning: {}:{}:{}: {} [{}]", address, warning.line, warning.column,
+                           escape_for_terminal(message), warning.code));
+    if (!warning.text.empty())
+      session_.add_notice(fmt::format("{:>5} | {}", warning.line, escape_for_terminal(warning.text)));
   }
 
   void finish() {
     if (count_ > kMaxListedWarnings)
       session_.add_notice(
           tr_plural(count_ - kMaxListedWarnings, "and {} more warning; to show all: config-center lint FILE",
-                            "and {} more warnings; to show all: config-center lint FILE", count_ - kMaxListedWarnings));
+                    "and {} more warnings; to show all: config-center lint FILE", count_ - kMaxListedWarnings));
   }
 
  private:
@@ -73,7 +74,8 @@ void report_warnings(Session& session, const std::vector<contract::PublishRespon
   reporter.finish();
 }
 
-Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format, std::string_view content, bool secret) {
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format,
+                                    std::string_view content, bool secret) {
   TRY(const auto result, session.call(contract::kCheckConfig, {address, std::string(content), format}));
   const auto is_hidden = [&](const contract::Problem& problem) {
     return secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode;
@@ -83,7 +85,7 @@ Result<> validate_content_on_server(Session& session, const ConfigAddress& addre
     if (problem.severity != "error") continue;
     errors += errors.empty() ? "" : "\n";
     errors += is_hidden(problem) ? tr("{}: line {}, column {}: violates the rule {}", address.name,
-                                              to_cell(problem.line), to_cell(problem.column), problem.code)
+                                      to_cell(problem.line), to_cell(problem.column), problem.code)
                                  : localize_error(to_error(problem));
   }
   if (!errors.empty()) return fail(Code::invalid_argument, std::move(errors));

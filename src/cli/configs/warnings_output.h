@@ -14,6 +14,7 @@ void report_warnings(Session& session, const std::vector<contract::PublishRespon
 
 // For --dry-run: checks the content with POST /v1/check. Returns invalid_argument if it is rejected, and prints its
 // warnings. For a secret content these contain only the rule and the line.
-Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format, std::string_view content, bool secret);
+Result<> validate_content_on_server(Session& session, const ConfigAddress& address, Format format,
+                                    std::string_view content, bool secret);
 
 }  // namespace cc::cli

@@ -14,6 +14,8 @@
 #include "cli/configs/key_summary_output.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "cli/option_validators.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
@@ -21,17 +23,15 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "cli/name_validation.h"
 #include "contract/identity/login.h"
 #include "model/formats.h"
 
 namespace cc::cli {
 namespace {
 
+using contract::ChangeRequestItem;
 using contract::ChangeRequestWithContent;
 using contract::ProposedConfigDetails;
-using contract::ChangeRequestItem;
 
 struct ChangeOptions {
   std::vector<std::string> addresses, deleted, without, reviewers, without_reviewers;
@@ -98,14 +98,14 @@ std::string format_removed_approvals(const ChangeRequest& before, const ChangeRe
   }
   if (removed.empty()) return "";
   return tr_plural(removed.size(), "removed the approval of {}, because the content changed\n",
-                           "removed the approvals of {}, because the content changed\n", format_list(removed));
+                   "removed the approvals of {}, because the content changed\n", format_list(removed));
 }
 
 // "" if it was not scheduled, or still is.
 std::string format_cancelled_schedule(const ChangeRequest& before, const ChangeRequest& after) {
   if (!before.publish_at || after.publish_at) return "";
   return tr("canceled the publish that was scheduled for {}, because the content changed\n",
-                    format_display_time(*before.publish_at));
+            format_display_time(*before.publish_at));
 }
 
 std::vector<std::string> updated_reviewers(std::vector<std::string> names, const ChangeOptions& options) {
@@ -127,8 +127,8 @@ Result<> update_change(Session& session, const ChangeOptions& options) {
   if (!options.title.empty()) edit.title = options.title;
   if (!options.reviewers.empty() || !options.without_reviewers.empty())
     edit.reviewers = updated_reviewers(before.request.reviewers, options);
-  TRY(const auto request,
-      session.call(contract::kUpdateChangeRequest, {contract::make_change_request_ref(options.number, seen), std::move(edit)}));
+  TRY(const auto request, session.call(contract::kUpdateChangeRequest,
+                                       {contract::make_change_request_ref(options.number, seen), std::move(edit)}));
   return session.print(request.json, [&] {
     return tr("updated {}\n", summarize_change_request(request)) + format_removed_approvals(before.request, request) +
            format_cancelled_schedule(before.request, request);
@@ -139,14 +139,15 @@ Result<> update_change(Session& session, const ChangeOptions& options) {
 
 std::string request_status(const ChangeRequest& request) {
   if (request.publish_at) return tr("at {}", format_display_time(*request.publish_at));
-  if (!request.gray_names.empty() && request.status == "open") return tr("gray release {}", format_list(request.gray_names));
+  if (!request.gray_names.empty() && request.status == "open")
+    return tr("gray release {}", format_list(request.gray_names));
   return request.status == "sent_back" ? tr("sent back") : translate_term("status", request.status);
 }
 
 // A deleted user is known by old change requests.
 Result<> check_request_author(Session& session, const std::string& author) {
   TRY(const auto matches, session.call(contract::kListChangeRequests,
-                                   {.filter = {.author = author, .status = "all"}, .page = {.limit = 1}}));
+                                       {.filter = {.author = author, .status = "all"}, .page = {.limit = 1}}));
   if (!matches.items.empty()) return {};
   TRY(const auto latest, session.call(contract::kListChangeRequests, {.filter = {.status = "all"}}));
   std::vector<std::string> authors;
@@ -168,10 +169,12 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   if (requests.empty() && !options.author.empty()) TRYV(check_request_author(session, options.author));
   return session.print(requests.json, [&] {
     if (requests.empty()) return tr("no change requests\n");
-    TextTable table(translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
+    TextTable table(
+        translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
     for (const ChangeRequest& request : requests) {
-      table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(), request_status(request),
-                      format_approval_count(request), request.author, request.updated_at));
+      table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(),
+                             request_status(request), format_approval_count(request), request.author,
+                             request.updated_at));
     }
     return render_table(table);
   });
@@ -213,8 +216,8 @@ std::string format_proposed_config(const ProposedConfigDetails& config) {
   if (config.outdated.value_or(false)) {
     text = config.published_release == 0
                ? tr("{}: deleted after the request was opened; update the change request\n", address)
-               : tr("{}: release {} was published after the request was opened; update the change request\n",
-                            address, config.published_release);
+               : tr("{}: release {} was published after the request was opened; update the change request\n", address,
+                    config.published_release);
   }
   const std::string others = format_metadata_changes(config);
   text += others;
@@ -257,7 +260,8 @@ std::string format_review_events(const std::vector<ReviewEvent>& events) {
   for (const ReviewEvent& event : events) {
     if (event.action == "comment") continue;
     table.add_row(make_row(event.time, event.user, translate_term("event", event.action),
-                    event.line == 0 ? event.address : fmt::format("{}:{}", event.address, event.line), event.text));
+                           event.line == 0 ? event.address : fmt::format("{}:{}", event.address, event.line),
+                           event.text));
   }
   return render_table(table);
 }
@@ -268,7 +272,7 @@ std::string format_pending_approvals(const ChangeRequestWithContent& details) {
   std::string text;
   if (others != 0) {
     text += tr_plural(others, "it also has {} config that you cannot read\n",
-                              "it also has {} configs that you cannot read\n", others);
+                      "it also has {} configs that you cannot read\n", others);
   }
   if (details.request.status != "open") return text;
   std::vector<std::string> waiting;
@@ -280,7 +284,8 @@ std::string format_pending_approvals(const ChangeRequestWithContent& details) {
   } else if (!waiting.empty() && waiting.size() < details.configs.size()) {
     text += tr("waiting for approvals: {}\n", format_list(waiting));
   }
-  const auto stuck = std::ranges::find_if(details.configs, [](const ProposedConfigDetails& config) { return config.insufficient_approvers; });
+  const auto stuck = std::ranges::find_if(
+      details.configs, [](const ProposedConfigDetails& config) { return config.insufficient_approvers; });
   if (stuck != details.configs.end()) text += format_approver_shortage(stuck->address, stuck->approvals_needed) + "\n";
   return text;
 }
@@ -291,7 +296,7 @@ std::string format_change_request(const ChangeRequestWithContent& details) {
                      tr("{}, {}\n", summarize_change_request(request, details.configs.size()), request_status(request));
   if (!request.ignored_approvals.empty()) {
     text += tr("not counted: {}, who have lost the permission to publish or to read what they approved\n",
-                       format_list(request.ignored_approvals));
+               format_list(request.ignored_approvals));
   }
   if (!request.reviewers.empty()) text += tr("reviewers: {}\n", format_list(request.reviewers));
   if (!request.approvals.empty()) text += tr("approved by: {}\n", format_list(request.approvals));
@@ -322,15 +327,15 @@ std::string next_command_hint(const ChangeRequestWithContent& details) {
   for (const ProposedConfigDetails& config : details.configs) {
     if (config.outdated.value_or(false)) {
       return tr("to update it: config-center change update {} {} --file FILE", request.number,
-                        config.address.to_string());
+                config.address.to_string());
     }
   }
   if (const ReviewEvent* const stop = find_gray_stop_event(details)) {
-    return tr("its gray release was stopped ({}); check the cause before you publish it", escape_for_terminal(stop->text));
+    return tr("its gray release was stopped ({}); check the cause before you publish it",
+              escape_for_terminal(stop->text));
   }
   for (const std::string& name : request.gray_names) {
-    if (parse_rollout_revision(name))
-      return tr("it is rolling out as {}; to follow it: config-center gray list", name);
+    if (parse_rollout_revision(name)) return tr("it is rolling out as {}; to follow it: config-center gray list", name);
   }
   const auto needs_approval = [](const ProposedConfigDetails& config) {
     return config.approvals.size() < config.approvals_needed;
@@ -340,15 +345,15 @@ std::string next_command_hint(const ChangeRequestWithContent& details) {
   // With --if-match, it would also approve parts for which the user gets a role until then.
   if (request.hidden_config_count != 0)
     return tr("to approve your part: config-center change approve {}", request.number);
-  return is_approved(request) ? tr("to publish it: config-center change publish {} --if-match {}",
-                                           request.number, request.revision)
-                              : tr("to approve it: config-center change approve {} --if-match {}",
-                                           request.number, request.revision);
+  return is_approved(request)
+             ? tr("to publish it: config-center change publish {} --if-match {}", request.number, request.revision)
+             : tr("to approve it: config-center change approve {} --if-match {}", request.number, request.revision);
 }
 
 Result<> show_change(Session& session, const ChangeOptions& options) {
   TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
-  if (details.request.status == "open" && session.output_format == OutputFormat::table) session.notice_text = next_command_hint(details);
+  if (details.request.status == "open" && session.output_format == OutputFormat::table)
+    session.notice_text = next_command_hint(details);
   return session.print(details.json, [&] { return format_change_request(details); });
 }
 
@@ -373,8 +378,8 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   if (!is_stdin_tty()) {
     return usage_error(
         tr("specify the revision that you reviewed with --if-match REVISION. To find it: config-center change "
-                   "show {} -o json",
-                   options.number));
+           "show {} -o json",
+           options.number));
   }
   TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
   fmt::print(stderr, "{}", format_change_request(details));
@@ -401,10 +406,10 @@ Result<> submit_review(Session& session, const ChangeOptions& options, std::stri
     TRY(seen, revision_to_approve(session, options, configs));
   }
   contract::ReviewRequest body{.request = contract::make_change_request_ref(options.number, seen),
-                          .verdict = std::string(verdict),
-                          .text = options.text,
-                          .thread = options.thread,
-                          .configs = std::move(configs)};
+                               .verdict = std::string(verdict),
+                               .text = options.text,
+                               .thread = options.thread,
+                               .configs = std::move(configs)};
   set_review_location(options.comment_location, body);
   TRY(const auto request, session.call(contract::kReviewChangeRequest, body));
   return session.print(request.json, [&] { return format_review_result(verdict, summarize_change_request(request)); });
@@ -424,7 +429,8 @@ Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions&
   const ChangeRequest& request = details.request;
   const Revision revision = request.revision;
   if (request.status != "open" || !request.approvals.empty()) return revision;
-  if (!is_approved(request) && session.emergency_reason.empty()) return revision;  // the server refuses it with the reason
+  if (!is_approved(request) && session.emergency_reason.empty())
+    return revision;  // the server refuses it with the reason
   TRY(const auto caller, session.call(contract::kWhoAmI));
   const auto is_own = [&](const ProposedConfigDetails& config) { return config.author == caller.name; };
   if (std::ranges::all_of(details.configs, is_own)) return revision;
@@ -443,7 +449,8 @@ Result<> start_gray(Session& session, const ChangeOptions& options, const contra
 }
 
 Result<> publish_request_now(Session& session, const contract::PublishChangeRequest& body) {
-  TRY(const http::ClientResponse response, session.call(api_client::make_request(contract::kPublishChangeRequest, body)));
+  TRY(const http::ClientResponse response,
+      session.call(api_client::make_request(contract::kPublishChangeRequest, body)));
   if (response.status != contract::kRolloutStartedResponse.status) {
     TRY(const auto committed, api_client::parse_response(contract::kPublishChangeRequestNow, response));
     return wait_and_print_commit_result(session, committed);
@@ -485,8 +492,9 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
   }
   if (!body.publish_at) return publish_request_now(session, body);
   TRY(const auto request, session.call(contract::kPublishChangeRequestLater, body));
-  return session.print(
-      request.json, [&] { return tr("to be published at {}: {}\n", to_cell(request.publish_at), summarize_change_request(request)); });
+  return session.print(request.json, [&] {
+    return tr("to be published at {}: {}\n", to_cell(request.publish_at), summarize_change_request(request));
+  });
 }
 
 void add_content_options(CLI::App& command, ChangeOptions& options) {
@@ -514,7 +522,8 @@ void add_reviewer_option(CLI::App& command, ChangeOptions& options) {
       ->type_name("USER");
 }
 
-CLI::App* add_numbered_command(CLI::App& group, const std::string& name, const std::string& description, ChangeOptions& options) {
+CLI::App* add_numbered_command(CLI::App& group, const std::string& name, const std::string& description,
+                               ChangeOptions& options) {
   CLI::App* command = add_command(group, name, description);
   command->add_option("number", options.number, "Change request number")
       ->required()
@@ -525,7 +534,8 @@ CLI::App* add_numbered_command(CLI::App& group, const std::string& name, const s
 
 void add_review_commands(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
   constexpr auto kIfMatchHelp = "Revision that you reviewed, from change show";
-  CLI::App* command = add_numbered_command(group, "comment", "Comment on a change request, or on a line of a config", *options);
+  CLI::App* command =
+      add_numbered_command(group, "comment", "Comment on a change request, or on a line of a config", *options);
   command->add_option("text", options->text, "Comment text")->required()->type_name("TEXT");
   command->add_option("--on", options->comment_location, "Config in the change request, and a line of its new content")
       ->type_name("CONFIG[:LINE]");
@@ -547,8 +557,9 @@ void add_review_commands(CLI::App& group, Session& session, const std::shared_pt
       ->type_name("COMMENT");
   command->add_flag("--undo", options->undo, "Mark them as unresolved");
   command->footer(format_examples({"config-center change resolve 12 3"}));
-  set_handler(*command, session,
-         [&session, options] { return submit_review(session, *options, options->undo ? "unresolve" : "resolve"); });
+  set_handler(*command, session, [&session, options] {
+    return submit_review(session, *options, options->undo ? "unresolve" : "resolve");
+  });
 
   command = add_numbered_command(group, "approve", "Approve another user's change request", *options);
   command->add_option("-m,--message", options->text, "A comment")->type_name("TEXT");
@@ -559,12 +570,14 @@ void add_review_commands(CLI::App& group, Session& session, const std::shared_pt
   }));
   set_handler(*command, session, [&session, options] { return submit_review(session, *options, "approve"); });
 
-  command = add_numbered_command(group, "send-back", "Request changes from the author; dismisses existing approvals", *options);
+  command = add_numbered_command(group, "send-back", "Request changes from the author; dismisses existing approvals",
+                                 *options);
   command->add_option("-m,--message", options->text, "What needs to change")->required()->type_name("TEXT");
   command->footer(format_examples({"config-center change send-back 12 -m \"the port is taken\""}));
   set_handler(*command, session, [&session, options] { return submit_review(session, *options, "send_back"); });
 
-  command = add_numbered_command(group, "withdraw", "Close a change request without publishing; drafts are kept", *options);
+  command =
+      add_numbered_command(group, "withdraw", "Close a change request without publishing; drafts are kept", *options);
   command->add_option("-m,--message", options->text, "Reason for withdrawing")->type_name("TEXT");
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center change withdraw 12 --yes"}));
@@ -605,15 +618,15 @@ void add_change_request_command(CLI::App& root, Session& session) {
   command->add_flag("--waiting", options->waiting, "Only those awaiting your review or sent back to you");
   add_page_options(*command, options->page);
   command->footer(format_examples({"config-center change list", "config-center change list --waiting",
-                            "config-center change list prod/shop --status all"}));
+                                   "config-center change list prod/shop --status all"}));
   set_handler(*command, session, [&session, options] { return list_changes(session, *options); });
 
   command = add_numbered_command(*group, "show", "Show the changes and comments", *options);
   command->footer(format_examples({"config-center change show 12", "config-center change show 12 -o json"}));
   set_handler(*command, session, [&session, options] { return show_change(session, *options); });
 
-  command =
-      add_numbered_command(*group, "update", "Replace or add configs, or change the title; requires a new review", *options);
+  command = add_numbered_command(*group, "update", "Replace or add configs, or change the title; requires a new review",
+                                 *options);
   add_content_options(*command, *options);
   command->add_option("--without", options->without, "Remove this config from the change request; may be repeated")
       ->allow_extra_args(false)
@@ -635,7 +648,8 @@ void add_change_request_command(CLI::App& root, Session& session) {
 
   add_review_commands(*group, session, options);
 
-  command = add_numbered_command(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
+  command =
+      add_numbered_command(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
   command->add_option("--at", options->at, "Time, or a duration from now: 2026-12-24T22:00 (local), 2h")
       ->type_name("TIME");
   command->add_flag("--unschedule", options->unschedule, "Cancel the scheduled publish")->excludes("--at");

@@ -7,8 +7,8 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
-#include "cli/releases/open_change_request.h"
 #include "cli/i18n.h"
+#include "cli/releases/open_change_request.h"
 
 namespace cc::cli {
 namespace {
@@ -23,8 +23,8 @@ Result<> print_planned_request(Session& session, const ChangeRequestPlan& plan) 
     addresses.emplace_back(address);
   }
   const std::string action = plan.number == 0 ? tr_plural(count, "open a change request for {} config",
-                                                                   "open a change request for {} configs", count)
-                                               : tr("update change request {}", plan.number);
+                                                          "open a change request for {} configs", count)
+                                              : tr("update change request {}", plan.number);
   return session.print({{"dry_run", true}, {"would", action}, {"configs", addresses}},
                        [&] { return list + tr("would {}; nothing was changed\n", action); });
 }
@@ -46,7 +46,8 @@ CLI::Option* add_change_request_options(CLI::App& command, ChangeRequestOptions&
 }
 
 Result<> propose_changes(Session& session, const ChangeRequestOptions& options, const std::string& description,
-                 std::vector<contract::ChangeRequestItem> configs, const std::vector<ConfigAddress>& unchanged) {
+                         std::vector<contract::ChangeRequestItem> configs,
+                         const std::vector<ConfigAddress>& unchanged) {
   std::set<std::string> compared;
   for (const contract::ChangeRequestItem& config : configs)
     compared.insert(config.address.to_string());
@@ -54,19 +55,21 @@ Result<> propose_changes(Session& session, const ChangeRequestOptions& options, 
     compared.insert(address.to_string());
   std::string environment = configs.empty() ? unchanged.front().environment : configs.front().address.environment;
   TRY(const ChangeRequestPlan plan,
-      plan_change_request(session, {.environment = std::move(environment),
-                             .title = options.title,
-                             .description = description,
-                             .reviewers = options.reviewers,
-                             .is_in_scope = [&](const std::string& address) { return compared.contains(address); },
-                             .configs = std::move(configs)}));
+      plan_change_request(session,
+                          {.environment = std::move(environment),
+                           .title = options.title,
+                           .description = description,
+                           .reviewers = options.reviewers,
+                           .is_in_scope = [&](const std::string& address) { return compared.contains(address); },
+                           .configs = std::move(configs)}));
   if (!session.dry_run || !plan.has_changes)
     return submit_change_request(session, plan, tr("nothing would change; no change request is needed\n"));
   TRYV(dry_run_change_request(session, plan));
   return print_planned_request(session, plan);
 }
 
-Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address, const std::optional<PublishedConfig>& published) {
+Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address,
+                                                    const std::optional<PublishedConfig>& published) {
   if (options_.is_set() && !request_) {
     request_.emplace();
     TRY(const auto open, find_own_change_request(session_, address.environment, options_.title));
@@ -81,8 +84,8 @@ Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address
   if (config == request_->configs.end()) return content;
   if (config->content && !config->remove && !config->masked && !config->outdated.value_or(false))
     return EditableContent{.content = *config->content};
-  session_.add_notice(tr("warning: this replaces the earlier change of {} in change request {}",
-                                 address.to_string(), request_->request.number));
+  session_.add_notice(tr("warning: this replaces the earlier change of {} in change request {}", address.to_string(),
+                         request_->request.number));
   return content;
 }
 

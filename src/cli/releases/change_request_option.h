@@ -21,14 +21,16 @@ struct ChangeRequestOptions {
   bool is_set() const { return !title.empty(); }
 };
 
-// Adds --change-request, which it returns, and --reviewer. Call it after add_emergency_option(): they exclude each other.
+// Adds --change-request, which it returns, and --reviewer. Call it after add_emergency_option(): they exclude each
+// other.
 CLI::Option* add_change_request_options(CLI::App& command, ChangeRequestOptions& options);
 
 // Opens a change request with `configs`, or puts them into the caller's open one with this title, and prints it. With
 // --dry-run it only checks that. `unchanged`: configs that would stay as they are; the open change request loses them.
 // requires: `configs` or `unchanged` is not empty
 Result<> propose_changes(Session& session, const ChangeRequestOptions& options, const std::string& description,
-                 std::vector<contract::ChangeRequestItem> configs, const std::vector<ConfigAddress>& unchanged = {});
+                         std::vector<contract::ChangeRequestItem> configs,
+                         const std::vector<ConfigAddress>& unchanged = {});
 
 struct EditableContent {
   std::string content;

@@ -15,12 +15,12 @@
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 #include "contract/scopes/environments.h"
@@ -53,8 +53,8 @@ Result<> check_draft(Session& session, const DraftOptions& options, const Config
 template <class Outcome>
 Result<Outcome> add_force_advice(Result<Outcome> outcome) {
   if (!outcome && outcome.error().code == Code::conflict)
-    outcome = fail(std::move(outcome).error().with_advice(
-        tr(" (--if-match REVISION), or replace any draft with --force")));
+    outcome =
+        fail(std::move(outcome).error().with_advice(tr(" (--if-match REVISION), or replace any draft with --force")));
   return outcome;
 }
 
@@ -69,21 +69,20 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRY(const auto format, parse_format_option(options.format));
   TRY(const auto draft,
       add_force_advice(session.call(contract::kSaveDraft, {.address = address,
-                                                       .content = std::move(content),
-                                                       .format = format,
-                                                       .base_release = options.base_release,
-                                                       .allow_empty = options.allow_empty,
-                                                       .force = options.force,
-                                                       .precondition = {format_etag(options.if_match), {}}})));
+                                                           .content = std::move(content),
+                                                           .format = format,
+                                                           .base_release = options.base_release,
+                                                           .allow_empty = options.allow_empty,
+                                                           .force = options.force,
+                                                           .precondition = {format_etag(options.if_match), {}}})));
   if (draft.problem)
-    session.notice_text =
-        tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
+    session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
   report_warnings(session, draft.address, draft.warnings);
   return session.print(draft.json, [&] {
     const std::string saved = draft.base_release == 0
                                   ? tr("saved the draft of {}: revision {}\n", options.address, draft.revision)
                                   : tr("saved the draft of {}, based on release {}: revision {}\n", options.address,
-                                               draft.base_release, draft.revision);
+                                       draft.base_release, draft.revision);
     return saved + tr("to see the changes: config-center diff {}\n", options.address);
   });
 }
@@ -91,8 +90,10 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
 Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), options.read_consistency)));
-  if (is_masked(response) && session.output_format == OutputFormat::table) return fail(reveal_required_error(options.address));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}),
+                                                options.read_consistency)));
+  if (is_masked(response) && session.output_format == OutputFormat::table)
+    return fail(reveal_required_error(options.address));
   if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
   return session.print({{"address", options.address},
                         {"format", response.header("X-Config-Format")},
@@ -113,19 +114,21 @@ Result<> run_draft_discard(Session& session, const DraftOptions& options) {
   }
   TRYV(session.confirm(action));
   TRY(const auto discarded,
-      add_force_advice(session.call(contract::kDiscardDraft,
-                                {.address = address, .force = options.force, .if_match = format_etag(options.if_match)})));
+      add_force_advice(
+          session.call(contract::kDiscardDraft,
+                       {.address = address, .force = options.force, .if_match = format_etag(options.if_match)})));
   return session.print(discarded.json, [&] { return tr("discarded the draft of {}\n", options.address); });
 }
 
 Result<> list_drafts(Session& session, const DraftOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
-  TRY(const auto drafts, session.list_all(contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
+  TRY(const auto drafts,
+      session.list_all(contract::kListDrafts, {.filter = scope}, options.page, options.read_consistency));
   return session.print_list(
       drafts, translate_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
-        return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision, format_size(draft.size_bytes),
-                     draft.author, draft.saved_at);
+        return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision,
+                        format_size(draft.size_bytes), draft.author, draft.saved_at);
       },
       tr("no drafts"));
 }
@@ -133,11 +136,11 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
 Result<> publish_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   const contract::PublishConfigRequest config{.address = address,
-                                         .comment = options.message,
-                                         .content_source = contract::kContentSourceDraft,
-                                         .draft_revision = options.draft_revision,
-                                         .force = options.force,
-                                         .precondition = {format_etag(options.if_match), {}}};
+                                              .comment = options.message,
+                                              .content_source = contract::kContentSourceDraft,
+                                              .draft_revision = options.draft_revision,
+                                              .force = options.force,
+                                              .precondition = {format_etag(options.if_match), {}}};
   if (session.dry_run) {
     TRY(const http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
     TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
@@ -203,9 +206,12 @@ Result<> run_draft_publish(Session& session, DraftOptions& options) {
   return publish_draft(session, options);
 }
 
-CLI::App* add_draft_subcommand(CLI::App& group, const std::string& name, const std::string& description, DraftOptions& options) {
+CLI::App* add_draft_subcommand(CLI::App& group, const std::string& name, const std::string& description,
+                               DraftOptions& options) {
   CLI::App* command = add_command(group, name, description);
-  command->add_option("config", options.address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options.address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   return command;
 }
 
@@ -267,7 +273,8 @@ void add_draft_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return list_drafts(session, *options); });
 
   command = add_command(*group, "publish", "Publish one or more drafts in one revision");
-  command->add_option("config", options->addresses, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
+  command
+      ->add_option("config", options->addresses, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")

@@ -13,13 +13,13 @@
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -36,8 +36,10 @@ struct GrayOptions {
 using contract::GrayReleaseResponse;
 
 // Without the content.
-Result<contract::PutGrayReleaseRequest> build_gray_change(const GrayOptions& options, const ConfigAddress& address, bool is_new) {
-  contract::PutGrayReleaseRequest change{.gray = {address, options.name}, .allow_empty = options.allow_empty, .force = options.force};
+Result<contract::PutGrayReleaseRequest> build_gray_change(const GrayOptions& options, const ConfigAddress& address,
+                                                          bool is_new) {
+  contract::PutGrayReleaseRequest change{
+      .gray = {address, options.name}, .allow_empty = options.allow_empty, .force = options.force};
   TRY(change.targeting, build_gray_targeting(options.targeting, is_new));
   if (options.no_steps) change.targeting.steps = contract::NullableSteps{};
   if (options.hold || options.resume) change.paused = options.hold;
@@ -59,8 +61,9 @@ bool is_empty_gray_change(const contract::PutGrayReleaseRequest& change) {
 
 Result<contract::EndGrayReleaseRequest> build_gray_end(const GrayOptions& options) {
   TRY(ConfigAddress address, parse_config_address(options.address));
-  return contract::EndGrayReleaseRequest{
-      .gray = {std::move(address), options.name}, .comment = options.message, .if_match = format_etag(options.if_match)};
+  return contract::EndGrayReleaseRequest{.gray = {std::move(address), options.name},
+                                         .comment = options.message,
+                                         .if_match = format_etag(options.if_match)};
 }
 
 // "label blue, 10.0.0.0/24"
@@ -96,8 +99,8 @@ std::string format_next_step(const GrayReleaseResponse& gray) {
 
 std::string format_gray_result(const GrayReleaseResponse& gray, bool is_new) {
   const bool is_choosing = is_new && gray.rule.slots.empty() && gray.rule.members.empty() && gray.step_progress;
-  const std::string reach =
-      is_choosing ? tr("starting with {} of its instances", gray.step_progress->plan.instances) : format_gray_reach(gray);
+  const std::string reach = is_choosing ? tr("starting with {} of its instances", gray.step_progress->plan.instances)
+                                        : format_gray_reach(gray);
   const std::string next = format_next_step(gray);
   return (is_new ? tr("started {} of {}: {}, revision {}", gray.name, gray.address, reach, gray.revision)
                  : tr("changed {} of {}: {}, revision {}", gray.name, gray.address, reach, gray.revision)) +
@@ -120,9 +123,10 @@ Result<> report_linked_configs(Session& session, const ConfigAddress& address, c
   return {};
 }
 
-Result<http::ClientResponse> read_gray_content(Session& session, const ConfigAddress& address, const std::string& name) {
-  return session.call(
-      api_client::make_request(contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kValueModeEncrypted}));
+Result<http::ClientResponse> read_gray_content(Session& session, const ConfigAddress& address,
+                                               const std::string& name) {
+  return session.call(api_client::make_request(
+      contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kValueModeEncrypted}));
 }
 
 Result<> check_gray_change(Session& session, const GrayOptions& options, const contract::PutGrayReleaseRequest& change,
@@ -130,7 +134,7 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
   const ConfigAddress& address = change.gray.address;
   const std::string content = change.content.value_or("");
   const std::string action = is_new ? tr("start the gray release {} of {}", options.name, options.address)
-                                  : tr("change the gray release {} of {}", options.name, options.address);
+                                    : tr("change the gray release {} of {}", options.name, options.address);
   TRY(auto before, fetch_published_config(session, address));
   bool hidden = before && could_expose_secret(*before, content);
   if (before && !content.empty()) {
@@ -158,8 +162,8 @@ Result<> propose_gray(Session& session, const GrayOptions& options, const Config
   if (!request) return {};
   session.add_notice(
       tr("the change request has only the content. Once it is approved, select the instances with: "
-                 "config-center change publish {} --gray {} --percent N",
-                 request->number, options.name));
+         "config-center change publish {} --gray {} --percent N",
+         request->number, options.name));
   return {};
 }
 
@@ -192,10 +196,11 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return tr("no gray releases\n");
-    TextTable table(translate_headers({"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
+    TextTable table(translate_headers(
+        {"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const GrayReleaseResponse& gray : found.items) {
-      table.add_row(make_row(gray.address, gray.name, format_gray_reach(gray), format_state_counts(gray.states), format_next_step(gray), gray.started_at,
-                      gray.started_by, gray.author, gray.comment));
+      table.add_row(make_row(gray.address, gray.name, format_gray_reach(gray), format_state_counts(gray.states),
+                             format_next_step(gray), gray.started_at, gray.started_by, gray.author, gray.comment));
     }
     return render_table(table);
   });
@@ -206,10 +211,10 @@ Result<> propose_promotion(Session& session, const GrayOptions& options, const C
   if (is_masked(gray)) return fail(reveal_required_error(options.address));
   TRY(const Format format, parse_format(gray.header("X-Config-Format")));
   TRYV(propose_changes(session, options.change_request, options.message,
-               {{.address = address, .content = gray.body, .format = format, .allow_empty = true}}));
+                       {{.address = address, .content = gray.body, .format = format, .allow_empty = true}}));
   session.add_notice(
       tr("after the change request is published, end the gray release with: config-center gray abandon {} {}",
-                 options.address, options.name));
+         options.address, options.name));
   return {};
 }
 
@@ -227,8 +232,8 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
   TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
   report_linked_configs(session, promoted.grouped_configs);
   return print_publish_result(session, promoted,
-                       tr("promoted {}: release {}, revision {} (the gray release {})\n", promoted.address,
-                                  promoted.release_number, promoted.revision, options.name));
+                              tr("promoted {}: release {}, revision {} (the gray release {})\n", promoted.address,
+                                 promoted.release_number, promoted.revision, options.name));
 }
 
 Result<> abandon_gray(Session& session, const GrayOptions& options) {
@@ -242,7 +247,7 @@ Result<> abandon_gray(Session& session, const GrayOptions& options) {
   report_linked_configs(session, abandoned.grouped_configs);
   return session.print(abandoned.json, [&] {
     return tr("abandoned the gray release {} of {}: all instances get the published release\n", options.name,
-                      options.address);
+              options.address);
   });
 }
 
@@ -259,9 +264,12 @@ void add_gray_options(CLI::App& command, GrayOptions& options) {
                    "Allow previously encrypted values in plain text, and let a pipeline overwrite manual changes");
 }
 
-CLI::App* add_gray_subcommand(CLI::App& group, const std::string& name, const std::string& description, GrayOptions& options) {
+CLI::App* add_gray_subcommand(CLI::App& group, const std::string& name, const std::string& description,
+                              GrayOptions& options) {
   CLI::App* command = add_command(group, name, description);
-  command->add_option("config", options.address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options.address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   command->add_option("name", options.name, "Name of the gray release")->required()->type_name("NAME");
   return command;
 }
@@ -281,7 +289,9 @@ void add_gray_command(CLI::App& root, Session& session) {
   }));
 
   CLI::App* command = add_command(*group, "start", "Start a gray release: publish new content to some instances");
-  command->add_option("config", options->address, "environment/application/cluster/name")->required()->type_name("CONFIG");
+  command->add_option("config", options->address, "environment/application/cluster/name")
+      ->required()
+      ->type_name("CONFIG");
   command->add_option("--name", options->name, "Name of the gray release, such as canary")
       ->required()
       ->type_name("NAME");
@@ -321,7 +331,9 @@ void add_gray_command(CLI::App& root, Session& session) {
   command->add_flag("--resume", options->resume, "Resume the steps")->excludes(hold);
   add_if_match_option(*command, options->if_match, "Only if the gray release is still at this revision");
   add_emergency_option(*command, session);
-  add_change_request_options(*command, options->change_request)->needs("--file")->excludes("--if-match", "--hold", "--resume");
+  add_change_request_options(*command, options->change_request)
+      ->needs("--file")
+      ->excludes("--if-match", "--hold", "--resume");
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
       "config-center gray change prod/shop/default/application.yaml canary --percent 50",
@@ -330,8 +342,8 @@ void add_gray_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return change_gray(session, *options, false); });
 
-  command =
-      add_gray_subcommand(*group, "promote", "Publish the content to all instances, and end the gray release", *options);
+  command = add_gray_subcommand(*group, "promote", "Publish the content to all instances, and end the gray release",
+                                *options);
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
   add_if_match_option(*command, options->if_match, "Only if the gray release is still at this revision");
@@ -343,7 +355,8 @@ void add_gray_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return promote_gray(session, *options); });
 
-  command = add_gray_subcommand(*group, "abandon", "End the gray release: all instances get the published release", *options);
+  command =
+      add_gray_subcommand(*group, "abandon", "End the gray release: all instances get the published release", *options);
   command->add_option("-m,--message", options->message, "Reason, for the audit log")->type_name("TEXT");
   add_if_match_option(*command, options->if_match, "Only if the gray release is still at this revision");
   add_dry_run_flag(*command, session);

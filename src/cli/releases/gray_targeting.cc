@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "model/quote.h"
 
 namespace cc::cli {
@@ -30,7 +30,8 @@ Result<contract::Percent> parse_percent_option(std::string text) {
 }
 
 // nullopt without steps.
-Result<std::optional<contract::NullableSteps>> build_gray_steps(const TargetingOptions& options, contract::StepPlan plan) {
+Result<std::optional<contract::NullableSteps>> build_gray_steps(const TargetingOptions& options,
+                                                                contract::StepPlan plan) {
   plan.then_promote = plan.then_promote || options.then_promote;
   if (plan.percents.empty() && !plan.then_promote) {
     const bool guarded = !options.prometheus_url.empty() || !options.webhook_url.empty() || !options.token_file.empty();
@@ -66,9 +67,9 @@ Result<contract::StepPlan> parse_step_plan(const std::vector<std::string>& steps
       } else if (&step == &steps.front() && count && *count > 0) {
         plan.instances = *count;
       } else {
-        return usage_error(tr(
-            "{} is not a valid step: use percentages, after an optional number of instances, such as 1,10%,100%",
-            quote_for_message(step)));
+        return usage_error(
+            tr("{} is not a valid step: use percentages, after an optional number of instances, such as 1,10%,100%",
+               quote_for_message(step)));
       }
     }
   }
@@ -114,7 +115,8 @@ void add_targeting_options(CLI::App& command, TargetingOptions& options) {
       ->needs(prometheus)
       ->type_name("PROMQL");
   command
-      .add_option("--guard-webhook", options.webhook_url, "URL to check instead: status 200 means success, 409 a problem")
+      .add_option("--guard-webhook", options.webhook_url,
+                  "URL to check instead: status 200 means success, 409 a problem")
       ->excludes(prometheus)
       ->type_name("URL");
   command

@@ -18,15 +18,16 @@ using contract::ChangeRequestItem;
 
 http::ClientRequest build_submit_request(const ChangeRequestPlan& plan) {
   if (plan.number == 0) return api_client::make_request(contract::kOpenChangeRequest, plan.desired);
-  return api_client::make_request(contract::kUpdateChangeRequest,
-                            {.request = contract::make_change_request_ref(plan.number, plan.revision), .edit = plan.to_edit()});
+  return api_client::make_request(
+      contract::kUpdateChangeRequest,
+      {.request = contract::make_change_request_ref(plan.number, plan.revision), .edit = plan.to_edit()});
 }
 
 Result<> withdraw_request(Session& session, const ChangeRequestPlan& plan) {
-  TRY(const auto request,
-      session.call(contract::kReviewChangeRequest, {.request = contract::make_change_request_ref(plan.number, plan.revision),
-                                                    .verdict = "withdraw",
-                                                    .text = "nothing is left to change"}));
+  TRY(const auto request, session.call(contract::kReviewChangeRequest,
+                                       {.request = contract::make_change_request_ref(plan.number, plan.revision),
+                                        .verdict = "withdraw",
+                                        .text = "nothing is left to change"}));
   return session.print(request.json, [&] {
     return tr("withdrew {}, because nothing is left to change\n", summarize_change_request(request));
   });
@@ -58,20 +59,20 @@ std::string summarize_change_request(const ChangeRequest& request, std::size_t c
   const std::string approvals = format_approval_count(request);
   if (request.approvals.size() > request.approval_count()) {
     return tr("change request {} ({}): one of its parts still has only {} approvals", request.number,
-                      request.environment, approvals);
+              request.environment, approvals);
   }
   if (approvals.empty()) {
     return tr_plural(config_count, "change request {} ({}): {} config", "change request {} ({}): {} configs",
-                             request.number, request.environment, config_count);
+                     request.number, request.environment, config_count);
   }
   return tr_plural(config_count, "change request {} ({}): {} config, {} approvals",
-                           "change request {} ({}): {} configs, {} approvals", request.number, request.environment,
-                           config_count, approvals);
+                   "change request {} ({}): {} configs, {} approvals", request.number, request.environment,
+                   config_count, approvals);
 }
 
 Result<std::vector<ChangeRequestItem>> merge_proposed_configs(const contract::ChangeRequestWithContent& before,
-                                                  std::vector<ChangeRequestItem> configs,
-                                                  const std::vector<std::string>& removed_addresses) {
+                                                              std::vector<ChangeRequestItem> configs,
+                                                              const std::vector<std::string>& removed_addresses) {
   std::map<std::string, ChangeRequestItem> replacements;
   for (ChangeRequestItem& config : configs) {
     std::string address = config.address.to_string();
@@ -93,8 +94,7 @@ Result<std::vector<ChangeRequestItem>> merge_proposed_configs(const contract::Ch
   for (auto& [address, config] : replacements)
     merged.push_back(std::move(config));
   if (!merged.empty()) return merged;
-  return usage_error(
-      tr("change request {0} would be empty; to close it: config-center change withdraw {0}", number));
+  return usage_error(tr("change request {0} would be empty; to close it: config-center change withdraw {0}", number));
 }
 
 contract::ChangeRequestEdit ChangeRequestPlan::to_edit() const {
@@ -105,7 +105,7 @@ contract::ChangeRequestEdit ChangeRequestPlan::to_edit() const {
 }
 
 Result<std::optional<ChangeRequest>> find_own_change_request(Session& session, const std::string& environment,
-                                                      const std::string& title) {
+                                                             const std::string& title) {
   TRY(const auto caller, session.call(contract::kWhoAmI));
   TRY(const auto open,
       session.list_all(contract::kListChangeRequests, {.filter = {.environment = environment, .author = caller.name}}));
@@ -136,9 +136,9 @@ Result<ChangeRequestPlan> plan_change_request(Session& session, ChangeProposal p
   // Always in the same order, because approvals of the same contents remain valid.
   std::ranges::sort(proposal.configs, {}, [](const ChangeRequestItem& config) { return config.address.to_string(); });
   plan.desired = {.title = proposal.title,
-                    .description = proposal.description,
-                    .configs = std::move(proposal.configs),
-                    .reviewers = std::move(proposal.reviewers)};
+                  .description = proposal.description,
+                  .configs = std::move(proposal.configs),
+                  .reviewers = std::move(proposal.reviewers)};
   return plan;
 }
 
@@ -155,24 +155,24 @@ Result<> dry_run_change_request(Session& session, const ChangeRequestPlan& plan)
   if (!plan.has_changes) return {};
   if (!plan.is_empty()) return session.send_dry_run(build_submit_request(plan));
   if (!session.notice_text.empty()) session.notice_text += '\n';
-  session.notice_text +=
-      tr("change request {} would be withdrawn, because nothing is left to change", plan.number);
+  session.notice_text += tr("change request {} would be withdrawn, because nothing is left to change", plan.number);
   return {};
 }
 
-Result<> print_change_request(Session& session, const api_client::ParsedResponse<contract::ChangeRequestResponse>& request) {
+Result<> print_change_request(Session& session,
+                              const api_client::ParsedResponse<contract::ChangeRequestResponse>& request) {
   if (request.status == "sent_back") {
     session.add_notice(
         tr("change request {0} stays sent back, because its content is unchanged; to see why: config-center "
-                   "change show {0}",
-                   request.number));
+           "change show {0}",
+           request.number));
   }
   if (const auto config = std::ranges::find_if(request.configs, &ProposedConfig::insufficient_approvers);
       config != request.configs.end())
     session.add_notice(format_approver_shortage(config->address, config->approvals_needed));
   return session.print(request.json, [&] {
     return request.updated_at == request.created_at ? tr("opened {}\n", summarize_change_request(request))
-                                              : tr("updated {}\n", summarize_change_request(request));
+                                                    : tr("updated {}\n", summarize_change_request(request));
   });
 }
 

@@ -23,31 +23,31 @@ std::string summarize_change_request(const contract::ChangeRequestResponse& requ
 
 // All configs of the change request after an update: `configs` replace those with the same
 // keys or are added, and the others are kept, except for the keys in `removed_addresses`.
-Result<std::vector<contract::ChangeRequestItem>> merge_proposed_configs(const contract::ChangeRequestWithContent& before,
-                                                            std::vector<contract::ChangeRequestItem> configs,
-                                                            const std::vector<std::string>& removed_addresses);
+Result<std::vector<contract::ChangeRequestItem>> merge_proposed_configs(
+    const contract::ChangeRequestWithContent& before, std::vector<contract::ChangeRequestItem> configs,
+    const std::vector<std::string>& removed_addresses);
 
 // --- a change request that is updated by each run with the same title ---
 
 // The caller's change request with this title that is not closed.
 Result<std::optional<ChangeRequest>> find_own_change_request(Session& session, const std::string& environment,
-                                                      const std::string& title);
+                                                             const std::string& title);
 
 // The result of one run.
 struct ChangeProposal {
   std::string environment, title;
-  std::string description;                               // empty: that of the open change request stays
-  std::vector<std::string> reviewers;                    // in addition to those of the open change request
+  std::string description;                                      // empty: that of the open change request stays
+  std::vector<std::string> reviewers;                           // in addition to those of the open change request
   std::function<bool(const std::string& address)> is_in_scope;  // whether the run has compared this config
-  std::vector<contract::ChangeRequestItem> configs{};         // the differences
+  std::vector<contract::ChangeRequestItem> configs{};           // the differences
 };
 
 // The caller's open change request with the title of the proposal, and how it changes. It loses configs that were
 // compared and are equal now, and keeps those that were not compared.
 struct ChangeRequestPlan {
   std::uint64_t number = 0, revision = 0;  // 0: there is none, so a new one is opened
-  contract::NewChangeRequest desired;       // what it is afterwards
-  bool has_changes = false;                    // whether the run has found or removed a difference
+  contract::NewChangeRequest desired;      // what it is afterwards
+  bool has_changes = false;                // whether the run has found or removed a difference
 
   bool is_empty() const { return desired.configs.empty(); }
   contract::ChangeRequestEdit to_edit() const;  // leaves out empty lists, which then stay as they are
@@ -60,6 +60,7 @@ Result<> submit_change_request(Session& session, const ChangeRequestPlan& plan, 
 // For --dry-run: returns the error of submit_change_request().
 Result<> dry_run_change_request(Session& session, const ChangeRequestPlan& plan);
 // Prints "opened change request 12 (prod): 2 configs".
-Result<> print_change_request(Session& session, const api_client::ParsedResponse<contract::ChangeRequestResponse>& request);
+Result<> print_change_request(Session& session,
+                              const api_client::ParsedResponse<contract::ChangeRequestResponse>& request);
 
 }  // namespace cc::cli

@@ -14,13 +14,13 @@
 #include "cli/configs/compare.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/releases/change_request_option.h"
-#include "cli/releases/stale_drafts.h"
 #include "cli/releases/open_change_request.h"
+#include "cli/releases/stale_drafts.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/gray/gray.h"
 #include "contract/scopes/environments.h"
 #include "documents/keys/value_kind.h"
@@ -29,8 +29,8 @@
 namespace cc::cli {
 namespace {
 
-using contract::PromotionOutcome;
 using contract::PromotedConfig;
+using contract::PromotionOutcome;
 using contract::PromotionResponse;
 
 struct PromoteOptions {
@@ -68,7 +68,8 @@ std::string shell_quote_key(const std::string& key) {
 }
 
 // Asks for each missing value in the target. An empty answer is an error.
-Result<> prompt_for_missing_values(const PromotionResponse& planned, contract::PromotionRequest::ValueOverrides& values) {
+Result<> prompt_for_missing_values(const PromotionResponse& planned,
+                                   contract::PromotionRequest::ValueOverrides& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
     const bool is_secret = in_source == kSecretMask || classify_value(key, in_source) == ValueKind::secret;
     TRY(const std::string value, prompt_line(tr("{} of {}: ", key, config), is_secret));
@@ -94,7 +95,8 @@ std::string promoted_application(const PromoteOptions& options) {
 }
 
 std::string relative_config_name(const PromoteOptions& options, const PromotedConfig& config) {
-  return (options.from.contains('/') ? "" : config.address.application + "/") + config.address.cluster + "/" + config.address.name;
+  return (options.from.contains('/') ? "" : config.address.application + "/") + config.address.cluster + "/" +
+         config.address.name;
 }
 
 // "prod/shop" for a promotion from "staging/shop/default" to "prod"; "prod/*" for one from "staging".
@@ -111,7 +113,8 @@ struct PromotionCounts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
+PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedConfig>& configs,
+                                   const PromoteOptions& options) {
   const bool prune = options.prune;
   PromotionCounts counts;
   for (const PromotedConfig& config : configs) {
@@ -124,10 +127,8 @@ PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedC
       table.add_row({name, tr("(secret, not promoted: requires the reveal permission)"), current, "-"});
     } else if (result == PromotionOutcome::target_only) {
       if (prune) ++counts.deleted;
-      table.add_row(
-          {name,
-           prune ? tr("(only in the target, will be deleted)") : tr("(only in the target, unchanged)"),
-           current, prune ? "-" : current});
+      table.add_row({name, prune ? tr("(only in the target, will be deleted)") : tr("(only in the target, unchanged)"),
+                     current, prune ? "-" : current});
     } else {
       ++counts.changed;
       for (const contract::PromotedKey& key : config.keys) {
@@ -136,7 +137,7 @@ PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedC
       }
       if (result != PromotionOutcome::keys_changed) {
         table.add_row({name, result == PromotionOutcome::created ? tr("(new)") : tr("(different text)"), current,
-                   tr("release {} of {}", to_cell(config.source_release), config.source_address.environment)});
+                       tr("release {} of {}", to_cell(config.source_release), config.source_address.environment)});
       }
     }
   }
@@ -148,9 +149,9 @@ std::string format_retained_values(const PromoteOptions& options, const std::vec
   for (const PromotedConfig& config : configs) {
     for (const contract::PromotedKey& retained : config.retained_values) {
       const auto [in_target, in_source] = format_compared_values(retained.before, retained.after);
-      out +=
-          tr("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, relative_config_name(options, config),
-                     escape_for_terminal(format_promoted_key(retained)), escape_for_terminal(in_target), config.source_address.environment, escape_for_terminal(in_source));
+      out += tr("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, relative_config_name(options, config),
+                escape_for_terminal(format_promoted_key(retained)), escape_for_terminal(in_target),
+                config.source_address.environment, escape_for_terminal(in_source));
     }
   }
   return out;
@@ -159,9 +160,8 @@ std::string format_retained_values(const PromoteOptions& options, const std::vec
 void warn_about_later_changes(Session& session, const PromotedConfig& config) {
   const auto warn = [&](const std::string& key, const std::optional<contract::TargetChange>& change) {
     if (!change) return;
-    session.add_notice(
-        tr("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
-                   change->author, shell_quote_key(key), change->release_number, config.address.to_string()));
+    session.add_notice(tr("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
+                          change->author, shell_quote_key(key), change->release_number, config.address.to_string()));
   };
   warn(config.address.name, config.changed_in_target);
   for (const contract::PromotedKey& key : config.keys)
@@ -173,7 +173,8 @@ void warn_about_gray_sources(Session& session, const PromoteOptions& options, co
   const auto running = session.call(contract::kListGrayReleases, {.prefix = options.from});
   if (!running) return;
   for (const contract::GrayReleaseResponse& gray : running->items) {
-    if (std::ranges::any_of(promotion.configs, [&](const auto& config) { return config.source_address.to_string() == gray.address; }))
+    if (std::ranges::any_of(promotion.configs,
+                            [&](const auto& config) { return config.source_address.to_string() == gray.address; }))
       session.add_notice(tr("warning: the content of {} of {} is not promoted", gray.name, gray.address));
   }
 }
@@ -186,19 +187,22 @@ Result<bool> needs_change_request(Session& session, const std::string& environme
   const auto blocks_a_change = [&](const contract::EffectiveTeamRules& team) {
     return blocks(team) && std::ranges::any_of(configs, [&](const PromotedConfig& config) {
              const ConfigAddress& address = config.address;
-             return config.has_changes() && (std::ranges::count(team.applications, address.application) != 0 ||
-                                         std::ranges::count(team.configs, address.application + "/" + address.name) != 0);
+             return config.has_changes() &&
+                    (std::ranges::count(team.applications, address.application) != 0 ||
+                     std::ranges::count(team.configs, address.application + "/" + address.name) != 0);
            });
   };
   for (const contract::EnvironmentResponse& candidate : environments) {
-    if (candidate.name == environment) return blocks(candidate) || std::ranges::any_of(candidate.teams, blocks_a_change);
+    if (candidate.name == environment)
+      return blocks(candidate) || std::ranges::any_of(candidate.teams, blocks_a_change);
   }
   return false;
 }
 
 // The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their keys. It would include
 // other drafts of the application, and does not match names with a slash.
-std::string format_draft_selector(const std::string& application, const std::vector<PromotedConfig>& configs, bool has_others) {
+std::string format_draft_selector(const std::string& application, const std::vector<PromotedConfig>& configs,
+                                  bool has_others) {
   std::string addresses;
   for (const PromotedConfig& config : configs) {
     if (!config.has_changes()) continue;
@@ -209,8 +213,8 @@ std::string format_draft_selector(const std::string& application, const std::vec
   return has_others ? addresses : fmt::format("'{}/*/*'", application);
 }
 
-std::string format_next_steps(const PromoteOptions& options, const std::vector<PromotedConfig>& configs, bool has_others,
-                            bool needs_request) {
+std::string format_next_steps(const PromoteOptions& options, const std::vector<PromotedConfig>& configs,
+                              bool has_others, bool needs_request) {
   const std::string address = std::ranges::find_if(configs, &PromotedConfig::has_changes)->address.to_string();
   const std::string promoted = format_draft_selector(target_application(options), configs, has_others);
   if (needs_request) {
@@ -226,7 +230,8 @@ std::string format_next_steps(const PromoteOptions& options, const std::vector<P
 }
 
 // Whether the promotion has compared a config of the target: all below the source, or only the selected ones.
-std::function<bool(const std::string&)> make_scope_predicate(const PromoteOptions& options, const PromotionResponse& promotion) {
+std::function<bool(const std::string&)> make_scope_predicate(const PromoteOptions& options,
+                                                             const PromotionResponse& promotion) {
   std::set<std::string> compared, hidden;
   for (const PromotedConfig& config : promotion.configs)
     (config.result == PromotionOutcome::hidden ? hidden : compared).insert(config.address.to_string());
@@ -252,8 +257,9 @@ bool report_other_drafts(Session& session, const PromoteOptions& options, const 
   for (const Draft& draft : *drafts)
     if (!promoted.contains(draft.address)) others.push_back(draft);
   const auto is_in_scope = make_scope_predicate(options, promotion);
-  warn_about_stale_drafts(session, others,
-                    [&](const std::string& address) { return is_in_scope(address) && !target_only.contains(address); });
+  warn_about_stale_drafts(session, others, [&](const std::string& address) {
+    return is_in_scope(address) && !target_only.contains(address);
+  });
   return !others.empty();
 }
 
@@ -265,7 +271,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     warn_about_later_changes(session, config);
     if (config.problem) {
       session.add_notice(tr("warning: {} cannot be published as is: {}", config.address.to_string(),
-                                    localize_error(config.problem->error)));
+                            localize_error(config.problem->error)));
     }
   }
   warn_about_gray_sources(session, options, promotion);
@@ -283,12 +289,12 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     for (const contract::MissingValue& missing : promotion.missing) {
       const std::string key = shell_quote_key(missing.key);
       out += tr("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, missing.config,
-                        escape_for_terminal(missing.key), key, key);
+                escape_for_terminal(missing.key), key, key);
     }
-    out += saved ? tr_plural(counts.changed, "{} config changed, {} unchanged",
-                                     "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
+    out += saved ? tr_plural(counts.changed, "{} config changed, {} unchanged", "{} configs changed, {} unchanged",
+                             counts.changed, counts.unchanged)
                  : tr_plural(counts.changed, "{} config would change, {} unchanged",
-                                     "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
+                             "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
     if (counts.deleted != 0) out += tr(", {} to be deleted", counts.deleted);
     if (!saved) return out + (session.dry_run ? tr("; nothing was saved\n") : "\n");
     out += tr("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
@@ -301,16 +307,17 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
 Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
                             const PromotionResponse& planned) {
   ChangeProposal proposal{.environment = options.to,
-                    .title = options.change_request.title,
-                    .description = "Promoted from " + options.from,
-                    .reviewers = options.change_request.reviewers,
-                    .is_in_scope = make_scope_predicate(options, planned)};
+                          .title = options.change_request.title,
+                          .description = "Promoted from " + options.from,
+                          .reviewers = options.change_request.reviewers,
+                          .is_in_scope = make_scope_predicate(options, planned)};
   for (const PromotedConfig& config : planned.configs)
     if (options.prune && config.result == PromotionOutcome::target_only)
       proposal.configs.push_back({.address = config.address, .remove = true});
   TRY(const ChangeRequestPlan request, plan_change_request(session, std::move(proposal)));
   const std::string up_to_date = tr("{} is already up to date; no change request is needed\n", options.to);
-  if (std::ranges::none_of(planned.configs, &PromotedConfig::has_changes) && (!request.has_changes || request.is_empty())) {
+  if (std::ranges::none_of(planned.configs, &PromotedConfig::has_changes) &&
+      (!request.has_changes || request.is_empty())) {
     if (session.dry_run) return dry_run_change_request(session, request);
     report_other_drafts(session, options, planned);
     return submit_change_request(session, request, up_to_date);

@@ -52,9 +52,11 @@ std::string describe_rollout_progress(Session& session, const RolloutStatus& rol
   }
   if (sample == nullptr) return "";
   const std::set<NodeId> missing(sample->missing_nodes.begin(), sample->missing_nodes.end());
-  if (sample->rule.slot_count() == 0 && sample->rule.members.empty()) return missing.empty() ? "" : format_missing_nodes(missing);
-  const std::string step = sample->rule.slot_count() == 0 ? tr("first on {}", escape_for_terminal(format_list(sample->rule.members)))
-                                                  : format_slot_percent(sample->rule.slot_count()) + "%";
+  if (sample->rule.slot_count() == 0 && sample->rule.members.empty())
+    return missing.empty() ? "" : format_missing_nodes(missing);
+  const std::string step = sample->rule.slot_count() == 0
+                               ? tr("first on {}", escape_for_terminal(format_list(sample->rule.members)))
+                               : format_slot_percent(sample->rule.slot_count()) + "%";
   const std::string text = states.total() == 0 ? step : fmt::format("{}: {}", step, format_state_counts(states));
   if (!missing.empty()) return fmt::format("{}; {}", text, format_missing_nodes(missing));
   return is_watched ? text : tr("{} (not watched)", text);
@@ -69,10 +71,11 @@ std::string describe_instance_refusals(Session& session, const RolloutStatus& ro
     const auto page = session.call(contract::kListInstances, filter);
     if (!page) break;
     for (const contract::Instance& instance : page->items) {
-      if (!instance.refusal || instance.refusal->gray_name != rollout.name || instance.refusal->reason.empty()) continue;
+      if (!instance.refusal || instance.refusal->gray_name != rollout.name || instance.refusal->reason.empty())
+        continue;
       if (++count > kMaxShownRefusals) return lines;
-      lines += "\n" + tr("{} refused {}: {}", escape_for_terminal(instance.name.empty() ? instance.ip : instance.name), instance.address,
-                                 escape_for_terminal(instance.refusal->reason));
+      lines += "\n" + tr("{} refused {}: {}", escape_for_terminal(instance.name.empty() ? instance.ip : instance.name),
+                         instance.address, escape_for_terminal(instance.refusal->reason));
     }
     filter.page.cursor = page->next;
   } while (!filter.page.cursor.empty());
@@ -87,17 +90,16 @@ Error rollout_stopped_error(Session& session, const RolloutStatus& rollout) {
           ? tr("{} was abandoned ({}); its content was not published", rollout.name, reason)
       : rollout.reason.empty()  // check_manual_promotion() refuses it
           ? tr("{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray abandon",
-                       rollout.name, reason, address)
-          : tr(
-                "{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray promote, or gray "
-                "abandon",
-                rollout.name, reason, address);
+               rollout.name, reason, address)
+          : tr("{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray promote, or gray "
+               "abandon",
+               rollout.name, reason, address);
   return {Code::conflict, text + describe_instance_refusals(session, rollout), std::string(kRolloutStoppedDetails)};
 }
 
 std::string format_background_rollout_hint(const RolloutStatus& rollout) {
   return tr("{} may continue in the background; to follow it: config-center gray list {}", rollout.name,
-                    rollout.configs.front().address);
+            rollout.configs.front().address);
 }
 
 // A proxy without servers sends its own pages.
@@ -106,10 +108,11 @@ bool is_retryable_poll_error(const Error& error) {
 }
 
 // `start_revision`: a node that lacks this revision does not know the rollout.
-Result<api_client::ParsedResponse<RolloutStatus>> read_rollout_status(Session& session, const std::string& name, Revision start_revision) {
+Result<api_client::ParsedResponse<RolloutStatus>> read_rollout_status(Session& session, const std::string& name,
+                                                                      Revision start_revision) {
   TRY(const http::ClientResponse response,
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadRollout, {name}),
-                                      {.consistency = {}, .min_revision = std::to_string(start_revision)})));
+                                                {.consistency = {}, .min_revision = std::to_string(start_revision)})));
   return api_client::parse_response(contract::kReadRollout, response);
 }
 
@@ -129,7 +132,8 @@ Result<> wait_for_rollout(Session& session, RolloutStatus& rollout) {
   };
   const std::size_t count = rollout.configs.size();
   show(tr_plural(count, "rolling out {} config", "rolling out {} configs", count));
-  for (SteadyTime last_response_at = steady_now(); DeferredSignals::pending_signal() == 0; std::this_thread::sleep_for(kRolloutPollInterval)) {
+  for (SteadyTime last_response_at = steady_now(); DeferredSignals::pending_signal() == 0;
+       std::this_thread::sleep_for(kRolloutPollInterval)) {
     auto status = read_rollout_status(session, rollout.name, start_revision);
     if (!status) {
       if (!is_retryable_poll_error(status.error()) || steady_now() - last_response_at > kRolloutOutageTimeout)
@@ -160,8 +164,8 @@ bool is_rolling_out(const std::optional<RolloutStatus>& rollout) {
 std::string format_rollout_started(const RolloutStatus& rollout) {
   const std::size_t count = rollout.configs.size();
   return tr_plural(count, "rolling out {} config as {}; to follow it: config-center gray list {}\n",
-                           "rolling out {} configs as {}; to follow it: config-center gray list {}\n", count,
-                           rollout.name, rollout.configs.front().address);
+                   "rolling out {} configs as {}; to follow it: config-center gray list {}\n", count, rollout.name,
+                   rollout.configs.front().address);
 }
 
 void report_skipped_rollout(const std::string& address, const std::string& skip_reason) {

@@ -36,8 +36,8 @@ void update_release_from_rollout(const RolloutStatus& rollout, Config& config) {
 // Says on standard error why the config needed no steps. `skip_reason`: as in contract::Published.
 void report_skipped_rollout(const std::string& address, const std::string& skip_reason);
 
-// wait_for_rollout() for a response with several configs, which is updated. First names those that needed no steps: they
-// stay published however the wait ends.
+// wait_for_rollout() for a response with several configs, which is updated. First names those that needed no steps:
+// they stay published however the wait ends.
 template <class Response>
 Result<> wait_for_commit_rollout(Session& session, api_client::ParsedResponse<Response>& response) {
   for (const auto& config : response.published)

@@ -6,14 +6,13 @@
 #include <fmt/format.h>
 
 #include "contract/change_requests/errors.h"
-#include "contract/configs/release_source.h"
 #include "contract/configs/optional_format.h"
+#include "contract/configs/release_source.h"
 
 namespace cc::contract {
 namespace {
 
-constexpr std::string_view kTitleLimits = R"({"maxLength": 200})",
-                           kItemLimits = R"({"minItems": 1, "maxItems": 1000})",
+constexpr std::string_view kTitleLimits = R"({"maxLength": 200})", kItemLimits = R"({"minItems": 1, "maxItems": 1000})",
                            kReviewerLimits = R"({"maxItems": 20})";
 
 Result<ProposedConfig> to_proposed_config(ProposedConfigSummary summary) {
@@ -36,8 +35,8 @@ Result<ProposedConfig> to_proposed_config(ProposedConfigSummary summary) {
 RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& configs) {
   using T = ChangeRequest;
   return make_record(
-      TypeTag<T>(), {}, member<&T::number>("number").schema(kPositiveIntegerSchema), member<&T::environment>("environment"),
-      member<&T::title>("title"), member<&T::description>("description"),
+      TypeTag<T>(), {}, member<&T::number>("number").schema(kPositiveIntegerSchema),
+      member<&T::environment>("environment"), member<&T::title>("title"), member<&T::description>("description"),
       member<&T::status>("status").schema(R"({"enum": ["open", "sent_back", "published", "withdrawn"]})"),
       member<&T::author>("author", "The user who opened it"), member<&T::created_at>("created"),
       member<&T::updated_at>("updated"),
@@ -52,7 +51,7 @@ RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& conf
           "The highest number of approvals that any of its configs still lacks. Absent: all have enough")
           .omit_empty(),
       member<&T::hidden_config_count>("other_configs",
-                                "The number of its configs that the caller may not read, which are left out")
+                                      "The number of its configs that the caller may not read, which are left out")
           .omit_empty(),
       member<&T::ignored_approvals>("ignored_approvals",
                                     "Users whose approvals no longer count: they have lost the permission to publish "
@@ -126,15 +125,21 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
       member<&T::author>("author", "The author of the content"), source_member<&T::source>(),
       member<&T::remove>("delete", "true: the config is deleted").omit_empty(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
-      member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").omit_empty(),
-      member<&T::gray_releases_to_abandon>("abandons", "For a rollback: the gray releases that end when it is published").omit_empty(),
+      member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it")
+          .omit_empty(),
+      member<&T::gray_releases_to_abandon>("abandons",
+                                           "For a rollback: the gray releases that end when it is published")
+          .omit_empty(),
       member<&T::approvals>("approvals", "The users whose approvals count for this config").omit_empty(),
       member<&T::approvals_needed>("approvals_needed",
                                    "The number of approvals required by the rules of its environment and its team")
           .omit_empty(),
-      member<&T::insufficient_approvers>("lacks_approvers", "true: fewer users can approve it than it needs. Not in lists")
+      member<&T::insufficient_approvers>("lacks_approvers",
+                                         "true: fewer users can approve it than it needs. Not in lists")
           .omit_empty(),
-      member<&T::release_number>("release", "The release with which it was published").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::release_number>("release", "The release with which it was published")
+          .omit_empty()
+          .schema(kPositiveIntegerSchema),
       member<&T::draft_revision>(
           "draft_revision",
           "The revision of the draft with this content. It follows corrections, and is removed by the publish")
@@ -171,16 +176,16 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
   static const std::string kExample = change_request_example(R"("configs": [
     {"address": "prod/order-service/default/application.yaml", "base_release": 3, "author": "li", "format": "yaml"}])");
   return make_record(tag,
-                {.name = "ChangeRequest",
-                 .description = "Configs that are reviewed and published together, without contents",
-                 .example = kExample},
-                base_fields<ChangeRequest>(tag),
-                member<&ChangeRequestResponse::selects_no_instance>(
-                    "selects_no_instance",
-                    "Only in the response to the start of a gray release. true: this node knows instances of the "
-                    "configs, and it selects none of them")
-                    .omit_empty(),
-                rollout_member<&ChangeRequestResponse::rollout>());
+                     {.name = "ChangeRequest",
+                      .description = "Configs that are reviewed and published together, without contents",
+                      .example = kExample},
+                     base_fields<ChangeRequest>(tag),
+                     member<&ChangeRequestResponse::selects_no_instance>(
+                         "selects_no_instance",
+                         "Only in the response to the start of a gray release. true: this node knows instances of the "
+                         "configs, and it selects none of them")
+                         .omit_empty(),
+                     rollout_member<&ChangeRequestResponse::rollout>());
 }
 
 RecordDescriptor describe(TypeTag<ProposedConfigDetails> tag) {
@@ -209,12 +214,17 @@ RecordDescriptor describe(TypeTag<ReviewEvent> tag) {
           .schema(
               R"({"enum": ["open", "update", "reviewers", "comment", "approve", "send_back", "schedule", "unschedule",
                                          "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
-      member<&T::revision>("revision", "The revision of the contents at that time"), member<&T::text>("text").omit_empty(),
+      member<&T::revision>("revision", "The revision of the contents at that time"),
+      member<&T::text>("text").omit_empty(),
       member<&T::address>("address", "The config to which a comment refers").omit_empty(),
       member<&T::line>("line", "The line of its new content at that time").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::id>("id", "Unique in the change request").omit_empty().schema(kPositiveIntegerSchema),
-      member<&T::thread>("thread", "For a reply: the id of the first comment").omit_empty().schema(kPositiveIntegerSchema),
-      member<&T::current_line>("current_line", "Where the line is in the current content").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::thread>("thread", "For a reply: the id of the first comment")
+          .omit_empty()
+          .schema(kPositiveIntegerSchema),
+      member<&T::current_line>("current_line", "Where the line is in the current content")
+          .omit_empty()
+          .schema(kPositiveIntegerSchema),
       member<&T::outdated>("outdated", "true: the line was changed since, or the config was removed from the request")
           .omit_empty(),
       member<&T::quote>("quote", "The text of the line at that time").omit_empty(),
@@ -238,8 +248,8 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent> tag) {
       {.name = "ChangeRequestWithContent",
        .description = "A change request with contents, comments and reviews",
        .example = kExample},
-      flattened_member<&T::request>(kRequest), member<&T::configs>("configs"), member<&T::events>("events", "Oldest first"),
-      member<&T::summary>("summary", "Absent if it was withdrawn"),
+      flattened_member<&T::request>(kRequest), member<&T::configs>("configs"),
+      member<&T::events>("events", "Oldest first"), member<&T::summary>("summary", "Absent if it was withdrawn"),
       member<&T::possible_approvers>(
           "possible_approvers", "The first 200 users, by name, who can approve one of `configs`; until it is closed")
           .omit_empty());
@@ -255,9 +265,10 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
        .description = "A config of a change request: one of `content`, `draft_revision`, `delete` and `keep`"},
       member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
       member<&T::content>("content", "The content to publish"),
-      member<&T::draft_revision>("draft_revision",
-                        "Use the content of the draft, if it still has this revision. The draft is kept until the "
-                        "change request is published.")
+      member<&T::draft_revision>(
+          "draft_revision",
+          "Use the content of the draft, if it still has this revision. The draft is kept until the "
+          "change request is published.")
           .schema(kPositiveIntegerSchema),
       member<&T::format>("format").with_codec(optional_format_codec()),
       member<&T::remove>("delete", "Delete the config instead").omit_empty(),
@@ -273,11 +284,12 @@ RecordDescriptor describe(TypeTag<NewChangeRequest> tag) {
   return make_record(tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
                    {"address": "prod/order-service/default/application.yaml", "draft_revision": 44},
                    {"address": "prod/order-service/default/old.yaml", "delete": true}]})"},
-                member<&T::title>("title").schema(kTitleLimits), member<&T::description>("description").defaulted(),
-                member<&T::configs>("configs", "All configs of the same environment").schema(kItemLimits),
-                member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
-                    .omit_empty()
-                    .schema(kReviewerLimits));
+                     member<&T::title>("title").schema(kTitleLimits),
+                     member<&T::description>("description").defaulted(),
+                     member<&T::configs>("configs", "All configs of the same environment").schema(kItemLimits),
+                     member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
+                         .omit_empty()
+                         .schema(kReviewerLimits));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestEdit> tag) {
@@ -287,8 +299,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestEdit> tag) {
       member<&T::configs>(
           "configs", "All configs that the change request has afterwards. Use `keep` for those that stay as they are")
           .schema(kItemLimits),
-      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards")
-          .schema(kReviewerLimits)));
+      member<&T::reviewers>("reviewers", "All users who are asked for a review afterwards").schema(kReviewerLimits)));
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestNumber> tag) {
@@ -335,7 +346,8 @@ RecordDescriptor describe(TypeTag<ChangeRequestFilter> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ChangeRequestQuery> tag) {
-  return make_record(tag, {}, flattened_member<&ChangeRequestQuery::filter>(), flattened_member<&ChangeRequestQuery::page>());
+  return make_record(tag, {}, flattened_member<&ChangeRequestQuery::filter>(),
+                     flattened_member<&ChangeRequestQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
@@ -363,13 +375,14 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
 
 RecordDescriptor describe(TypeTag<NamedTargeting> tag) {
   return make_record(tag, {}, member<&NamedTargeting::name>("name").schema(R"({"maxLength": 64})"),
-                flattened_member<&NamedTargeting::targeting>());
+                     flattened_member<&NamedTargeting::targeting>());
 }
 
 RecordDescriptor describe(TypeTag<PublishChangeRequest> tag) {
   using T = PublishChangeRequest;
   return with_validator<T, validate_publish_change_request>(make_record(
-      tag, {.name = "PublishChangeRequest", .example = "{}"}, flattened_member<&T::request>(), comment_query_param<&T::comment>(),
+      tag, {.name = "PublishChangeRequest", .example = "{}"}, flattened_member<&T::request>(),
+      comment_query_param<&T::comment>(),
       member<&T::publish_at>("at", "Publish at this time, with the permissions of the caller; absent: now"),
       member<&T::gray>("gray",
                        "Publish for some instances first: each config gets a gray release with this name. The change "

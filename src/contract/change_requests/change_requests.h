@@ -48,7 +48,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestResponse>);
 // Contents are masked if the caller may not see them. The optionals are absent once the change request is closed,
 // except for the `diff` of a published one.
 struct ProposedConfigDetails : ProposedConfigSummary {
-  ReleaseNumber published_release = 0;             // the current version; 0: not published
+  ReleaseNumber published_release = 0;       // the current version; 0: not published
   std::optional<bool> outdated{};            // it was published since the request was made, which must be updated
   std::optional<Format> published_format{};  // absent also if it is not published
   std::optional<bool> published_secret{};    // also of a deleted config, which stays secret when it is published again
@@ -74,12 +74,12 @@ struct ChangeRequestItem {
   bool remove = false;
   bool keep = false;  // as it is in the change request, also if it is outdated
   std::optional<std::string> content{};
-  std::optional<Format> format{};       // absent: the format of the config, otherwise by its name
-  std::optional<bool> secret{};         // absent: unchanged
-  std::optional<Revision> draft_revision{};      // the revision of the draft with the content
-  std::optional<Revision> expected_revision{};   // of the config; 0: it must not exist
-  bool allow_empty = false;            // accepts blank content for a config that has content
-  ReleaseNumber rolled_back_from = 0;         // set by the server for a rollback
+  std::optional<Format> format{};                       // absent: the format of the config, otherwise by its name
+  std::optional<bool> secret{};                         // absent: unchanged
+  std::optional<Revision> draft_revision{};             // the revision of the draft with the content
+  std::optional<Revision> expected_revision{};          // of the config; 0: it must not exist
+  bool allow_empty = false;                             // accepts blank content for a config that has content
+  ReleaseNumber rolled_back_from = 0;                   // set by the server for a rollback
   std::vector<std::string> gray_releases_to_abandon{};  // likewise
 };
 RecordDescriptor describe(TypeTag<ChangeRequestItem>);
@@ -94,8 +94,8 @@ RecordDescriptor describe(TypeTag<NewChangeRequest>);
 // Absent members stay as they are.
 struct ChangeRequestEdit {
   std::optional<std::string> title{}, description{};
-  std::optional<std::vector<ChangeRequestItem>> configs{};   // all that it has afterwards; not empty
-  std::optional<std::vector<std::string>> reviewers{};  // all that it has afterwards
+  std::optional<std::vector<ChangeRequestItem>> configs{};  // all that it has afterwards; not empty
+  std::optional<std::vector<std::string>> reviewers{};      // all that it has afterwards
 };
 RecordDescriptor describe(TypeTag<ChangeRequestEdit>);
 
@@ -130,7 +130,7 @@ struct ReviewRequest {
   ChangeRequestRef request;
   std::string verdict;  // "comment", "approve", "send_back", "withdraw", "resolve" or "unresolve"
   std::string text{};
-  std::string address{};                    // the config of a comment; "": the whole change request
+  std::string address{};                // the config of a comment; "": the whole change request
   std::optional<std::uint32_t> line{};  // of its content, from 1
   std::uint32_t thread = 0;             // the id of a comment, to reply to its thread or to resolve it
   std::vector<std::string> configs{};   // of an approval: those that the user has seen; empty: all that are visible
@@ -213,7 +213,9 @@ inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequ
      .tag = "Change requests",
      .summary = "Publish a change request in one commit, now or at a scheduled time",
      .features = kIdempotencyKey | kEmergency,
-     .responses = {{{.status = 200, .description = "All configs were published", .response_codec = default_codec<CommitResponse>},
+     .responses = {{{.status = 200,
+                     .description = "All configs were published",
+                     .response_codec = default_codec<CommitResponse>},
                     {.status = 202,
                      .description = "The change request is rolling out, has gray releases, or is scheduled. A "
                                     "scheduled one is published at that time if all rules permit it then.",

@@ -4,13 +4,14 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<BackupInfo> tag) {
   using T = BackupInfo;
-  return make_record(tag, {.name = "Backup"}, member<&T::name>("name"), member<&T::size_bytes>("size", "The size in bytes"),
-                member<&T::created_at>("time"), member<&T::revision>("revision"),
-                member<&T::timeline>("timeline", "Each restore begins a new timeline").omit_empty(),
-                member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
-                member<&T::verified_at>("verified", "When all its rows were read for verification"),
-                member<&T::restore_tested_at>("restored", "When a node was restored from it and responded, as a test"),
-                member<&T::error>("error", "Why it cannot be read").omit_empty());
+  return make_record(
+      tag, {.name = "Backup"}, member<&T::name>("name"), member<&T::size_bytes>("size", "The size in bytes"),
+      member<&T::created_at>("time"), member<&T::revision>("revision"),
+      member<&T::timeline>("timeline", "Each restore begins a new timeline").omit_empty(),
+      member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
+      member<&T::verified_at>("verified", "When all its rows were read for verification"),
+      member<&T::restore_tested_at>("restored", "When a node was restored from it and responded, as a test"),
+      member<&T::error>("error", "Why it cannot be read").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ListBackupsResponse> tag) {
@@ -25,10 +26,11 @@ RecordDescriptor describe(TypeTag<ListBackupsResponse> tag) {
       member<&T::successes>("successes",
                             "The number of this node's successful backups since it started; failures likewise"),
       member<&T::failures>("failures"),
-      member<&T::schedule>("schedule", "The schedule of backups, as cron; absent if they are not scheduled").omit_empty(),
+      member<&T::schedule>("schedule", "The schedule of backups, as cron; absent if they are not scheduled")
+          .omit_empty(),
       member<&T::next_backup_at>("next"),
       member<&T::last_attempt_at>("last_attempt",
-                               "The latest attempt of this node since it started; only the leader makes backups"));
+                                  "The latest attempt of this node since it started; only the leader makes backups"));
 }
 
 }  // namespace cc::contract

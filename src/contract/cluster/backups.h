@@ -26,7 +26,7 @@ struct ListBackupsResponse {
   std::string schedule;
   std::optional<Timestamp> next_backup_at;  // when the next backup is due
   std::string location;
-  std::vector<BackupInfo> backups;  // newest first
+  std::vector<BackupInfo> backups;  // latest first
   std::optional<Timestamp> last_attempt_at;
   std::uint64_t successes = 0, failures = 0;
 };

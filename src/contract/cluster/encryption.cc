@@ -11,8 +11,8 @@ RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
                         "in a restore, so what it has encrypted cannot be read")
           .schema(R"({"enum": ["current", "old", "missing"]})"),
       member<&T::content_count>("contents",
-                           "Secret releases and gray contents, drafts, and contents and comments of change "
-                           "requests"),
+                                "Secret releases and gray contents, drafts, and contents and comments of change "
+                                "requests"),
       member<&T::value_count>("values", "SEALED(…) values in releases and gray contents that are not secret"),
       member<&T::credential_count>("credentials", "Hashes of passwords, access keys, receivers and guards"),
       member<&T::archived_count>("archived", "Contents and values in the archive"));
@@ -20,11 +20,12 @@ RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
 
 RecordDescriptor describe(TypeTag<ObserverKeyStatus> tag) {
   using T = ObserverKeyStatus;
-  return make_record(tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
-                member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
-                member<&T::has_voter_key>("has_voter_key",
-                                              "It has the security.encryption_key of the voters, and so can decrypt "
-                                              "everything"));
+  return make_record(
+      tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
+      member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
+      member<&T::has_voter_key>("has_voter_key",
+                                "It has the security.encryption_key of the voters, and so can decrypt "
+                                "everything"));
 }
 
 RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
@@ -39,14 +40,17 @@ RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
           "keys",
           "The number of encryption keys for secret configs; the latest is used to encrypt. 0 for a moment after a "
           "restore with another security.encryption_key, until the leader has created new ones."),
-      member<&T::uses_current_key>("current",
-                          "Whether this node's security.encryption_key alone decrypts the encryption keys. Then "
-                          "security.previous_encryption_key is only needed for older backups."),
-      member<&T::old_keys_retired>("retired",
-                          "Whether all old keys are deleted from the keyring, and from the log and the snapshots of "
-                          "this node"),
+      member<&T::uses_current_key>(
+          "current",
+          "Whether this node's security.encryption_key alone decrypts the encryption keys. Then "
+          "security.previous_encryption_key is only needed for older backups."),
+      member<&T::old_keys_retired>(
+          "retired",
+          "Whether all old keys are deleted from the keyring, and from the log and the snapshots of "
+          "this node"),
       member<&T::key_usage>("uses", "For each key, newest first"),
-      member<&T::archive_error>("archive_error", "Why the archive was not counted completely; absent: it was").omit_empty(),
+      member<&T::archive_error>("archive_error", "Why the archive was not counted completely; absent: it was")
+          .omit_empty(),
       member<&T::observers>("observers"));
 }
 

@@ -23,14 +23,16 @@ RecordDescriptor describe(TypeTag<ReadinessRequest> tag) {
 
 RecordDescriptor describe(TypeTag<HealthCheck> tag) {
   using T = HealthCheck;
-  return make_record(tag, {}, member<&T::name>("name"), member<&T::status>("status").schema(R"({"enum": ["ok", "failing"]})"),
-                member<&T::message>("message", "The meaning of the check, and the reason if it fails"));
+  return make_record(tag, {}, member<&T::name>("name"),
+                     member<&T::status>("status").schema(R"({"enum": ["ok", "failing"]})"),
+                     member<&T::message>("message", "The meaning of the check, and the reason if it fails"));
 }
 
 RecordDescriptor describe(TypeTag<HealthReport> tag) {
   using T = HealthReport;
   return make_record(
-      tag, {.name = "Health", .example = R"({"status": "ok", "revision": 42, "checks": [{"name": "reads", "status": "ok",
+      tag,
+      {.name = "Health", .example = R"({"status": "ok", "revision": 42, "checks": [{"name": "reads", "status": "ok",
           "message": "published configs are served from memory"}, {"name": "writes", "status": "ok",
           "message": "there is a leader, and changes are accepted"}, {"name": "freshness",
           "status": "ok", "message": "this node has the latest changes"}]})"},

@@ -18,11 +18,14 @@ Result<> validate_instance_report(const InstanceReport& report) {
 }
 
 std::string format_reported_state(ReportedApplyState report) {
-  return report == ReportedApplyState::refused ? "refused" : report == ReportedApplyState::applying ? "applying" : "applied";
+  return report == ReportedApplyState::refused    ? "refused"
+         : report == ReportedApplyState::applying ? "applying"
+                                                  : "applied";
 }
 
 Result<ReportedApplyState> parse_reported_state(const std::string& name) {
-  for (const ReportedApplyState state : {ReportedApplyState::applied, ReportedApplyState::refused, ReportedApplyState::applying}) {
+  for (const ReportedApplyState state :
+       {ReportedApplyState::applied, ReportedApplyState::refused, ReportedApplyState::applying}) {
     if (name == format_reported_state(state)) return state;
   }
   return fail(errors::ReportStateUnknown{.value = name});
@@ -32,7 +35,9 @@ Result<ReportedApplyState> parse_reported_state(const std::string& name) {
 
 const Codec& get_codec(TypeTag<ReportedApplyState>) {
   return converting_codec<ReportedApplyState, std::string, format_reported_state, parse_reported_state>(
-      [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying"}); });
+      [](json::object& named_schemas) {
+        return make_enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying"});
+      });
 }
 
 const Codec& get_codec(TypeTag<InstanceState>) {
@@ -42,19 +47,20 @@ const Codec& get_codec(TypeTag<InstanceState>) {
 RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
   using T = InstanceStateCounts;
   return make_record(tag, {.name = "StateCounts", .description = "The number of instances in each state"},
-                member<&T::applied>("applied", "As reported by the instances themselves"),
-                member<&T::refused>("refused", "As reported by the instances themselves"),
-                member<&T::running>("running", "They have kept waiting since they got the content"),
-                member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
-                member<&T::unknown>("unknown", "They only read, or a node has not answered"));
+                     member<&T::applied>("applied", "As reported by the instances themselves"),
+                     member<&T::refused>("refused", "As reported by the instances themselves"),
+                     member<&T::running>("running", "They have kept waiting since they got the content"),
+                     member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
+                     member<&T::unknown>("unknown", "They only read, or a node has not answered"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceRefusal> tag) {
   using T = InstanceRefusal;
-  return make_record(tag, {.name = "InstanceRefusal"}, member<&T::release_number>("release", "The refused release; 0: not known"),
-                member<&T::gray_name>("gray", "The refused gray release; empty: the published content"),
-                member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").omit_empty(),
-                member<&T::time>("time"));
+  return make_record(
+      tag, {.name = "InstanceRefusal"}, member<&T::release_number>("release", "The refused release; 0: not known"),
+      member<&T::gray_name>("gray", "The refused gray release; empty: the published content"),
+      member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").omit_empty(),
+      member<&T::time>("time"));
 }
 
 RecordDescriptor describe(TypeTag<Instance> tag) {
@@ -67,8 +73,8 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
           "gray": "canary", "node": 1})"},
       member<&T::address>("address"),
       member<&T::ip>("ip",
-                          "The address by which gray releases select the instance: the one that it sends, otherwise "
-                          "that of its connection"),
+                     "The address by which gray releases select the instance: the one that it sends, otherwise "
+                     "that of its connection"),
       member<&T::user_agent>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
       member<&T::protocol>("protocol", "config-center, or the product whose protocol it uses, such as apollo"),
@@ -82,7 +88,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
           "than in refusal"),
       member<&T::revision>("revision"),
       member<&T::gray_name>("gray",
-                       "The gray release that the instance runs; empty: the content published for all instances"),
+                            "The gray release that the instance runs; empty: the content published for all instances"),
       member<&T::is_outdated>("behind", "Whether there is a newer release"),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),
       member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
@@ -101,65 +107,68 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
 RecordDescriptor describe(TypeTag<InstancePage> tag) {
   using T = InstancePage;
   return make_record(tag, make_page_metadata(get_descriptor<Instance>()), member<&T::items>("items"),
-                member<&T::next>("next", "The cursor for the next page").omit_empty(),
-                member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
+                     member<&T::next>("next", "The cursor for the next page").omit_empty(),
+                     member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
+                     member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
   using T = InstanceCountsRequest;
-  return make_record(tag, {},
-                query_param<&T::address>("address", "The config", R"("prod/order-service/default/application.yaml")").required());
+  return make_record(
+      tag, {},
+      query_param<&T::address>("address", "The config", R"("prod/order-service/default/application.yaml")").required());
 }
 
 RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
   using T = ReleaseInstanceCount;
   return make_record(tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
-                member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
-                member<&T::instances>("instances", "The number of instances that last received this content"),
-                member<&T::states>("states"));
+                     member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
+                     member<&T::instances>("instances", "The number of instances that last received this content"),
+                     member<&T::states>("states"));
 }
 
 RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
   using T = ApplicationInstanceCount;
   return make_record(tag, {.name = "ApplicationInstances"}, member<&T::application>("application", "Empty: not known"),
-                member<&T::instances>("instances"), member<&T::states>("states"));
+                     member<&T::instances>("instances"), member<&T::states>("states"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
-  return make_record(tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
+  return make_record(tag,
+                     {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
-                member<&T::items>("items"),
-                member<&T::applications>("applications", "The same instances by their application").omit_empty(),
-                member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
+                     member<&T::items>("items"),
+                     member<&T::applications>("applications", "The same instances by their application").omit_empty(),
+                     member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
+                     member<&T::warming_up>("filling", kWarmingUpDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
   using T = ReportedConfig;
-  return make_record(tag, {}, member<&T::address>("address").formerly("key"),
-                member<&T::revision>(
-                    "revision", "X-Config-Revision of the content; absent: the content that the instance last received")
-                    .omit_empty());
+  return make_record(
+      tag, {}, member<&T::address>("address").formerly("key"),
+      member<&T::revision>("revision",
+                           "X-Config-Revision of the content; absent: the content that the instance last received")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<InstanceReport> tag) {
   using T = InstanceReport;
-  return with_validator<T, validate_instance_report>(
-      make_record(tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
+  return with_validator<T, validate_instance_report>(make_record(
+      tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
           "configs": [{"address": "prod/order-service/default/application.yaml", "revision": 42}]})"},
-             member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
-             member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
-             member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
+      member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
+      member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
+      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
 }
 
 RecordDescriptor describe(TypeTag<InstanceFilter> tag) {
   using T = InstanceFilter;
   return with_validator<T, validate_instance_filter>(
       make_record(tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
-             query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
-             flattened_member<&T::page>()));
+                  query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
+                  flattened_member<&T::page>()));
 }
 
 }  // namespace cc::contract

@@ -36,10 +36,11 @@ const Codec& metric_series_codec() {
 
 RecordDescriptor describe(TypeTag<MetricsRequest> tag) {
   using T = MetricsRequest;
-  return with_validator<T, validate_metrics_request>(make_record(tag, {},
-                                             query_param<&T::minutes>("minutes", "The period up to now", "60")
-                                                 .schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
-                                             query_param<&T::node>("node", "Only this node; default: all", "1")));
+  return with_validator<T, validate_metrics_request>(
+      make_record(tag, {},
+                  query_param<&T::minutes>("minutes", "The period up to now", "60")
+                      .schema(R"({"minimum": 1, "maximum": 60, "default": 60})"),
+                  query_param<&T::node>("node", "Only this node; default: all", "1")));
 }
 
 RecordDescriptor describe(TypeTag<MetricSamples> tag) {
@@ -53,7 +54,8 @@ RecordDescriptor describe(TypeTag<MetricSamples> tag) {
           "commit_p99_ms": [4.8, 5.2], "watchers": [300, 301], "memory_bytes": [81264640, 81272832],
           "disk_used_bytes": [24117248, 24117248], "disk_free_bytes": [51539607552, 51539607552]}})"},
       member<&T::node_id>("node_id", "The node that responds"), member<&T::step_seconds>("step_seconds"),
-      member<&T::start_time>("start", "The time of the first sample"), member<&T::series>("series").with_codec(metric_series_codec()),
+      member<&T::start_time>("start", "The time of the first sample"),
+      member<&T::series>("series").with_codec(metric_series_codec()),
       member<&T::nodes>("nodes", "The nodes whose metrics these are").omit_empty(),
       member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty());
 }

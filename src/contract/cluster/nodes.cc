@@ -37,7 +37,7 @@ const Codec& leader_id_codec() {
 
 const Codec& node_path_codec() {
   return converting_codec<NodeId, std::string, [](const NodeId& node) { return node.text(); },
-                   [](const std::string& text) { return NodeId::parse(text, "the node"); }>([](json::object&) {
+                          [](const std::string& text) { return NodeId::parse(text, "the node"); }>([](json::object&) {
     return json::parse(R"({"type": "string", "pattern": "^([1-9][0-9]*|[A-Za-z][A-Za-z0-9._-]*)$", "maxLength": 63})")
         .as_object();
   });
@@ -61,12 +61,13 @@ const Codec& get_codec(TypeTag<NodeId>) {
 
 RecordDescriptor describe(TypeTag<PendingWork> tag) {
   using T = PendingWork;
-  return make_record(tag, {},
-                member<&T::kind>("kind",
-                                 "write: to the log on its disk; apply: of committed changes to its state; commit: an "
-                                 "entry waits for a majority")
-                    .schema(R"({"enum": ["write", "apply", "commit"]})"),
-                member<&T::age>("age_ms"));
+  return make_record(
+      tag, {},
+      member<&T::kind>("kind",
+                       "write: to the log on its disk; apply: of committed changes to its state; commit: an "
+                       "entry waits for a majority")
+          .schema(R"({"enum": ["write", "apply", "commit"]})"),
+      member<&T::age>("age_ms"));
 }
 
 RecordDescriptor describe(TypeTag<MemberInfo> tag) {
@@ -78,15 +79,16 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
                              "voter; observer: replicates and serves reads, but does not vote; joining: "
                              "becomes a voter when it has caught up")
           .schema(R"({"enum": ["voter", "observer", "joining"]})"),
-      member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(), member<&T::is_leader>("is_leader").formerly("leads"),
+      member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(),
+      member<&T::is_leader>("is_leader").formerly("leads"),
       member<&T::reachable>("reachable",
                             "Whether it responded within the election timeout. This and the following members "
                             "come from the leader. Absent: unknown, because there is no answer from a leader."),
       member<&T::match_index>("match", "The index up to which the node has the log"),
       member<&T::lag_entries>("behind", "The number of log entries that the node lacks"),
       member<&T::clock_skew>("clock_ahead_ms",
-                              "How far its clock is ahead of those of the other nodes; negative: behind. Absent if "
-                              "less than a second. Every node knows this for all nodes."),
+                             "How far its clock is ahead of those of the other nodes; negative: behind. Absent if "
+                             "less than a second. Every node knows this for all nodes."),
       member<&T::slow>("slow", "It writes or applies much more slowly than a majority of the voters").omit_empty(),
       member<&T::stalled>("stalled",
                           "Its oldest unfinished work is older than both two election timeouts and two seconds")
@@ -103,9 +105,9 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
 RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
   using T = ClusterStatus;
   return make_record(tag,
-                {.name = "ClusterStatus",
-                 .description = "The members after a change, as known by this node",
-                 .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
+                     {.name = "ClusterStatus",
+                      .description = "The members after a change, as known by this node",
+                      .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
           "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
@@ -113,28 +115,30 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
           "is_leader": false, "reachable": false, "match": 41, "behind": 16}, {"node": 4,
           "address": "10.0.0.4:7848", "membership": "joining", "is_leader": false, "reachable": false,
           "match": 0, "behind": 57}]})"},
-                member<&T::node_id>("node_id"),
-                member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
-                member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
-                member<&T::term>("term"),
-                member<&T::stale>("stale",
-                                  "The node has no contact with a leader, is behind it, or is slow: "
-                                  "other nodes may have acknowledged newer changes"),
-                member<&T::members>("members"),
-                member<&T::error>("error", "Why changes are refused; absent: they are accepted").omit_empty());
+                     member<&T::node_id>("node_id"),
+                     member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
+                     member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
+                     member<&T::term>("term"),
+                     member<&T::stale>("stale",
+                                       "The node has no contact with a leader, is behind it, or is slow: "
+                                       "other nodes may have acknowledged newer changes"),
+                     member<&T::members>("members"),
+                     member<&T::error>("error", "Why changes are refused; absent: they are accepted").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
   using T = ObjectCounts;
   return make_record(tag, {}, member<&T::environments>("environments"), member<&T::applications>("applications"),
-                member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
-                member<&T::users>("users"), member<&T::access_keys>("keys"), member<&T::audit_records>("audit_records"));
+                     member<&T::configs>("configs"), member<&T::releases>("releases"), member<&T::drafts>("drafts"),
+                     member<&T::users>("users"), member<&T::access_keys>("keys"),
+                     member<&T::audit_records>("audit_records"));
 }
 
 RecordDescriptor describe(TypeTag<StateChecksum> tag) {
   using T = StateChecksum;
   return make_record(tag, {}, member<&T::revision>("revision"),
-                member<&T::applied_index>("applied", "The index of the latest applied entry"), member<&T::sha256>("sha256"));
+                     member<&T::applied_index>("applied", "The index of the latest applied entry"),
+                     member<&T::sha256>("sha256"));
 }
 
 RecordDescriptor describe(TypeTag<NodeStatus> tag) {
@@ -159,7 +163,8 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
       member<&T::last_term>("last_term",
                             "The term of the last entry. If the majority of the nodes is lost, the node with the "
                             "highest last_term, and among those with the highest last, has all acknowledged changes."),
-      member<&T::commit_index>("commit"), member<&T::applied_index>("applied", "The index up to which the log has been applied"),
+      member<&T::commit_index>("commit"),
+      member<&T::applied_index>("applied", "The index up to which the log has been applied"),
       member<&T::revision>("revision", "The latest revision that this node serves"),
       member<&T::version>("version", "The version of config-center"),
       member<&T::counts>("counts", "Absent while this node is stalled, or far behind the others"),
@@ -173,37 +178,40 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
 
 RecordDescriptor describe(TypeTag<NodeStatusRequest> tag) {
   using T = NodeStatusRequest;
-  return make_record(tag, {},
-                query_param<&T::include_checksum>(
-                    "checksum", "true: also return a checksum of the whole state. Requires `operate`.", R"("true")")
-                    .schema(R"({"type": "string", "enum": ["true", "false"]})"));
+  return make_record(
+      tag, {},
+      query_param<&T::include_checksum>(
+          "checksum", "true: also return a checksum of the whole state. Requires `operate`.", R"("true")")
+          .schema(R"({"type": "string", "enum": ["true", "false"]})"));
 }
 
 RecordDescriptor describe(TypeTag<AddMemberRequest> tag) {
   using T = AddMemberRequest;
-  return make_record(tag, {.name = "AddMemberRequest", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
-                member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
-                member<&T::observer>("observer", "The node will never vote").defaulted());
+  return make_record(
+      tag, {.name = "AddMemberRequest", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
+      member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
+      member<&T::observer>("observer", "The node will never vote").defaulted());
 }
 
 RecordDescriptor describe(TypeTag<RemoveMemberRequest> tag) {
   using T = RemoveMemberRequest;
-  return make_record(
-      tag, {}, path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()));
+  return make_record(tag, {},
+                     path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4")
+                         .with_codec(node_path_codec()));
 }
 
 RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
   using T = ChangeMembershipRequest;
-  return with_validator<T, validate_membership>(
-      make_record(tag, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
-             path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()),
-             member<&T::membership>("membership").schema(R"({"enum": ["voter", "observer"]})")));
+  return with_validator<T, validate_membership>(make_record(
+      tag, {.name = "MembershipChange", .example = R"({"membership": "observer"})"},
+      path_param<&T::node>("node", "The node: its raft.node_id, a name or a number", "4").with_codec(node_path_codec()),
+      member<&T::membership>("membership").schema(R"({"enum": ["voter", "observer"]})")));
 }
 
 RecordDescriptor describe(TypeTag<TransferLeadershipRequest> tag) {
   using T = TransferLeadershipRequest;
   return make_record(tag, {.name = "LeadershipTransfer", .example = R"({"to": 2})"},
-                member<&T::target>("to", "The new leader; default: the most up-to-date node"));
+                     member<&T::target>("to", "The new leader; default: the most up-to-date node"));
 }
 
 }  // namespace cc::contract

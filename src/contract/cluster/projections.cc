@@ -9,9 +9,9 @@ const Codec& lag_seconds_codec() {
   using std::chrono::milliseconds;
   using Seconds = std::chrono::duration<double>;
   return converting_codec<milliseconds, double, [](milliseconds lag) { return Seconds(lag).count(); },
-                   [](double count) {
-                     return Result<milliseconds>(std::chrono::round<milliseconds>(Seconds(count)));
-                   }>();
+                          [](double count) {
+                            return Result<milliseconds>(std::chrono::round<milliseconds>(Seconds(count)));
+                          }>();
 }
 
 }  // namespace
@@ -19,9 +19,9 @@ const Codec& lag_seconds_codec() {
 RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
   using T = ProjectionStatus::Endpoint;
   return make_record(tag, {}, member<&T::address>("address"),
-                member<&T::role>("role", "Empty if the server does not respond")
-                    .schema(R"({"enum": ["primary", "replica", ""]})"),
-                member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
+                     member<&T::role>("role", "Empty if the server does not respond")
+                         .schema(R"({"enum": ["primary", "replica", ""]})"),
+                     member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts> tag) {
@@ -64,7 +64,8 @@ RecordDescriptor describe(TypeTag<ArchivePosition> tag) {
 RecordDescriptor describe(TypeTag<VerifyArchiveRequest> tag) {
   using T = ArchivePosition;
   static const RecordDescriptor kQueryParams = make_record(
-      TypeTag<T>(), {}, query_param<&T::release_id>("release", "Continue after this release", "0").schema(R"({"default": 0})"),
+      TypeTag<T>(), {},
+      query_param<&T::release_id>("release", "Continue after this release", "0").schema(R"({"default": 0})"),
       query_param<&T::audit_id>("audit", "Continue after this audit record", "0").schema(R"({"default": 0})"));
   return make_record(tag, {}, flattened_member<&VerifyArchiveRequest::after>(kQueryParams));
 }
@@ -77,12 +78,12 @@ RecordDescriptor describe(TypeTag<ArchiveRowCounts> tag) {
 RecordDescriptor describe(TypeTag<VerifyArchiveResponse> tag) {
   using T = VerifyArchiveResponse;
   return make_record(tag,
-                {.name = "ArchiveVerification",
-                 .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
+                     {.name = "ArchiveVerification",
+                      .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
           "compared": {"releases": 120, "audit_records": 917}, "differences": [], "all": true})"},
-                member<&T::verified_until>("until"), member<&T::archive_position>("archive"), member<&T::compared>("compared"),
-                member<&T::mismatches>("differences"),
-                member<&T::complete>("all", "true: everything was compared; otherwise continue with `until`"));
+                     member<&T::verified_until>("until"), member<&T::archive_position>("archive"),
+                     member<&T::compared>("compared"), member<&T::mismatches>("differences"),
+                     member<&T::complete>("all", "true: everything was compared; otherwise continue with `until`"));
 }
 
 }  // namespace cc::contract

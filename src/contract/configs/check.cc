@@ -6,11 +6,12 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<CheckConfigRequest> tag) {
   using T = CheckConfigRequest;
-  return make_record(tag, {.name = "CheckRequest", .example = R"({"address": "prod/order-service/default/application.yaml",
+  return make_record(
+      tag, {.name = "CheckRequest", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-                member<&T::address>("address").formerly("key"), member<&T::content>("content").defaulted(),
-                member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
-                    .with_codec(optional_format_codec()));
+      member<&T::address>("address").formerly("key"), member<&T::content>("content").defaulted(),
+      member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
+          .with_codec(optional_format_codec()));
 }
 
 std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& matches) {
@@ -23,7 +24,7 @@ std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& 
 
 RecordDescriptor describe(TypeTag<PlaintextSecret> tag) {
   return make_record(tag, {.name = "PlainSecret"}, member<&PlaintextSecret::key>("key"),
-                member<&PlaintextSecret::line>("line").schema(kPositiveIntegerSchema));
+                     member<&PlaintextSecret::line>("line").schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
@@ -32,11 +33,12 @@ RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
                     "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
                     "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",
                     "readings": [], "write": "", "fixable": false}]})json"},
-                member<&CheckConfigResponse::format>("format"), member<&CheckConfigResponse::problems>("problems"),
-                member<&CheckConfigResponse::plaintext_secrets>("plain_secrets",
-                                                "The first 100 values that look like passwords or keys, and are not "
-                                                "encrypted; absent if there are none, and for a secret config")
-                    .omit_empty());
+                     member<&CheckConfigResponse::format>("format"), member<&CheckConfigResponse::problems>("problems"),
+                     member<&CheckConfigResponse::plaintext_secrets>(
+                         "plain_secrets",
+                         "The first 100 values that look like passwords or keys, and are not "
+                         "encrypted; absent if there are none, and for a secret config")
+                         .omit_empty());
 }
 
 }  // namespace cc::contract

@@ -31,12 +31,15 @@ const Codec& get_codec(TypeTag<PointInTime>) {
 
 RecordDescriptor describe(TypeTag<CompareRequest> tag) {
   using T = CompareSide;
-  static const RecordDescriptor kLeft = make_record(
-      TypeTag<T>(), {}, query_param<&T::scope>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
-      query_param<&T::as_of>("left_at", "Read the left side as of this revision or time", R"("1")"));
+  static const RecordDescriptor kLeft =
+      make_record(TypeTag<T>(), {},
+                  query_param<&T::scope>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
+                  query_param<&T::as_of>("left_at", "Read the left side as of this revision or time", R"("1")"));
   static const RecordDescriptor kRight = make_record(
-      TypeTag<T>(), {}, query_param<&T::scope>("right", "The right side, of the same kind as the left", R"("dev")").required(),
-      query_param<&T::as_of>("right_at", "Read the right side as of this revision or time", R"("2026-12-24T08:00:00Z")"));
+      TypeTag<T>(), {},
+      query_param<&T::scope>("right", "The right side, of the same kind as the left", R"("dev")").required(),
+      query_param<&T::as_of>("right_at", "Read the right side as of this revision or time",
+                             R"("2026-12-24T08:00:00Z")"));
   return make_record(
       tag, {}, flattened_member<&CompareRequest::left>(kLeft), flattened_member<&CompareRequest::right>(kRight),
       query_param<&CompareRequest::ignore_environment_keys>(
@@ -48,10 +51,11 @@ RecordDescriptor describe(TypeTag<CompareRequest> tag) {
           "skip_secrets", "Compares as if the caller lacked the permission reveal, so that no access is audited",
           "true")
           .schema(R"({"default": false})"),
-      query_param<&CompareRequest::limit>("limit",
-                                       "Compares only a part, with at most this many configs that differ. A part can "
-                                       "end earlier. Default: all, in one response",
-                                       "100")
+      query_param<&CompareRequest::limit>(
+          "limit",
+          "Compares only a part, with at most this many configs that differ. A part can "
+          "end earlier. Default: all, in one response",
+          "100")
           .schema(R"({"minimum": 1, "maximum": 1000})"),
       query_param<&CompareRequest::cursor>("cursor", "The value of next in the previous part"));
 }
@@ -99,8 +103,8 @@ RecordDescriptor describe(TypeTag<ConfigDiff> tag) {
           "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
           "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
           "that the caller may not see."),
-      member<&T::left_release>("left_release").schema(kPositiveIntegerSchema), member<&T::right_release>("right_release").schema(kPositiveIntegerSchema),
-      member<&T::keys>("keys"));
+      member<&T::left_release>("left_release").schema(kPositiveIntegerSchema),
+      member<&T::right_release>("right_release").schema(kPositiveIntegerSchema), member<&T::keys>("keys"));
 }
 
 RecordDescriptor describe(TypeTag<CompareResponse> tag) {
@@ -111,11 +115,12 @@ RecordDescriptor describe(TypeTag<CompareResponse> tag) {
       member<&CompareResponse::equal_count>("equal", "The number of equal configs"),
       member<&CompareResponse::configs>("configs", "The configs that differ, by name"),
       member<&CompareResponse::environment_specific>("environment_specific",
-                                                "With ignore_environment_keys: the values that differ, but "
-                                                "are not counted as differences. Passwords are masked")
+                                                     "With ignore_environment_keys: the values that differ, but "
+                                                     "are not counted as differences. Passwords are masked")
           .omit_empty(),
       member<&CompareResponse::next>("next", "With limit: the cursor for the next part").omit_empty(),
-      member<&CompareResponse::remaining>("remaining", "With next: the configs that have not been compared yet").omit_empty());
+      member<&CompareResponse::remaining>("remaining", "With next: the configs that have not been compared yet")
+          .omit_empty());
 }
 
 }  // namespace cc::contract

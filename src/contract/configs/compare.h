@@ -34,10 +34,10 @@ RecordDescriptor describe(TypeTag<CompareRequest>);
 enum class DiffKind {
   left_only,
   right_only,
-  keys_changed,    // in `keys_changed`
-  text_changed,    // same keys and values, but another order, comments or layout
-  other,   // secret XML or text, or contents that were not compared
-  hidden,  // the caller may not see the content, and therefore not whether it differs
+  keys_changed,  // in `keys_changed`
+  text_changed,  // same keys and values, but another order, comments or layout
+  other,         // secret XML or text, or contents that were not compared
+  hidden,        // the caller may not see the content, and therefore not whether it differs
 };
 std::string_view to_string(DiffKind kind) noexcept;
 const Codec& get_codec(TypeTag<DiffKind>);
@@ -45,8 +45,8 @@ const Codec& get_codec(TypeTag<DiffKind>);
 struct KeyDiff {
   std::string key;
   std::optional<std::string> left, right;  // values; kSecretMask for secret configs; absent if there is no such key
-  std::string item_name{};                      // see ChangedKey::item_name
-  bool moved = false;                      // `left_release` and `right_release` are the keys of a list item or a document
+  std::string item_name{};                 // see ChangedKey::item_name
+  bool moved = false;  // `left_release` and `right_release` are the keys of a list item or a document
 };
 RecordDescriptor describe(TypeTag<KeyDiff>);
 

@@ -17,15 +17,15 @@ Result<> validate_content_source(const PublishConfigRequest& config) {
 
 const RecordDescriptor& config_write_descriptor() {
   using T = ConfigWrite;
-  static const RecordDescriptor kDescriptor =
-      make_record(TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
-             member<&T::content>("content", "The content to publish"),
-             member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
-                 .schema(kPositiveIntegerSchema),
-             member<&T::format>("format").with_codec(optional_format_codec()),
-             member<&T::remove>("delete", "Delete the config instead").omit_empty(),
-             member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
-             member<&T::allow_empty>("empty", "Blank content can replace other content"));
+  static const RecordDescriptor kDescriptor = make_record(
+      TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
+      member<&T::content>("content", "The content to publish"),
+      member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
+          .schema(kPositiveIntegerSchema),
+      member<&T::format>("format").with_codec(optional_format_codec()),
+      member<&T::remove>("delete", "Delete the config instead").omit_empty(),
+      member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
+      member<&T::allow_empty>("empty", "Blank content can replace other content"));
   return kDescriptor;
 }
 
@@ -54,11 +54,13 @@ Result<ConfigWrite> decode_config_write(const json::object& input) {
 
 Result<> validate_writes(const WriteConfigsRequest& writes) {
   if (writes.configs.empty()) return fail(errors::TransactionEmpty{});
-  if (writes.configs.size() > WriteConfigsRequest::kMaxWrites) return fail(errors::TransactionTooLong{.max = WriteConfigsRequest::kMaxWrites});
+  if (writes.configs.size() > WriteConfigsRequest::kMaxWrites)
+    return fail(errors::TransactionTooLong{.max = WriteConfigsRequest::kMaxWrites});
   std::set<std::string> addresses;
   for (const ConfigWrite& write : writes.configs) {
     const std::string address = write.address.to_string();
-    if (!addresses.insert(address).second) return fail(errors::TransactionRepeatsConfig{.index = addresses.size(), .key = address});
+    if (!addresses.insert(address).second)
+      return fail(errors::TransactionRepeatsConfig{.index = addresses.size(), .key = address});
   }
   return {};
 }
@@ -68,8 +70,8 @@ Result<> validate_writes(const WriteConfigsRequest& writes) {
 RecordDescriptor describe(TypeTag<AddressFilter> tag) {
   using T = AddressFilter;
   return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
-                query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
-                query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
+                     query_param<&T::cluster>("cluster", "Only this cluster", R"("default")"),
+                     query_param<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
 }
 
 RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
@@ -82,8 +84,8 @@ RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
           "A content search can end a page early, even with no items. This is the number of configs left to search")
           .omit_empty(),
       member<&T::secrets_skipped>("skips_secrets",
-                                "On the last page: the contents of secret configs were not searched, because "
-                                "there are more than 100. To search them, name an application")
+                                  "On the last page: the contents of secret configs were not searched, because "
+                                  "there are more than 100. To search them, name an application")
           .omit_empty());
 }
 
@@ -91,7 +93,8 @@ RecordDescriptor describe(TypeTag<ListConfigsRequest> tag) {
   using T = ListConfigsRequest;
   return make_record(
       tag, {}, flattened_member<&T::filter>(),
-      query_param<&T::search_text>("q", "Only configs that contain this text; the parameter in selects where", R"("pool")"),
+      query_param<&T::search_text>("q", "Only configs that contain this text; the parameter in selects where",
+                                   R"("pool")"),
       query_param<&T::search_in>(
           "in",
           "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of "
@@ -116,42 +119,44 @@ RecordDescriptor describe(TypeTag<TextMatch> tag) {
 RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
   using T = ConfigInfo;
   return make_record(tag,
-                {.name = "Config",
-                 .description = "A published config, without its content",
-                 .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
+                     {.name = "Config",
+                      .description = "A published config, without its content",
+                      .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
                    "application": "order-service", "cluster": "default", "name": "application.yaml", "format": "yaml",
                    "secret": false, "release": 3, "revision": 42, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z",
                    "matches": [{"line": 2, "text": "  pool: 20", "key": "db.pool"}]})"},
-                member<&T::address>("address"), member<&T::environment>("environment"), member<&T::application>("application"),
-                member<&T::cluster>("cluster"), member<&T::name>("name"), member<&T::format>("format"),
-                member<&T::secret>("secret"), member<&T::release_number>("release"), member<&T::revision>("revision"),
-                member<&T::size>("size"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
-                member<&T::author>("author"), member<&T::comment>("comment"), member<&T::time>("time"),
-                member<&T::matches>("matches", "With in: the first lines that contain the text")
-                    .omit_empty()
-                    .schema(R"({"maxItems": 3})"));
+                     member<&T::address>("address"), member<&T::environment>("environment"),
+                     member<&T::application>("application"), member<&T::cluster>("cluster"), member<&T::name>("name"),
+                     member<&T::format>("format"), member<&T::secret>("secret"), member<&T::release_number>("release"),
+                     member<&T::revision>("revision"), member<&T::size>("size"), md5_member<&T::md5>(),
+                     sha256_member<&T::sha256>(), member<&T::author>("author"), member<&T::comment>("comment"),
+                     member<&T::time>("time"),
+                     member<&T::matches>("matches", "With in: the first lines that contain the text")
+                         .omit_empty()
+                         .schema(R"({"maxItems": 3})"));
 }
 
 RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
   using T = ReadConfigRequest;
   return make_record(
       tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-      query_param<&T::release_number>("release", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
+      query_param<&T::release_number>("release", "This release instead of the latest", "3")
+          .schema(kPositiveIntegerSchema),
       query_param<&T::gray_name>(
           "gray",
           "The content of this gray release, which requires permission to read drafts; main: the content published for "
           "all instances; @42: the content that a gray release got in this revision, even if it has ended",
           R"("main")"),
       query_param<&T::after_revision>("after", "Respond when there is a newer revision than this", "42"),
-      query_param<&T::wait_timeout>("wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait",
-                         R"("30s")"),
+      query_param<&T::wait_timeout>(
+          "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"),
       if_none_match_header<&T::if_none_match>(), last_event_id_header<&T::last_event_id>(),
       header_param<&T::value_mode>("X-Config-Values",
-                            "encrypted: return encrypted values as ciphertext, even to readers with permission "
-                            "to see them. Use this to change a config and publish it again.",
-                            R"("encrypted")")
+                                   "encrypted: return encrypted values as ciphertext, even to readers with permission "
+                                   "to see them. Use this to change a config and publish it again.",
+                                   R"("encrypted")")
           .schema(R"({"enum": ["encrypted"]})"),
       header_param<&T::dictionary_hash>(
           "Available-Dictionary",
@@ -159,31 +164,34 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
           "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
           R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
       header_param<&T::dictionary_id>("Dictionary-ID",
-                                   "The release of that content, in quotation marks. Default: the previous release",
-                                   R"("\"3\"")"));
+                                      "The release of that content, in quotation marks. Default: the previous release",
+                                      R"("\"3\"")"));
 }
 
 RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
   using T = PublishConfigRequest;
-  return with_validator<T, validate_content_source>(make_record(
-      tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(), comment_query_param<&T::comment>(),
-      format_query_param<&T::format>(),
-      query_param<&T::secret>("secret",
-                           "true: the config is secret. Its content is encrypted in storage, masked for users without "
-                           "permission to see it, and not copied to Redis. Default: the current setting of the config",
-                           "true"),
-      query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
-          .schema(R"({"enum": ["draft"]})"),
-      query_param<&T::draft_revision>(
-          "draft_revision", "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since",
-          "44")
-          .schema(kPositiveIntegerSchema),
-      allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(), flattened_member<&T::precondition>()));
+  return with_validator<T, validate_content_source>(
+      make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(),
+                  comment_query_param<&T::comment>(), format_query_param<&T::format>(),
+                  query_param<&T::secret>(
+                      "secret",
+                      "true: the config is secret. Its content is encrypted in storage, masked for users without "
+                      "permission to see it, and not copied to Redis. Default: the current setting of the config",
+                      "true"),
+                  query_param<&T::content_source>("from", "draft: publish the draft, with an empty body", R"("draft")")
+                      .schema(R"({"enum": ["draft"]})"),
+                  query_param<&T::draft_revision>(
+                      "draft_revision",
+                      "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since", "44")
+                      .schema(kPositiveIntegerSchema),
+                  allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(),
+                  flattened_member<&T::precondition>()));
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigRequest> tag) {
   using T = DeleteConfigRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+                     comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
 }
 
 const Codec& get_codec(TypeTag<ConfigWrite>) {
@@ -194,11 +202,13 @@ const Codec& get_codec(TypeTag<ConfigWrite>) {
 RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
   using T = WriteConfigsRequest;
   return with_validator<T, validate_writes>(make_record(
-      tag, {.name = "WriteRequest", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
+      tag,
+      {.name = "WriteRequest", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
                 {"address": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
                 {"address": "prod/order-service/default/old.yaml", "delete": true},
                 {"address": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
-      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"), comment_query_param<&T::comment>()));
+      member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"),
+      comment_query_param<&T::comment>()));
 }
 
 RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
@@ -207,7 +217,7 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
       tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
       cluster_path_param<&T::cluster>(),
       query_param<&T::profiles>("profiles", "Separated by commas; the last one has priority. Default: default",
-                             R"("dev")"),
+                                R"("dev")"),
       query_param<&T::configs>(
           "configs",
           "Names of configs, separated by commas: either all full names, or all without profile and extension. The "
@@ -217,9 +227,9 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",
           "true")
           .schema(R"({"default": false})"),
-      query_param<&T::output_format>("as",
-                       "Also returns the merged configs as one document in this format, with the types of their values",
-                       R"("json")")
+      query_param<&T::output_format>(
+          "as", "Also returns the merged configs as one document in this format, with the types of their values",
+          R"("json")")
           .schema(R"({"enum": ["json", "yaml"]})"));
 }
 
@@ -243,18 +253,19 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
 RecordDescriptor describe(TypeTag<EncryptValueRequest> tag) {
   using T = EncryptValueRequest;
   return make_record(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                raw_body<&T::value>());
+                     raw_body<&T::value>());
 }
 
 RecordDescriptor describe(TypeTag<EncryptValueResponse> tag) {
   return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
-                member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
+                     member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueRequest> tag) {
   using T = DecryptValueRequest;
-  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"}, environment_path_param<&T::environment>(),
-                application_path_param<&T::application>(), member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
+  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
+                     environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+                     member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueResponse> tag) {

@@ -29,8 +29,8 @@ auto if_none_match_header() {
 }
 template <auto pointer>
 auto last_event_id_header() {
-  return header_param<pointer>("Last-Event-ID", "To continue an interrupted event stream: the revision of the last event",
-                            "42");
+  return header_param<pointer>("Last-Event-ID",
+                               "To continue an interrupted event stream: the revision of the last event", "42");
 }
 
 // The first parts of keys. Empty: any.
@@ -108,7 +108,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                          "unless the client has it, then each new one, as events named published and deleted. Releases "
                          "that were replaced before they could be sent are skipped.",
                      .header_names = "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret "
-                                "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
+                                     "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
                      .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},
@@ -158,7 +158,9 @@ inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .responses = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRolloutStartedResponse}},
+     .responses = {{{200, "A new release of an existing config"},
+                    {201, "The first release of a config"},
+                    kRolloutStartedResponse}},
      .extra_statuses = {404, 412}}};
 
 struct DeleteConfigRequest {
@@ -204,7 +206,8 @@ inline constexpr Operation<WriteConfigsRequest, CommitResponse> kWriteConfigs{
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
      .features = kMutation | kPipeline | kEmergency,
-     .responses = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRolloutStartedResponse}},
+     .responses = {{{200, "All changes were made in one commit; unchanged configs were skipped"},
+                    kRolloutStartedResponse}},
      .extra_statuses = {404, 412}}};
 
 struct ReadMergedConfigRequest {
@@ -256,7 +259,8 @@ inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptVa
                     "Readers with permission to see secret configs there get the config with the value; all others get "
                     "this text. Requires permission to save drafts there.",
      .stale_policy = StaleNodePolicy::serve_stale,
-     .raw_body_spec = R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
+     .raw_body_spec =
+         R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",
      .responses = {{{200, "The text for the config"}}},

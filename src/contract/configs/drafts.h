@@ -36,7 +36,7 @@ RecordDescriptor describe(TypeTag<ReadDraftRequest>);
 inline constexpr std::string_view kDraftHeaders =
     "ETag X-Config-Revision X-Config-Base-Release X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
 inline constexpr ResponseSpec kDraftNotModified{304, "The client has the current draft",
-                                           "ETag X-Config-Revision X-Config-Base-Release"};
+                                                "ETag X-Config-Revision X-Config-Base-Release"};
 
 inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
     {.path = kDraftPath,

@@ -5,16 +5,16 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns> tag) {
   using T = EnvironmentKeyPatterns;
   return make_record(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
-                ignored_member<&T::revision>());
+                     ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<EnvironmentKeysResponse> tag) {
   using T = EnvironmentKeysResponse;
   return make_record(tag, {.name = "EnvironmentKeys", .example = R"({"patterns": ["*.region"], "default": false,
                    "applications": [{"application": "order-service", "patterns": ["order.region", "!docs.url"]}]})"},
-                member<&T::patterns>("patterns", "The patterns for all applications"),
-                member<&T::is_default>("default", "Whether these are the default: none"),
-                member<&T::applications>("applications"));
+                     member<&T::patterns>("patterns", "The patterns for all applications"),
+                     member<&T::is_default>("default", "Whether these are the default: none"),
+                     member<&T::applications>("applications"));
 }
 
 RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest> tag) {
@@ -24,7 +24,8 @@ RecordDescriptor describe(TypeTag<PutEnvironmentKeysRequest> tag) {
       {.name = "EnvironmentKeysChange",
        .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},
       member<&T::application>("application", "Absent: all applications").omit_empty(),
-      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns").nullable());
+      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns")
+          .nullable());
 }
 
 }  // namespace cc::contract

@@ -12,8 +12,8 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns>);
 
 struct EnvironmentKeysResponse {
-  std::vector<std::string> patterns;            // for all applications
-  bool is_default = true;                        // `patterns` are the defaults
+  std::vector<std::string> patterns;                   // for all applications
+  bool is_default = true;                              // `patterns` are the defaults
   std::vector<EnvironmentKeyPatterns> applications{};  // applications with their own patterns, by name
 };
 RecordDescriptor describe(TypeTag<EnvironmentKeysResponse>);

@@ -8,7 +8,8 @@ namespace cc::contract {
 namespace {
 
 Result<> validate_explain_request(const ExplainKeyRequest& request) {
-  const bool mixes_protocols = request.apollo_namespace.empty() ? !request.data_center.empty() : request.profiles || request.configs;
+  const bool mixes_protocols =
+      request.apollo_namespace.empty() ? !request.data_center.empty() : request.profiles || request.configs;
   if (mixes_protocols) return fail(errors::ExplainProtocolsMixed{});
   return {};
 }
@@ -35,7 +36,8 @@ RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
       member<&T::comment>("comment").omit_empty(), member<&T::change_request>("change_request").omit_empty(),
       member<&T::emergency_reason>("emergency", "The reason, if it was published as an emergency").omit_empty(),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
-      source_member<&T::source>(), member<&T::gray_name>("gray", "The running gray release that made the change").omit_empty());
+      source_member<&T::source>(),
+      member<&T::gray_name>("gray", "The running gray release that made the change").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
@@ -50,15 +52,15 @@ RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
           "namespace", "For an Apollo client: its namespace. Cannot be combined with profiles or configs"),
       query_param<&T::data_center>("data_center", "With namespace: the data center (idc) of the client"),
       query_param<&T::instance>("instance",
-                             "The name or IP address of an instance, for gray releases. Without labels and address, "
-                             "those of its latest request are used. Default: no gray releases",
-                             R"("order-3")"),
+                                "The name or IP address of an instance, for gray releases. Without labels and address, "
+                                "those of its latest request are used. Default: no gray releases",
+                                R"("order-3")"),
       query_param<&T::labels>("labels", "The labels of the instance, separated by commas"),
       query_param<&T::ip>("ip", "The IP address of the instance"),
       query_param<&T::reveal>("reveal",
-                           "true: also returns secret and encrypted values, where the caller has the permission "
-                           "reveal. This is audited",
-                           "true")));
+                              "true: also returns secret and encrypted values, where the caller has the permission "
+                              "reveal. This is audited",
+                              "true")));
 }
 
 RecordDescriptor describe(TypeTag<KeySource> tag) {
@@ -66,7 +68,8 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
   return make_record(
       tag, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
-      member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor").schema(kPositiveIntegerSchema),
+      member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor")
+          .schema(kPositiveIntegerSchema),
       member<&T::release_number>("release", "For a gray release: the release on which it is based"),
       member<&T::gray_name>("gray", "The gray release that has this content").omit_empty(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
@@ -80,24 +83,26 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
 
 RecordDescriptor describe(TypeTag<UnreadableSource> tag) {
   using T = UnreadableSource;
-  return make_record(tag, {.name = "UnreadSource"}, member<&T::name>("name", "The config, or environment/application"),
-                member<&T::reason>("reason",
-                                   "secret: the caller may not see this config. shared_application: the caller may "
-                                   "not read the shared application. encrypted_directive: an encrypted value in this "
-                                   "config selects profiles or imports"));
+  return make_record(
+      tag, {.name = "UnreadSource"}, member<&T::name>("name", "The config, or environment/application"),
+      member<&T::reason>("reason",
+                         "secret: the caller may not see this config. shared_application: the caller may "
+                         "not read the shared application. encrypted_directive: an encrypted value in this "
+                         "config selects profiles or imports"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceSummary> tag) {
   using T = InstanceSummary;
-  return make_record(tag, {.name = "ExplainedInstance"}, member<&T::name>("name"), member<&T::ip>("ip"),
-                member<&T::last_seen_at>("seen", "Its latest request; absent if only the parameters were used").omit_empty());
+  return make_record(
+      tag, {.name = "ExplainedInstance"}, member<&T::name>("name"), member<&T::ip>("ip"),
+      member<&T::last_seen_at>("seen", "Its latest request; absent if only the parameters were used").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<KeyInheritance> tag) {
   using T = KeyInheritance;
-  return make_record(tag,
-                {.name = "ListedKey", .description = "A key. The instance gets the value that has no overridden_by"},
-                member<&T::key>("key"), member<&T::local>("own"), member<&T::inherited>("inherited"));
+  return make_record(
+      tag, {.name = "ListedKey", .description = "A key. The instance gets the value that has no overridden_by"},
+      member<&T::key>("key"), member<&T::local>("own"), member<&T::inherited>("inherited"));
 }
 
 RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
@@ -115,12 +120,13 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
       member<&T::key>("key"), member<&T::source>("source"), member<&T::last_change>("changed"),
       member<&T::origin>("origin"),
       member<&T::previous_value>("previous",
-                           "The value in this config before the change; absent if there was none, or if "
-                           "it is secret"),
+                                 "The value in this config before the change; absent if there was none, or if "
+                                 "it is secret"),
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
       member<&T::omitted_configs>("skipped", "As for /v1/merged").omit_empty(),
-      member<&T::unreadable>("unread", "What could not be read. Unless it is empty, the instance may get another value"),
+      member<&T::unreadable>("unread",
+                             "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar_keys>(
           "similar",
           "Other spellings of the key (poolSize, pool-size), which Spring Boot binds to the same "
@@ -130,20 +136,23 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
                        "Without the parameter key: the keys, sorted. Each has its first source in the "
                        "application (own), and in the shared application (inherited)")
           .omit_empty(),
-      member<&T::has_more_keys>("more_keys", "There are more keys than one response lists: at most 5,000").omit_empty());
+      member<&T::has_more_keys>("more_keys", "There are more keys than one response lists: at most 5,000")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<BlameRequest> tag) {
   using T = BlameRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                query_param<&T::release_number>("release", "Default: the published release").schema(kPositiveIntegerSchema));
+  return make_record(
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+      query_param<&T::release_number>("release", "Default: the published release").schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<BlameHunk> tag) {
   using T = BlameHunk;
-  return make_record(tag, {.name = "BlamedLines"}, member<&T::first_line>("line", "The first line").schema(kPositiveIntegerSchema),
-                member<&T::line_count>("count", "The number of lines").schema(kPositiveIntegerSchema),
-                member<&T::change_index>("change", "The index in changes"));
+  return make_record(tag, {.name = "BlamedLines"},
+                     member<&T::first_line>("line", "The first line").schema(kPositiveIntegerSchema),
+                     member<&T::line_count>("count", "The number of lines").schema(kPositiveIntegerSchema),
+                     member<&T::change_index>("change", "The index in changes"));
 }
 
 RecordDescriptor describe(TypeTag<BlameResponse> tag) {
@@ -152,8 +161,8 @@ RecordDescriptor describe(TypeTag<BlameResponse> tag) {
                   "changes": [{"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang"},
                     {"release": 1, "revision": 7, "time": "2026-01-01T03:04:05.678Z", "author": "li"}],
                   "lines": [{"line": 1, "count": 1, "change": 1}, {"line": 2, "count": 1, "change": 0}]})"},
-                member<&T::release_number>("release"), member<&T::changes>("changes", "The latest first"),
-                member<&T::hunks>("lines", "All lines, in order"));
+                     member<&T::release_number>("release"), member<&T::changes>("changes", "The latest first"),
+                     member<&T::hunks>("lines", "All lines, in order"));
 }
 
 }  // namespace cc::contract

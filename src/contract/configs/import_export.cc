@@ -4,42 +4,48 @@ namespace cc::contract {
 namespace {
 
 RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& application) {
-  return make_record(
-      TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application, raw_body<&ImportParams::zip>(),
-      comment_query_param<&ImportParams::comment>(), force_query_param<&ImportParams::force>(),
-      query_param<&ImportParams::migration>("migration",
-                                   "The zip has the configs of another product. Configs that have changed only here "
-                                   "since their last migration are kept. Without force, the response is 412 if one has "
-                                   "changed on both sides, or differs and was never migrated"),
-      query_param<&ImportParams::source>("source",
-                                "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
-                                "being imported, as in nacos:public. A config that came from another source is a "
-                                "conflict. Required for the members release and earlier of .config-center.json"),
-      query_param<&ImportParams::skip_conflicts>("skip_conflicts",
-                                        "With migration: skip and name the conflicts, and import the rest"));
+  return make_record(TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
+                     raw_body<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
+                     force_query_param<&ImportParams::force>(),
+                     query_param<&ImportParams::migration>(
+                         "migration",
+                         "The zip has the configs of another product. Configs that have changed only here "
+                         "since their last migration are kept. Without force, the response is 412 if one has "
+                         "changed on both sides, or differs and was never migrated"),
+                     query_param<&ImportParams::source>(
+                         "source",
+                         "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
+                         "being imported, as in nacos:public. A config that came from another source is a "
+                         "conflict. Required for the members release and earlier of .config-center.json"),
+                     query_param<&ImportParams::skip_conflicts>(
+                         "skip_conflicts", "With migration: skip and name the conflicts, and import the rest"));
 }
 
 }  // namespace
 
 RecordDescriptor describe(TypeTag<ExportApplicationRequest> tag) {
   return make_record(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
-                application_path_param<&ExportApplicationRequest::application>());
+                     application_path_param<&ExportApplicationRequest::application>());
 }
 
 RecordDescriptor describe(TypeTag<ImportEnvironmentRequest> tag) {
   static const RecordDescriptor kDescriptor = describe_import_params(ignored_member<&ImportParams::application>());
-  return make_record(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor), dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
+  return make_record(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor),
+                     dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportApplicationRequest> tag) {
-  static const RecordDescriptor kDescriptor = describe_import_params(application_path_param<&ImportParams::application>());
-  return make_record(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor), dry_run_query_param<&ImportApplicationRequest::dry_run>());
+  static const RecordDescriptor kDescriptor =
+      describe_import_params(application_path_param<&ImportParams::application>());
+  return make_record(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor),
+                     dry_run_query_param<&ImportApplicationRequest::dry_run>());
 }
 
 RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
   using T = ImportedConfig;
   return make_record(
-      tag, {}, member<&T::address>("address"), member<&T::release_number>("release", "Absent while it is rolling out").omit_empty(),
+      tag, {}, member<&T::address>("address"),
+      member<&T::release_number>("release", "Absent while it is rolling out").omit_empty(),
       member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       warnings_member<&T::warnings>(),
       member<&T::gray_releases>("gray_releases",
@@ -47,7 +53,8 @@ RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
                                 "this release. Absent if there are none")
           .omit_empty(),
       member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
-      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"), rollout_skip_reason_member<&T::rollout_skip_reason>(),
+      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"),
+      rollout_skip_reason_member<&T::rollout_skip_reason>(),
       member<&T::plaintext_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
           .omit_empty());
 }
@@ -70,14 +77,18 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::published>("published"),
       member<&T::deleted>("deleted", "The deleted configs, which .config-center.json marks as removed"),
       member<&T::skipped_files>("skipped", "Skipped files of operating systems, such as .DS_Store"),
-      member<&T::imported_as_text>("as_text", "The configs that contain JSON with comments, and were published as text"),
-      member<&T::revisions_compared>("compared",
-                           "Whether the revisions in the zip were compared: it was exported from the same place in the "
-                           "same cluster of nodes"),
-      member<&T::retained>("kept", "With migration: the configs that were skipped, because they have changed only here"),
-      member<&T::rejection>("refused",
-                          "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
-                          "or a freeze time. A change request may be possible"),
+      member<&T::imported_as_text>("as_text",
+                                   "The configs that contain JSON with comments, and were published as text"),
+      member<&T::revisions_compared>(
+          "compared",
+          "Whether the revisions in the zip were compared: it was exported from the same place in the "
+          "same cluster of nodes"),
+      member<&T::retained>("kept",
+                           "With migration: the configs that were skipped, because they have changed only here"),
+      member<&T::rejection>(
+          "refused",
+          "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
+          "or a freeze time. A change request may be possible"),
       emergency_member<&T::emergency>(), rollout_member<&T::rollout>(),
       member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").omit_empty(),
       member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this place")

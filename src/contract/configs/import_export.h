@@ -17,7 +17,7 @@ struct ExportApplicationRequest {
 RecordDescriptor describe(TypeTag<ExportApplicationRequest>);
 
 struct ImportParams {
-  std::string environment, application;  // application "": the top-level folders of the zip are applications
+  std::string environment, application;  // application "": the top-level directories of the zip are applications
   std::string zip;
   std::string comment;
   bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
@@ -79,7 +79,8 @@ inline constexpr std::string_view kZipContentSpec = R"({
 inline constexpr std::string_view kZipBodySpec = R"({"required": true,
   "description": "The zip. Other content types are accepted, too.",
   "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
-inline constexpr ResponseSpec kImportSuccess{200, "All changes were published in one commit; unchanged configs were skipped"};
+inline constexpr ResponseSpec kImportSuccess{
+    200, "All changes were published in one commit; unchanged configs were skipped"};
 
 inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
     {.path = "/v1/export/{env}",

@@ -22,26 +22,28 @@ auto mapped_name_path_param() {
 }  // namespace
 
 const Codec& get_codec(TypeTag<MappingKind>) {
-  return converting_codec<MappingKind, std::string, [](MappingKind kind) { return to_string(kind); }, parse_mapping_kind>(
-      [](json::object& named_schemas) {
-        return make_enum_schema(named_schemas, "MappingKind", {}, enum_names(MappingKind::consul_datacenter));
-      });
+  return converting_codec<MappingKind, std::string, [](MappingKind kind) { return to_string(kind); },
+                          parse_mapping_kind>([](json::object& named_schemas) {
+    return make_enum_schema(named_schemas, "MappingKind", {}, enum_names(MappingKind::consul_datacenter));
+  });
 }
 
 RecordDescriptor describe(TypeTag<Mapping> tag) {
   return make_record(tag, {.name = "MappingChange", .example = R"({"target": "order-service"})"},
-                mapping_kind_path_param<&Mapping::kind>(), mapped_name_path_param<&Mapping::name>(),
-                member<&Mapping::target>("target", kMappingTargetDescription));
+                     mapping_kind_path_param<&Mapping::kind>(), mapped_name_path_param<&Mapping::name>(),
+                     member<&Mapping::target>("target", kMappingTargetDescription));
 }
 
 RecordDescriptor describe(TypeTag<DeleteMappingRequest> tag) {
-  return make_record(tag, {}, mapping_kind_path_param<&DeleteMappingRequest::kind>(), mapped_name_path_param<&DeleteMappingRequest::name>());
+  return make_record(tag, {}, mapping_kind_path_param<&DeleteMappingRequest::kind>(),
+                     mapped_name_path_param<&DeleteMappingRequest::name>());
 }
 
 RecordDescriptor describe(TypeTag<MappingInfo> tag) {
   using T = MappingInfo;
-  return make_record(tag, {}, member<&T::kind>("kind").schema(kMappingKindSchema), member<&T::name>("name", kMappedNameDescription),
-                member<&T::target>("target", kMappingTargetDescription));
+  return make_record(tag, {}, member<&T::kind>("kind").schema(kMappingKindSchema),
+                     member<&T::name>("name", kMappedNameDescription),
+                     member<&T::target>("target", kMappingTargetDescription));
 }
 
 MappingInfo to_mapping_info(const Mapping& mapping) {
@@ -60,16 +62,19 @@ RecordDescriptor describe(TypeTag<MappingImpact> tag) {
   using T = MappingImpact;
   return make_record(
       tag, {.name = "MappingLoss", .description = "The instances that would no longer get a config"},
-      member<&T::address>("address"), member<&T::replacement_address>("instead", "The config that they would get. Absent: none").omit_empty(),
-      member<&T::instance_count>("count"), member<&T::instances>("instances", "The names or addresses of the first five"));
+      member<&T::address>("address"),
+      member<&T::replacement_address>("instead", "The config that they would get. Absent: none").omit_empty(),
+      member<&T::instance_count>("count"),
+      member<&T::instances>("instances", "The names or addresses of the first five"));
 }
 
 RecordDescriptor describe(TypeTag<MappingPreview> tag) {
   using T = MappingPreview;
-  return make_record(tag, {}, member<&T::impacts>("losses", "Only in a dry run").omit_empty(),
-                member<&T::instances_incomplete>(
-                    "may_have_more_instances", "A node has not answered or has just started, or the list is cut off")
-                    .omit_empty());
+  return make_record(
+      tag, {}, member<&T::impacts>("losses", "Only in a dry run").omit_empty(),
+      member<&T::instances_incomplete>("may_have_more_instances",
+                                       "A node has not answered or has just started, or the list is cut off")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<PutMappingResponse> tag) {
@@ -77,7 +82,8 @@ RecordDescriptor describe(TypeTag<PutMappingResponse> tag) {
       tag,
       {.name = "SavedMapping",
        .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service", "revision": 43})"},
-      flattened_member<&PutMappingResponse::mapping>(), member<&PutMappingResponse::revision>("revision"), flattened_member<&PutMappingResponse::preview>());
+      flattened_member<&PutMappingResponse::mapping>(), member<&PutMappingResponse::revision>("revision"),
+      flattened_member<&PutMappingResponse::preview>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteMappingResponse> tag) {

@@ -86,14 +86,15 @@ inline constexpr Operation<Mapping, PutMappingResponse> kPutMapping{
      .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteMapping{{.method = Method::delete_,
-                                                                       .path = "/v1/mappings/{kind}/{name...}",
-                                                                       .id = "deleteMapping",
-                                                                       .tag = "Places",
-                                                                       .summary = "Delete a mapping",
-                                                                       .description = kMappingChangeDescription,
-                                                                       .features = kMutation | kEmergency,
-                                                                       .responses = {{{200, "Deleted"}}},
-                                                                       .extra_statuses = {404}}};
+inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteMapping{
+    {.method = Method::delete_,
+     .path = "/v1/mappings/{kind}/{name...}",
+     .id = "deleteMapping",
+     .tag = "Places",
+     .summary = "Delete a mapping",
+     .description = kMappingChangeDescription,
+     .features = kMutation | kEmergency,
+     .responses = {{{200, "Deleted"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -4,11 +4,12 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<MigratedConfig> tag) {
   using T = MigratedConfig;
-  return make_record(tag, {.name = "MigratedConfig", .example = R"({"address": "prod/order-service/default/application.yaml",
+  return make_record(
+      tag, {.name = "MigratedConfig", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "source": "nacos:public", "changed_here": false, "deleted": false})"},
-                member<&T::address>("address"), member<&T::source>("source", "The source given in the import, or unknown"),
-                member<&T::modified_locally>("changed_here", "Whether it was published or deleted after its last import"),
-                member<&T::deleted>("deleted"));
+      member<&T::address>("address"), member<&T::source>("source", "The source given in the import, or unknown"),
+      member<&T::modified_locally>("changed_here", "Whether it was published or deleted after its last import"),
+      member<&T::deleted>("deleted"));
 }
 
 RecordDescriptor describe(TypeTag<ImportMark> tag) {
@@ -25,13 +26,14 @@ RecordDescriptor describe(TypeTag<ListMigratedConfigsRequest> tag) {
 
 RecordDescriptor describe(TypeTag<ListImportMarksRequest> tag) {
   using T = ListImportMarksRequest;
-  return make_record(tag, {}, query_param<&T::prefix>("prefix", "Only names that begin with it"), flattened_member<&T::page>());
+  return make_record(tag, {}, query_param<&T::prefix>("prefix", "Only names that begin with it"),
+                     flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<PutImportMarksRequest> tag) {
-  return make_record(tag,
-                {.name = "ImportMarks", .example = R"({"marks": [{"name": "apollo/user/zhang", "value": "done"}]})"},
-                member<&PutImportMarksRequest::marks>("marks").schema(R"({"maxItems": 1000})"));
+  return make_record(
+      tag, {.name = "ImportMarks", .example = R"({"marks": [{"name": "apollo/user/zhang", "value": "done"}]})"},
+      member<&PutImportMarksRequest::marks>("marks").schema(R"({"maxItems": 1000})"));
 }
 
 }  // namespace cc::contract

@@ -8,7 +8,8 @@ namespace {
 
 TEST(WantedFormat, IsAbsentIfItIsEmpty) {
   const auto read = [](const char* format) {
-    return from_json<CheckConfigRequest>(json::object{{"address", "dev/shop/default/a"}, {"format", format}}, DecodeMode::strict);
+    return from_json<CheckConfigRequest>(json::object{{"address", "dev/shop/default/a"}, {"format", format}},
+                                         DecodeMode::strict);
   };
   EXPECT_FALSE(read("").value().format.has_value());
   EXPECT_TRUE(read("yaml").value().format == Format::yaml);

@@ -21,7 +21,8 @@ Result<PromotedValues> decode_promoted_values(const json::object& input) {
 
 const Codec& promoted_values_codec() {
   return converting_codec<PromotedValues, json::object,
-                   [](const PromotedValues& values) { return to_json(values).as_object(); }, decode_promoted_values>();
+                          [](const PromotedValues& values) { return to_json(values).as_object(); },
+                          decode_promoted_values>();
 }
 
 }  // namespace
@@ -35,7 +36,8 @@ RecordDescriptor describe(TypeTag<PromotionChangeRequest> tag) {
           "Change this change request instead of opening a new one: it has the drafts and `configs` afterwards")
           .omit_empty()
           .schema(kPositiveIntegerSchema),
-      member<&T::if_match>("if_match", "The expected revision of its contents").schema(kPositiveIntegerSchema), flattened_member<&T::edit>());
+      member<&T::if_match>("if_match", "The expected revision of its contents").schema(kPositiveIntegerSchema),
+      flattened_member<&T::edit>());
 }
 
 RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
@@ -47,9 +49,10 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
       member<&T::to>("to", "The target environment"),
       member<&T::configs>("configs", "Only configs with these names").omit_empty(),
       member<&T::keys>("keys", "Only these keys, as patterns: server.port, pool.*").omit_empty(),
-      member<&T::overwrite_keys>("take",
-                       "Environment-specific keys that get the value of the source, as patterns. Here, in `keep` and "
-                       "in `values`, [[APPLICATION/]CLUSTER/]NAME:KEY means the key of one config")
+      member<&T::overwrite_keys>(
+          "take",
+          "Environment-specific keys that get the value of the source, as patterns. Here, in `keep` and "
+          "in `values`, [[APPLICATION/]CLUSTER/]NAME:KEY means the key of one config")
           .omit_empty(),
       member<&T::keep_keys>("keep", "Further keys that stay as they are in the target, as patterns").omit_empty(),
       member<&T::values>(
@@ -94,17 +97,18 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
 
 RecordDescriptor describe(TypeTag<TargetChange> tag) {
   using T = TargetChange;
-  return make_record(tag, {}, member<&T::release_number>("release").schema(kPositiveIntegerSchema), member<&T::author>("author"),
-                member<&T::time>("time"), member<&T::emergency>("emergency"));
+  return make_record(tag, {}, member<&T::release_number>("release").schema(kPositiveIntegerSchema),
+                     member<&T::author>("author"), member<&T::time>("time"), member<&T::emergency>("emergency"));
 }
 
 RecordDescriptor describe(TypeTag<PromotedKey> tag) {
   using T = PromotedKey;
-  return make_record(tag, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
-                member<&T::item_name>("item", "The name of the list item or document around the key").omit_empty(),
-                member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").omit_empty(),
-                member<&T::changed_in_target>("changed_in_target",
-                                              "The key was changed in the target after its last change in the source"));
+  return make_record(
+      tag, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
+      member<&T::item_name>("item", "The name of the list item or document around the key").omit_empty(),
+      member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").omit_empty(),
+      member<&T::changed_in_target>("changed_in_target",
+                                    "The key was changed in the target after its last change in the source"));
 }
 
 RecordDescriptor describe(TypeTag<TargetDraft> tag) {
@@ -123,9 +127,11 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           "differ. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
       member<&T::secret>("secret"), member<&T::source_release>("from_release").schema(kPositiveIntegerSchema),
-      member<&T::target_release>("release", "The published release in the target; absent: none").schema(kPositiveIntegerSchema),
+      member<&T::target_release>("release", "The published release in the target; absent: none")
+          .schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
-      member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"), ignored_member<&T::missing>(),
+      member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"),
+      ignored_member<&T::missing>(),
       member<&T::retained_values>(
           "kept_values",
           "Where the result differs from the source. before: in the target. after: in the source. Secrets are masked")
@@ -133,13 +139,14 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
       member<&T::changed_in_target>("changed_in_target",
                                     "Only for XML and text: the target was changed after the source"),
       member<&T::draft>("draft", "The draft that existed in the target before the promotion"),
-      member<&T::diff>("diff", "In unified format; absent for secret configs").omit_empty(), member<&T::problem>("problem"),
-      warnings_member<&T::warnings>());
+      member<&T::diff>("diff", "In unified format; absent for secret configs").omit_empty(),
+      member<&T::problem>("problem"), warnings_member<&T::warnings>());
 }
 
 RecordDescriptor describe(TypeTag<MissingValue> tag) {
-  return make_record(tag, {}, member<&MissingValue::config>("config"), member<&MissingValue::key>("key"),
-                member<&MissingValue::source_value>("in_source", "The value in the source; secrets are masked").omit_empty());
+  return make_record(
+      tag, {}, member<&MissingValue::config>("config"), member<&MissingValue::key>("key"),
+      member<&MissingValue::source_value>("in_source", "The value in the source; secrets are masked").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
@@ -157,8 +164,8 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
       member<&T::fingerprint>("fingerprint", "Changes with the releases of both environments and with the patterns")
           .omit_empty(),
       member<&T::rejection>("refused",
-                          "Only in a dry run: the error that the promotion itself would get, because values are "
-                          "missing or another user has a draft"),
+                            "Only in a dry run: the error that the promotion itself would get, because values are "
+                            "missing or another user has a draft"),
       member<&T::change_request>("change_request"));
 }
 

@@ -25,7 +25,8 @@ struct PromotionRequest {
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
   std::vector<std::string> keys{};     // patterns (documents/keys/key_patterns.h); empty: all keys of each config
-  std::vector<std::string> overwrite_keys{}, keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
+  std::vector<std::string> overwrite_keys{},
+      keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
   ValueOverrides values{};
   bool dry_run = false;  // the service follows Call::dry_run
   bool force = false, with_diff = false;
@@ -57,7 +58,7 @@ RecordDescriptor describe(TypeTag<TargetChange>);
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
-  std::string item_name{};                        // these two as in KeyDiff
+  std::string item_name{};                   // these two as in KeyDiff
   bool moved = false;
   std::optional<TargetChange> changed_in_target{};
 };
@@ -76,7 +77,8 @@ struct PromotedConfig {
   std::optional<ReleaseNumber> source_release{}, target_release{};  // the published versions
   bool secret = false;
   std::vector<PromotedKey> keys{};
-  std::vector<std::string> retained_keys{}, missing{};  // see TextPromotionResult; clients get `missing` in the Promotion
+  std::vector<std::string> retained_keys{},
+      missing{};  // see TextPromotionResult; clients get `missing` in the Promotion
   std::vector<PromotedKey> retained_values{};
   std::optional<TargetChange> changed_in_target{};
   std::optional<TargetDraft> draft{};
@@ -85,7 +87,10 @@ struct PromotedConfig {
   std::vector<Warning> warnings{};
 
   // Whether the promotion saves a draft of it.
-  bool has_changes() const { return result == PromotionOutcome::created || result == PromotionOutcome::keys_changed || result == PromotionOutcome::text_changed; }
+  bool has_changes() const {
+    return result == PromotionOutcome::created || result == PromotionOutcome::keys_changed ||
+           result == PromotionOutcome::text_changed;
+  }
 };
 RecordDescriptor describe(TypeTag<PromotedConfig>);
 

@@ -48,8 +48,9 @@ Warning to_warning(const lint::Problem& finding) {
           .interpretations = finding.interpretations,
           .suggestion = finding.suggestion,
           .fixable = finding.fix.has_value(),
-          .localized = finding.localized_message.transform(
-              [](const LocalizedMessage& localized) { return WireLocalizedMessage{std::string(localized.reason), localized.values}; })};
+          .localized = finding.localized_message.transform([](const LocalizedMessage& localized) {
+            return WireLocalizedMessage{std::string(localized.reason), localized.values};
+          })};
 }
 
 }  // namespace
@@ -59,29 +60,32 @@ const Codec& get_codec(TypeTag<Error>) {
 }
 
 const Codec& get_codec(TypeTag<ValidationFailure>) {
-  return converting_codec<ValidationFailure, json::object, [](const ValidationFailure& failure) { return error_to_problem_json(failure.error); },
-                   [](const json::object& input) { return Result<ValidationFailure>(ValidationFailure{error_from_problem_json(input)}); }>(
-      validation_failure_schema);
+  return converting_codec<ValidationFailure, json::object,
+                          [](const ValidationFailure& failure) { return error_to_problem_json(failure.error); },
+                          [](const json::object& input) {
+                            return Result<ValidationFailure>(ValidationFailure{error_from_problem_json(input)});
+                          }>(validation_failure_schema);
 }
 
 RecordDescriptor describe(TypeTag<lint::Interpretation> tag) {
   return make_record(tag, {}, member<&lint::Interpretation::parser_names>("parsers"),
-                member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
+                     member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
 }
 
 RecordDescriptor describe(TypeTag<Warning> tag) {
   using T = Warning;
-  return make_record(tag,
-                {.name = "Warning",
-                 .description = "Common parsers refuse the content, read it differently, or read it differently than "
-                                "it looks. For secret configs, the text is omitted."},
-                member<&T::severity>("severity").schema(kSeverities),
-                member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
-                member<&T::line>("line").schema(kPositiveIntegerSchema),
-                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
-                member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
-                member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
-                member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"));
+  return make_record(
+      tag,
+      {.name = "Warning",
+       .description = "Common parsers refuse the content, read it differently, or read it differently than "
+                      "it looks. For secret configs, the text is omitted."},
+      member<&T::severity>("severity").schema(kSeverities),
+      member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
+      member<&T::line>("line").schema(kPositiveIntegerSchema),
+      member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
+      member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
+      member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
+      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"));
 }
 
 std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
@@ -97,7 +101,8 @@ RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
       tag,
       {.name = "LocalizedMessage",
        .description = "The message in language-independent form: the reason and the values of its error"},
-      member<&WireLocalizedMessage::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
+      member<&WireLocalizedMessage::reason>(
+          "reason", "Names this error, for programs and translations. New releases add reasons"),
       member<&WireLocalizedMessage::values>(
           "values",
           R"(The values in the message for this reason: strings, numbers, lists, and causes as {"reason","values"})")
@@ -106,21 +111,22 @@ RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
 
 RecordDescriptor describe(TypeTag<Problem> tag) {
   using T = Problem;
-  return make_record(tag, {.name = "Problem"}, member<&T::severity>("severity").schema(kSeverities),
-                member<&T::code>("code",
-                                 "The rule, as in `config-center lint`: yaml-leading-zero. This, text, readings, write "
-                                 "and fixable are present if the problem concerns the content.")
-                    .omit_empty(),
-                member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kPositiveIntegerSchema),
-                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
-                member<&T::text>("text", kLineTextDescription),
-                member<&T::message>("message", "The message, as for publishing"), member<&T::interpretations>("readings"),
-                member<&T::suggestion>("write", kSuggestionDescription), member<&T::fixable>("fixable", kFixableDescription),
-                member<&T::localized>("localized_message"),
-                member<&T::reason>("reason", "The message without the config and the position"));
+  return make_record(
+      tag, {.name = "Problem"}, member<&T::severity>("severity").schema(kSeverities),
+      member<&T::code>("code",
+                       "The rule, as in `config-center lint`: yaml-leading-zero. This, text, readings, write "
+                       "and fixable are present if the problem concerns the content.")
+          .omit_empty(),
+      member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kPositiveIntegerSchema),
+      member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
+      member<&T::text>("text", kLineTextDescription), member<&T::message>("message", "The message, as for publishing"),
+      member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
+      member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"),
+      member<&T::reason>("reason", "The message without the config and the position"));
 }
 
-Problem make_problem(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& finding) {
+Problem make_problem(bool is_error, const Error& error, std::string reason,
+                     const std::optional<lint::Problem>& finding) {
   Problem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason)};
   if (!error.reason.empty()) problem.localized = WireLocalizedMessage{std::string(error.reason), error.values};
   if (!finding) return problem;
@@ -150,7 +156,9 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
          "md5": "0cc175b9c0f1b6a831c399e269772661",
          "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
       member<&T::address>("address"),
-      member<&T::release_number>("release", "Absent while it is rolling out").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::release_number>("release", "Absent while it is rolling out")
+          .omit_empty()
+          .schema(kPositiveIntegerSchema),
       member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       member<&T::unchanged>(
           "unchanged",
@@ -172,38 +180,42 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
 
 RecordDescriptor describe(TypeTag<CommitResponse> tag) {
   using T = CommitResponse;
-  return make_record(tag,
-                {.name = "CommitResult",
-                 .description = "The changes of one commit",
-                 .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
+  return make_record(
+      tag,
+      {.name = "CommitResult",
+       .description = "The changes of one commit",
+       .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
                    "release": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
                    "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
-                member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
-                rollout_member<&T::rollout>());
+      member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
+      rollout_member<&T::rollout>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
   using T = DeleteConfigResponse;
-  return make_record(tag,
-                {.name = "DeleteResult",
-                 .description = "The config was deleted; its history is kept",
-                 .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 43, "release": 3})"},
-                member<&T::address>("address"),
-                member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
-                member<&T::release_number>("release", "The number of the last release before the deletion"),
-                emergency_member<&T::emergency>());
+  return make_record(
+      tag,
+      {.name = "DeleteResult",
+       .description = "The config was deleted; its history is kept",
+       .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 43, "release": 3})"},
+      member<&T::address>("address"),
+      member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
+      member<&T::release_number>("release", "The number of the last release before the deletion"),
+      emergency_member<&T::emergency>());
 }
 
 RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
   // Agents of 1.x are upgraded after the nodes, and reject a change that lacks the former names.
-  return make_record(tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
-                member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"), member<&T::release_number>("release").formerly("version").write_both_names(),
-                member<&T::format>("format"), member<&T::secret>("secret"), md5_member<&T::md5>(),
-                sha256_member<&T::sha256>(), member<&T::size>("size"), member<&T::deleted>("deleted"),
-                member<&T::gray_name>(
-                    "gray", "The gray release that this instance gets; absent: the content published for all instances")
-                    .omit_empty());
+  return make_record(
+      tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
+      member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"),
+      member<&T::release_number>("release").formerly("version").write_both_names(), member<&T::format>("format"),
+      member<&T::secret>("secret"), md5_member<&T::md5>(), sha256_member<&T::sha256>(), member<&T::size>("size"),
+      member<&T::deleted>("deleted"),
+      member<&T::gray_name>("gray",
+                            "The gray release that this instance gets; absent: the content published for all instances")
+          .omit_empty());
 }
 
 }  // namespace cc::contract

@@ -90,7 +90,8 @@ struct Problem {
 };
 RecordDescriptor describe(TypeTag<Problem>);
 // `error`: that of publishing.
-Problem make_problem(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& finding);
+Problem make_problem(bool is_error, const Error& error, std::string reason,
+                     const std::optional<lint::Problem>& finding);
 Error to_error(const Problem& problem);
 
 struct PublishResponse {

@@ -20,7 +20,8 @@ RecordDescriptor describe(TypeTag<ConfigDiffSummary> tag) {
 RecordDescriptor describe(TypeTag<ChangeAdoption> tag) {
   using T = ChangeAdoption;
   return make_record(
-      tag, {}, member<&T::updated>("have", "Those with exactly this release or gray release, unless they have refused it"),
+      tag, {},
+      member<&T::updated>("have", "Those with exactly this release or gray release, unless they have refused it"),
       member<&T::total>("total"),
       member<&T::incomplete>("incomplete", "A node has not answered, or has started within a minute").omit_empty(),
       member<&T::states>("states", "The states of the instances that received it, including those that refused it"));
@@ -34,13 +35,15 @@ RecordDescriptor describe(TypeTag<ChangeFailure> tag) {
        .description = "With gray.abandon or gray.change: the gray release was abandoned or paused automatically. With "
                       "other actions: instances have refused the published content or were lost, and it stays "
                       "published until somebody rolls the revision back."},
-      member<&T::address>("address", "The config in which the failure was detected; it is not always among the listed ones"),
+      member<&T::address>("address",
+                          "The config in which the failure was detected; it is not always among the listed ones"),
       member<&T::reason>("reason", "In English. It names instances, whose names are untrusted text"),
       member<&T::inconclusive>("inconclusive",
                                "The evidence against the published content comes from anonymous callers or, for a "
                                "shared config, from only one application")
           .omit_empty(),
-      member<&T::superseded>("changed_since", "The config, or the paused gray release, has changed again").omit_empty());
+      member<&T::superseded>("changed_since", "The config, or the paused gray release, has changed again")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RecentChange> tag) {
@@ -72,10 +75,11 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
 RecordDescriptor describe(TypeTag<RecentChangesQuery> tag) {
   using T = RecentChangesQuery;
   return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
-                query_param<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
-                query_param<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-                query_param<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
-                query_param<&T::emergency>("emergency", "true: only emergencies", "false"), flattened_member<&T::page>());
+                     query_param<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
+                     query_param<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+                     query_param<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+                     query_param<&T::emergency>("emergency", "true: only emergencies", "false"),
+                     flattened_member<&T::page>());
 }
 
 }  // namespace cc::contract

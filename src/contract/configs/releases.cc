@@ -25,10 +25,11 @@ auto revision_path_param() {
 
 template <auto pointer>
 auto diff_query_param() {
-  return query_param<pointer>("diff",
-                           "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
-                           "gray release received in that revision",
-                           R"("2..draft")")
+  return query_param<pointer>(
+             "diff",
+             "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
+             "gray release received in that revision",
+             R"("2..draft")")
       .schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
 
@@ -43,7 +44,7 @@ auto diff_output_query_param() {
 RecordDescriptor describe(TypeTag<ReleaseWarning> tag) {
   using T = ReleaseWarning;
   return make_record(tag, {}, member<&T::code>("code"), member<&T::line>("line").schema(kPositiveIntegerSchema),
-                member<&T::column>("column").schema(kPositiveIntegerSchema));
+                     member<&T::column>("column").schema(kPositiveIntegerSchema));
 }
 
 std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
@@ -59,14 +60,16 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
       member<&T::revision>("revision", "The revision of the commit"),
       member<&T::deleted>("deleted", "Whether this entry is a deletion"), member<&T::format>("format"),
-      member<&T::secret>("secret"), member<&T::size_bytes>("size", "The size of the content in bytes"), md5_member<&T::md5>(),
-      sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
-      member<&T::comment>("comment", "The comment of the author"), member<&T::published_at>("time", "The time of the commit"),
+      member<&T::secret>("secret"), member<&T::size_bytes>("size", "The size of the content in bytes"),
+      md5_member<&T::md5>(), sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
+      member<&T::comment>("comment", "The comment of the author"),
+      member<&T::published_at>("time", "The time of the commit"),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
       member<&T::draft_author>("draft_author", "The author of the draft, if another user published it.").omit_empty(),
       member<&T::warnings_json>("warnings", "The warnings when it was published; absent if there were none")
           .omit_empty()
-          .with_codec(converting_codec<std::string, std::vector<ReleaseWarning>, parse_release_warnings, serialize_release_warnings>()),
+          .with_codec(converting_codec<std::string, std::vector<ReleaseWarning>, parse_release_warnings,
+                                       serialize_release_warnings>()),
       member<&T::change_request_id>("change_request", "The change request with which it was published.")
           .omit_empty()
           .schema(kPositiveIntegerSchema),
@@ -82,23 +85,23 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
 RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
   using T = GrayContentInfo;
   return make_record(tag,
-                {.name = "GrayContent",
-                 .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
-                member<&T::address>("address", "The address of the config"),
-                member<&T::name>("name", "The name of the gray release"),
-                member<&T::revision>("revision", "The revision in which the gray release got it"),
-                member<&T::base_release>("base_release", "The release on which it is based"), member<&T::time>("time"),
-                member<&T::author>("author"), member<&T::comment>("comment"),
-                member<&T::status>("status", "replaced: the gray release received new content")
-                    .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+                     {.name = "GrayContent",
+                      .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
+                     member<&T::address>("address", "The address of the config"),
+                     member<&T::name>("name", "The name of the gray release"),
+                     member<&T::revision>("revision", "The revision in which the gray release got it"),
+                     member<&T::base_release>("base_release", "The release on which it is based"),
+                     member<&T::time>("time"), member<&T::author>("author"), member<&T::comment>("comment"),
+                     member<&T::status>("status", "replaced: the gray release received new content")
+                         .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
 }
 
 RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
   return make_record(
       tag, {.name = "Release", .description = "An entry of the history: a release without its content"},
       base_fields<ReleaseInfo>(tag),
-      member<&HistoryEntry::previous_release>("previous_release",
-                                            "In the changes of a revision: the previously published release; 0: none"),
+      member<&HistoryEntry::previous_release>(
+          "previous_release", "In the changes of a revision: the previously published release; 0: none"),
       member<&HistoryEntry::gray_contents>(
           "gray_contents",
           "In the history of a config: the contents of gray releases that are based on this release, latest first")
@@ -106,73 +109,85 @@ RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReleaseWithContent> tag) {
-  return make_record(tag, {.name = "ReleaseWithContent", .description = "A release with its content"}, base_fields<ReleaseInfo>(tag),
-                member<&ReleaseWithContent::content>("content", "The content as it was published"));
+  return make_record(tag, {.name = "ReleaseWithContent", .description = "A release with its content"},
+                     base_fields<ReleaseInfo>(tag),
+                     member<&ReleaseWithContent::content>("content", "The content as it was published"));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
   using T = DiffResponseLine;
-  return make_record(
-      tag, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
-      member<&T::text>("text", "The line, without its newline"),
-      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line").omit_empty().schema(kPositiveIntegerSchema),
-      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line").omit_empty().schema(kPositiveIntegerSchema));
+  return make_record(tag, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
+                     member<&T::text>("text", "The line, without its newline"),
+                     member<&T::old_line>("old_line", "The line number, from 1; absent for an added line")
+                         .omit_empty()
+                         .schema(kPositiveIntegerSchema),
+                     member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line")
+                         .omit_empty()
+                         .schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponse> tag) {
   using T = DiffResponse;
   return make_record(tag, {.name = "Diff", .description = "The differences, line by line"},
-                member<&T::from>("from", "A release, draft, published or @REVISION"),
-                member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
-                member<&T::lines>("lines"));
+                     member<&T::from>("from", "A release, draft, published or @REVISION"),
+                     member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
+                     member<&T::lines>("lines"));
 }
 
 RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
   return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                query_param<&T::release_number>("release", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
-                diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(), flattened_member<&T::page>());
+                     query_param<&T::release_number>("release", "This release instead of the latest", "3")
+                         .schema(kPositiveIntegerSchema),
+                     diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(),
+                     flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<HistoryQuery> tag) {
-  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_descriptor()), flattened_member<&HistoryQuery::page>());
+  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_descriptor()),
+                     flattened_member<&HistoryQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<DiffQuery> tag) {
-  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_descriptor()), diff_query_param<&DiffQuery::diff_range>(),
-                diff_output_query_param<&DiffQuery::output_format>());
+  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_descriptor()),
+                     diff_query_param<&DiffQuery::diff_range>(), diff_output_query_param<&DiffQuery::output_format>());
 }
 
 RecordDescriptor describe(TypeTag<RollBackConfigRequest> tag) {
   using T = RollBackConfigRequest;
   return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
-                    .required()
-                    .schema(kPositiveIntegerSchema),
-                comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
+                     query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
+                         .required()
+                         .schema(kPositiveIntegerSchema),
+                     comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {
   return make_record(
-      tag, {}, query_param<&WatchRevisionsRequest::after_revision>("after", "Respond when there is a newer revision than this", "42"),
+      tag, {},
+      query_param<&WatchRevisionsRequest::after_revision>("after", "Respond when there is a newer revision than this",
+                                                          "42"),
       query_param<&WatchRevisionsRequest::wait_timeout>(
           "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"));
 }
 
 RecordDescriptor describe(TypeTag<ChangedResource> tag) {
-  return make_record(tag, {},
-                member<&ChangedResource::kind>("kind", "The part of an audit action before the dot, such as config or user"),
-                member<&ChangedResource::environment>("environment", "For the kinds config, draft, gray and release").omit_empty(),
-                member<&ChangedResource::application>("application").omit_empty());
+  return make_record(
+      tag, {},
+      member<&ChangedResource::kind>("kind", "The part of an audit action before the dot, such as config or user"),
+      member<&ChangedResource::environment>("environment", "For the kinds config, draft, gray and release")
+          .omit_empty(),
+      member<&ChangedResource::application>("application").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
-  return make_record(tag, {.name = "LatestRevision", .example = R"({"revision": 42, "changed": [
+  return make_record(
+      tag, {.name = "LatestRevision", .example = R"({"revision": 42, "changed": [
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
-                member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
-                member<&WatchRevisionsResponse::changed>("changed",
-                                                 "What has changed since the revision in `after`, excluding the places "
-                                                 "that the caller may not read. Absent: anything may have changed"));
+      member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
+      member<&WatchRevisionsResponse::changed>("changed",
+                                               "What has changed since the revision in `after`, excluding the places "
+                                               "that the caller may not read. Absent: anything may have changed"));
 }
 
 RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
@@ -193,7 +208,8 @@ RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
 
 RecordDescriptor describe(TypeTag<RollBackRevisionRequest> tag) {
   using T = RollBackRevisionRequest;
-  return make_record(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(), force_query_param<&T::force>());
+  return make_record(tag, {}, revision_path_param<&T::revision>(), comment_query_param<&T::comment>(),
+                     force_query_param<&T::force>());
 }
 
 }  // namespace cc::contract

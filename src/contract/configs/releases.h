@@ -8,8 +8,8 @@
 
 #include "contract/common.h"
 #include "contract/configs/publish_response.h"
-#include "model/gray_content_info.h"
 #include "model/changed_resources.h"
+#include "model/gray_content_info.h"
 
 namespace cc::contract {
 
@@ -26,8 +26,8 @@ RecordDescriptor describe(TypeTag<ReleaseInfo>);
 RecordDescriptor describe(TypeTag<GrayContentInfo>);
 
 struct HistoryEntry : ReleaseInfo {
-  std::optional<ReleaseNumber> previous_release{};       // only in the changes of a revision
-  std::vector<GrayContentInfo> gray_contents{};  // only in the history of a config
+  std::optional<ReleaseNumber> previous_release{};  // only in the changes of a revision
+  std::vector<GrayContentInfo> gray_contents{};     // only in the history of a config
 };
 RecordDescriptor describe(TypeTag<HistoryEntry>);
 
@@ -130,7 +130,8 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
        "text/plain": {"schema": {"type": "string"},
                       "example": "@@ -1,2 +1,2 @@\n pool:\n-  size: 10\n+  size: 20\n"}})"}}},
      .extra_statuses = {404},
-     .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>, default_codec<DiffResponse>}}};
+     .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>,
+                           default_codec<DiffResponse>}}};
 
 struct HistoryQuery {
   ConfigAddress address;

@@ -7,18 +7,19 @@ RecordDescriptor describe(TypeTag<SnapshotRequest> tag) {
   return make_record(
       tag, {.name = "SnapshotRequest", .example = R"({"profiles": ["eu"]})"}, environment_path_param<&T::environment>(),
       application_path_param<&T::application>(), cluster_path_param<&T::cluster>(),
-      member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys").omit_empty(),
+      member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys")
+          .omit_empty(),
       member<&T::profiles>("profiles", "The last one has priority").omit_empty(),
       member<&T::resolve_placeholders>("resolve", "Replaces placeholders such as ${server.port}").omit_empty(),
       member<&T::after_cursor>("after",
-                        "The cursor of the newest snapshot that the program has received. No response is older")
+                               "The cursor of the newest snapshot that the program has received. No response is older")
           .omit_empty(),
-      member<&T::wait_timeout>("wait",
-                       "How long to wait for a snapshot other than `after`: 10s, at most 5m. Default: do not wait")
+      member<&T::wait_timeout>(
+          "wait", "How long to wait for a snapshot other than `after`: 10s, at most 5m. Default: do not wait")
           .omit_empty(),
       member<&T::applied_cursor>("applied", "The cursor of the snapshot that the program uses").omit_empty(),
       member<&T::refusal_reason>("refusal",
-                          "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
+                                 "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
           .omit_empty());
 }
 

@@ -24,8 +24,9 @@ Result<> validate_watch_item(const WatchItem& item) {
 
 RecordDescriptor describe(TypeTag<WatchItem> tag) {
   using T = WatchItem;
-  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("address").formerly("key"), member<&T::prefix>("prefix"),
-                                                member<&T::revision>("revision").defaulted()));
+  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("address").formerly("key"),
+                                                            member<&T::prefix>("prefix"),
+                                                            member<&T::revision>("revision").defaulted()));
 }
 
 RecordDescriptor describe(TypeTag<WatchRequest> tag) {
@@ -48,11 +49,12 @@ RecordDescriptor describe(TypeTag<WatchRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<WatchResponse> tag) {
-  return make_record(tag,
-                {.name = "Changes",
-                 .description = "The changes that the client does not have, oldest first; empty if the wait timed out"},
-                member<&WatchResponse::revision>("revision", "The revision for the next request, for all items"),
-                member<&WatchResponse::changes>("changes"));
+  return make_record(
+      tag,
+      {.name = "Changes",
+       .description = "The changes that the client does not have, oldest first; empty if the wait timed out"},
+      member<&WatchResponse::revision>("revision", "The revision for the next request, for all items"),
+      member<&WatchResponse::changes>("changes"));
 }
 
 }  // namespace cc::contract

@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "contract/configs/release_source.h"
 #include "contract/configs/optional_format.h"
+#include "contract/configs/release_source.h"
 #include "contract/errors.h"
 #include "contract/gray/errors.h"
 
@@ -33,7 +33,9 @@ namespace {
 // `in_response`: it has all members but those of the guard.
 RecordDescriptor describe_step_plan(bool in_response, std::string_view prometheus_description) {
   using T = StepPlan;
-  const auto optional_in_request = [&](FieldBuilder<T> field) { return in_response ? field : std::move(field).omit_empty(); };
+  const auto optional_in_request = [&](FieldBuilder<T> field) {
+    return in_response ? field : std::move(field).omit_empty();
+  };
   return make_record(
       TypeTag<T>(), {},
       member<&T::instances>(
@@ -45,12 +47,13 @@ RecordDescriptor describe_step_plan(bool in_response, std::string_view prometheu
       optional_in_request(member<&T::percents>("percents", "The percentages of the remaining steps")),
       optional_in_request(member<&T::interval>("every", "The duration of each step: 30m. Default: 1m")),
       optional_in_request(member<&T::on_failure>("on_failure", "What to do if the guard reports a failure")
-                .schema(R"({"enum": ["hold", "abandon"]})")),
-      optional_in_request(member<&T::then_promote>("then_promote",
-                                     "Promote the gray release when the last step has lasted as long as the others")),
+                              .schema(R"({"enum": ["hold", "abandon"]})")),
+      optional_in_request(member<&T::then_promote>(
+          "then_promote", "Promote the gray release when the last step has lasted as long as the others")),
       member<&T::prometheus_url>("prometheus", prometheus_description).omit_empty(),
       member<&T::query>("query", "A query that returns results only in case of failure").omit_empty(),
-      member<&T::webhook_url>("webhook", "The URL of a webhook to use instead, with POST: 200 means success, 409 failure")
+      member<&T::webhook_url>("webhook",
+                              "The URL of a webhook to use instead, with POST: 200 means success, 409 failure")
           .omit_empty());
 }
 
@@ -74,10 +77,11 @@ Result<std::vector<SlotRange>> share_to_slots(Percent share) {
 
 RecordDescriptor describe_gray_rule() {
   using T = GrayRule;
-  const FieldBuilder<T> percent{{.name = "percent",
-                            .description = "The percentage of the matching instances",
-                            .codec = &converting_codec<std::vector<SlotRange>, Percent, slots_to_share, share_to_slots>(),
-                            .get_member = detail::access_member<&T::slots>}};
+  const FieldBuilder<T> percent{
+      {.name = "percent",
+       .description = "The percentage of the matching instances",
+       .codec = &converting_codec<std::vector<SlotRange>, Percent, slots_to_share, share_to_slots>(),
+       .get_member = detail::access_member<&T::slots>}};
   return make_record(
       TypeTag<T>(), {}, percent,
       member<&T::labels>(
@@ -173,16 +177,19 @@ RecordDescriptor describe(TypeTag<PutGrayReleaseRequest> tag) {
       {.name = "GrayChange",
        .description = "Absent members stay unchanged",
        .example = R"({"content": "pool: 20\n", "percent": 20, "comment": "larger pool"})"},
-      flattened_member<&T::gray>(), flattened_member<&T::precondition>(), member<&T::content>("content", "Required to start a gray release"),
-      member<&T::format>("format").with_codec(optional_format_codec()), member<&T::comment>("comment"), flattened_member<&T::targeting>(),
+      flattened_member<&T::gray>(), flattened_member<&T::precondition>(),
+      member<&T::content>("content", "Required to start a gray release"),
+      member<&T::format>("format").with_codec(optional_format_codec()), member<&T::comment>("comment"),
+      flattened_member<&T::targeting>(),
       member<&T::paused>("held", "true: pause the automatic steps; false: resume them"),
       member<&T::allow_empty>("empty", "The content can be blank").omit_empty(),
       member<&T::force>("force", "Publish even if previously encrypted values are now in clear text").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<EndGrayReleaseRequest> tag) {
-  return make_record(tag, {}, flattened_member<&EndGrayReleaseRequest::gray>(), comment_query_param<&EndGrayReleaseRequest::comment>(),
-                if_match_header<&EndGrayReleaseRequest::if_match>());
+  return make_record(tag, {}, flattened_member<&EndGrayReleaseRequest::gray>(),
+                     comment_query_param<&EndGrayReleaseRequest::comment>(),
+                     if_match_header<&EndGrayReleaseRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<StepsResponse> tag) {
@@ -193,8 +200,8 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
                          "host and port, followed by /… if there is more. Requires permission to publish.");
   return make_record(
       tag, {.name = "GraySteps", .description = "Automatic steps of a gray release"}, flattened_member<&T::plan>(kPlan),
-      member<&T::due_at>("due",
-                      "The time of the next step or of the promotion, or until which the guard watches the last step")
+      member<&T::due_at>(
+          "due", "The time of the next step or of the promotion, or until which the guard watches the last step")
           .omit_empty(),
       member<&T::actor>("by", "The user or access key that set or resumed the steps, and whose permissions they need")
           .omit_empty(),
@@ -205,28 +212,29 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
 RecordDescriptor describe(TypeTag<GrayRelease> tag) {
   using T = GrayRelease;
   static const RecordDescriptor kRule = describe_gray_rule();
-  return make_record(tag, {}, member<&T::address>("address"), member<&T::name>("name"), flattened_member<&T::rule>(kRule),
-                member<&T::format>("format"), member<&T::secret>("secret"), member<&T::size>("size"),
-                member<&T::md5>("md5", "Empty for a secret config without permission to see it"),
-                member<&T::sha256>("sha256"),
-                member<&T::base_release>("base_release", "The published release when this content was set"),
-                member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
-                member<&T::started_at>("started"),
-                member<&T::started_by>("started_by", "The user or access key that started it").omit_empty(),
-                member<&T::revision>("revision", "The revision of its latest change").schema(kPositiveIntegerSchema),
-                member<&T::paused>("held", "Whether its automatic steps are paused until they are resumed"),
-                member<&T::change_request>(
-                    "change_request",
-                    "The number of the change request from which it was published, and whose approvals apply to it")
-                    .omit_empty()
-                    .schema(kPositiveIntegerSchema),
-                member<&T::grouped_configs>(
-                    "together_with",
-                    "The other configs of its group that the caller may read. Only in responses about one config")
-                    .omit_empty(),
-                member<&T::problem>("problem", "Why it is not progressing").omit_empty(), ignored_member<&T::steps>(),
-                ignored_member<&T::steps_actor>(), ignored_member<&T::due_at>(), ignored_member<&T::start_revision>(), ignored_member<&T::content_revision>(),
-                ignored_member<&T::content_id>(), ignored_member<&T::reviewed_revision>(), source_member<&T::source>());
+  return make_record(
+      tag, {}, member<&T::address>("address"), member<&T::name>("name"), flattened_member<&T::rule>(kRule),
+      member<&T::format>("format"), member<&T::secret>("secret"), member<&T::size>("size"),
+      member<&T::md5>("md5", "Empty for a secret config without permission to see it"), member<&T::sha256>("sha256"),
+      member<&T::base_release>("base_release", "The published release when this content was set"),
+      member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
+      member<&T::started_at>("started"),
+      member<&T::started_by>("started_by", "The user or access key that started it").omit_empty(),
+      member<&T::revision>("revision", "The revision of its latest change").schema(kPositiveIntegerSchema),
+      member<&T::paused>("held", "Whether its automatic steps are paused until they are resumed"),
+      member<&T::change_request>(
+          "change_request",
+          "The number of the change request from which it was published, and whose approvals apply to it")
+          .omit_empty()
+          .schema(kPositiveIntegerSchema),
+      member<&T::grouped_configs>(
+          "together_with",
+          "The other configs of its group that the caller may read. Only in responses about one config")
+          .omit_empty(),
+      member<&T::problem>("problem", "Why it is not progressing").omit_empty(), ignored_member<&T::steps>(),
+      ignored_member<&T::steps_actor>(), ignored_member<&T::due_at>(), ignored_member<&T::start_revision>(),
+      ignored_member<&T::content_revision>(), ignored_member<&T::content_id>(), ignored_member<&T::reviewed_revision>(),
+      source_member<&T::source>());
 }
 
 RecordDescriptor describe(TypeTag<GrayReleaseResponse> tag) {
@@ -242,7 +250,8 @@ RecordDescriptor describe(TypeTag<GrayReleaseResponse> tag) {
          "author": "li", "comment": "larger pool", "started": "2026-01-02T03:04:05.678Z", "revision": 51,
          "started_by": "wang", "held": false, "instances": 2, "watched": true,
          "states": {"applied": 1, "refused": 0, "running": 1, "lost": 0, "unknown": 0}})"},
-      base_fields<GrayRelease>(tag), member<&T::instances>("instances", "The number of instances that have received it"),
+      base_fields<GrayRelease>(tag),
+      member<&T::instances>("instances", "The number of instances that have received it"),
       member<&T::states>("states", "Their states"),
       member<&T::watched>(
           "watched",
@@ -263,21 +272,25 @@ GrayReleaseResponse to_gray_release_response(const GrayRelease& release, const I
   GrayReleaseResponse response{release, states.total(), states};
   const GraySteps& steps = release.steps;
   if (steps == GraySteps()) return response;
-  response.step_progress = {.plan = to_step_plan(steps), .due_at = release.due_at, .actor = release.steps_actor, .tried_members = steps.tried_members};
+  response.step_progress = {.plan = to_step_plan(steps),
+                            .due_at = release.due_at,
+                            .actor = release.steps_actor,
+                            .tried_members = steps.tried_members};
   for (const std::uint32_t share : steps.completed_shares)
     response.step_progress->completed_percents.push_back({share});
   return response;
 }
 
 RecordDescriptor describe(TypeTag<GrayFilter> tag) {
-  return with_validator<GrayFilter, validate_gray_filter>(
-      make_record(tag, {}, query_param<&GrayFilter::address>("address", "Only gray releases of this config"),
-             query_param<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose addresses begin with this")));
+  return with_validator<GrayFilter, validate_gray_filter>(make_record(
+      tag, {}, query_param<&GrayFilter::address>("address", "Only gray releases of this config"),
+      query_param<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose addresses begin with this")));
 }
 
 RecordDescriptor describe(TypeTag<ListGrayReleasesResponse> tag) {
-  return make_record(tag, {.name = "GrayList", .example = make_page_metadata(get_descriptor<GrayReleaseResponse>()).example},
-                member<&ListGrayReleasesResponse::items>("items"));
+  return make_record(tag,
+                     {.name = "GrayList", .example = make_page_metadata(get_descriptor<GrayReleaseResponse>()).example},
+                     member<&ListGrayReleasesResponse::items>("items"));
 }
 
 RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {
@@ -286,9 +299,10 @@ RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {
       tag,
       {.name = "AbandonedGray",
        .example = R"({"address": "prod/order-service/default/application.yaml", "name": "canary", "revision": 57})"},
-      member<&T::address>("address"), member<&T::name>("name"), member<&T::revision>("revision").schema(kPositiveIntegerSchema),
+      member<&T::address>("address"), member<&T::name>("name"),
+      member<&T::revision>("revision").schema(kPositiveIntegerSchema),
       member<&T::grouped_configs>("together_with",
-                                "The other configs of its group, whose gray releases ended in the same commit")
+                                  "The other configs of its group, whose gray releases ended in the same commit")
           .omit_empty());
 }
 

@@ -25,7 +25,7 @@ const Codec& get_codec(TypeTag<Percent>);
 struct StepPlan {
   std::uint64_t instances = 0;  // of the first step; 0: it is a percentage
   std::vector<Percent> percents{};
-  std::string interval{};       // "30m"; empty: GraySteps::kDefaultInterval
+  std::string interval{};    // "30m"; empty: GraySteps::kDefaultInterval
   std::string on_failure{};  // "hold" or "abandon"; empty: hold
   bool then_promote = false;
   std::string prometheus_url{}, query{}, webhook_url{};

@@ -9,7 +9,7 @@ const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
 RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
   using T = RolloutStatus::ConfigRelease;
   return make_record(tag, {}, member<&T::address>("address"),
-                member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
+                     member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
@@ -28,7 +28,8 @@ RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReadRolloutRequest> tag) {
-  return make_record(tag, {}, path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
+  return make_record(tag, {},
+                     path_param<&ReadRolloutRequest::name>("rollout", "The name of the rollout", R"("rollout-42")"));
 }
 
 }  // namespace cc::contract

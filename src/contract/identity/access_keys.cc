@@ -38,7 +38,8 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
       member<&T::can_read_secrets>("secrets", "Whether the access key reads secret configs and encrypted values"),
       member<&T::description>("description"),
       member<&T::allowed_ips>("addresses", "Address ranges from which the access key is accepted; empty: any address"),
-      member<&T::expires_at>("expires_at", "When the access key expires; absent: never"), member<&T::revoked>("revoked"),
+      member<&T::expires_at>("expires_at", "When the access key expires; absent: never"),
+      member<&T::revoked>("revoked"),
       member<&T::paused>(
           "paused",
           "Present while the access key is not valid because the user who created it is disabled or could not "
@@ -79,15 +80,17 @@ RecordDescriptor describe(TypeTag<AccessKeyResponse> tag) {
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z"})"},
       flattened_member<&T::key>(), member<&T::workload>("workload"),
-      member<&T::last_used_at>("last_used",
-                            "In lists and dry runs: when a node last accepted it, accurate to 30 seconds; absent: no "
-                            "use is known. A restart of a node can lose the uses of its last hour."),
+      member<&T::last_used_at>(
+          "last_used",
+          "In lists and dry runs: when a node last accepted it, accurate to 30 seconds; absent: no "
+          "use is known. A restart of a node can lose the uses of its last hour."),
       member<&T::in_use>("in_use", "Present if it is valid, and its last use is less than 7 days ago").omit_empty(),
       member<&T::missing_nodes>("missing_nodes", "Nodes that did not answer, and may know of a more recent use")
           .omit_empty(),
-      member<&T::replace_reason>("replace",
-                          "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
-                          "disabled or no longer allowed to create it.")
+      member<&T::replace_reason>(
+          "replace",
+          "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
+          "disabled or no longer allowed to create it.")
           .omit_empty()
           .schema(R"({"enum": ["creator_left", "expires_soon"]})"),
       member<&T::dependents>("dependents",
@@ -113,7 +116,9 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
           .omit_empty()
           .schema(R"({"maxLength": 64})"),
       member<&T::description>("description").omit_empty(),
-      member<&T::allowed_ips>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8").omit_empty().schema(R"({"maxItems": 100})"),
+      member<&T::allowed_ips>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8")
+          .omit_empty()
+          .schema(R"({"maxItems": 100})"),
       member<&T::expires_at>("expires_at", "A time in the future; absent: never"),
       member<&T::role>(
           "role",
@@ -134,18 +139,19 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
 
 RecordDescriptor describe(TypeTag<CreateAccessKeyResponse> tag) {
   using T = CreateAccessKeyResponse;
-  return make_record(tag,
-                {.name = "CreatedAccessKey",
-                 .description = "A new access key with its secret, which is shown only once",
-                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+  return make_record(
+      tag,
+      {.name = "CreatedAccessKey",
+       .description = "A new access key with its secret, which is shown only once",
+       .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
                    "environment": "prod", "role": "viewer", "secrets": true,
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
-                flattened_member<&T::key>(), member<&T::workload>("workload"),
-                member<&T::token>("key", "Send it as Authorization: Bearer. With workload or apollo_secret: only the ID")
-                    .schema(R"({"pattern": "^ck_"})"),
-                ignored_member<&T::replayed>());
+      flattened_member<&T::key>(), member<&T::workload>("workload"),
+      member<&T::token>("key", "Send it as Authorization: Bearer. With workload or apollo_secret: only the ID")
+          .schema(R"({"pattern": "^ck_"})"),
+      ignored_member<&T::replayed>());
 }
 
 RecordDescriptor describe(TypeTag<RevokeAccessKeyRequest> tag) {

@@ -22,7 +22,7 @@ struct AccessKeyResponse {
   std::optional<Timestamp> last_used_at{};
   bool in_use = false;
   std::vector<NodeId> missing_nodes{};  // they may know a later use
-  std::string replace_reason{};                // why: "creator_left" or "expires_soon"; empty: no reason
+  std::string replace_reason{};         // why: "creator_left" or "expires_soon"; empty: no reason
 };
 RecordDescriptor describe(TypeTag<AccessKeyResponse>);
 
@@ -30,10 +30,10 @@ struct CreateAccessKeyRequest {
   std::optional<std::string> application{};  // in place of `applications`
   std::vector<std::string> applications{};   // none: all applications of the environment
   std::string environment{}, description{};  // environment "": all environments
-  std::vector<std::string> allowed_ips{};      // address ranges; none: any address
+  std::vector<std::string> allowed_ips{};    // address ranges; none: any address
   std::optional<Timestamp> expires_at{};
   std::optional<Role> role{};              // default: viewer
-  std::optional<bool> can_read_secrets{};           // whether it reads secret configs; by default, if a viewer's creator does
+  std::optional<bool> can_read_secrets{};  // whether it reads secret configs; by default, if a viewer's creator does
   std::optional<WorkloadRule> workload{};  // the key then has no secret
   std::string name{};
   std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests

@@ -21,7 +21,8 @@ Result<std::string> serialize_audit_values(const json::value& values) {
 // A JSON object that the state stores as text.
 const Codec& audit_values_codec() {
   static const Codec kCodec = [] {
-    Codec codec = converting_codec<std::string, json::value, parse_audit_values, serialize_audit_values>(get_codec(TypeTag<json::object>()).make_schema);
+    Codec codec = converting_codec<std::string, json::value, parse_audit_values, serialize_audit_values>(
+        get_codec(TypeTag<json::object>()).make_schema);
     codec.is_set = [](const void* text) { return !static_cast<const std::string*>(text)->empty(); };
     return codec;
   }();
@@ -40,7 +41,7 @@ const Codec& audit_count_codec() {
 
 json::object audit_action_schema(json::object& named_schemas) {
   return make_enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
-                      {kAuditActionNames.begin(), kAuditActionNames.end()});
+                          {kAuditActionNames.begin(), kAuditActionNames.end()});
 }
 
 }  // namespace
@@ -61,7 +62,8 @@ RecordDescriptor describe(TypeTag<AuditRecord> tag) {
       member<&T::action>("action").with_codec(codec_with_schema<std::string, audit_action_schema>()),
       member<&T::target>("target", "A config, a user, an application, and others"),
       member<&T::outcome>("outcome", "done, or the error code"),
-      member<&T::message>("message", "The error message, and the workload that has acted as the access key").omit_empty(),
+      member<&T::message>("message", "The error message, and the workload that has acted as the access key")
+          .omit_empty(),
       member<&T::comment>("comment",
                           "For a change of a config that the caller may read: its comment, while the history has it")
           .omit_empty(),
@@ -69,7 +71,8 @@ RecordDescriptor describe(TypeTag<AuditRecord> tag) {
       member<&T::after_json>("after", "The values after the change, or the version that was revealed")
           .omit_empty()
           .with_codec(audit_values_codec()),
-      member<&T::attempt_count>("count", "The number of identical requests within a short time that this record combines")
+      member<&T::attempt_count>("count",
+                                "The number of identical requests within a short time that this record combines")
           .omit_empty()
           .with_codec(audit_count_codec())
           .schema(R"({"minimum": 2})"),
@@ -88,14 +91,15 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
       tag, {}, query_param<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
       query_param<&T::action>("action", "Only this action", R"("config.publish")"),
       query_param<&T::target>("target",
-                           "Only records of this target and everything within it: prod/order-service includes its "
-                           "configs. For a config name, a prefix is enough.",
-                           R"("prod/order-service")"),
+                              "Only records of this target and everything within it: prod/order-service includes its "
+                              "configs. For a config name, a prefix is enough.",
+                              R"("prod/order-service")"),
       query_param<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
       query_param<&T::start_time>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
       query_param<&T::end_time>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
       query_param<&T::emergencies_only>("emergency", "true: only emergencies", "false"),
-      query_param<&T::config_changes_only>("config_changes", "true: only changes of configs and gray releases", "false"),
+      query_param<&T::config_changes_only>("config_changes", "true: only changes of configs and gray releases",
+                                           "false"),
       query_param<&T::team_changes_only>("team_changes", "true: only records about teams", "false"));
 }
 

@@ -68,11 +68,11 @@ inline constexpr Operation<ClusterProofRequest, ClusterProofResponse> kProveClus
      .responses = {{{200, "The proof"}}}}};
 
 inline constexpr Operation<Empty, Empty> kLogOut{{.method = Method::post,
-                                                      .path = "/v1/logout",
-                                                      .id = "logOut",
-                                                      .tag = "Identity",
-                                                      .summary = "Log out: revoke the token",
-                                                      .responses = {{{204, "The token is invalid on all nodes"}}}}};
+                                                  .path = "/v1/logout",
+                                                  .id = "logOut",
+                                                  .tag = "Identity",
+                                                  .summary = "Log out: revoke the token",
+                                                  .responses = {{{204, "The token is invalid on all nodes"}}}}};
 
 inline constexpr Operation<Empty, WhoAmIResponse> kWhoAmI{
     {.path = "/v1/whoami",

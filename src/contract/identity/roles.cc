@@ -19,17 +19,18 @@ json::object permissions_schema(json::object& named_schemas) {
   return make_collection_schema(
       "array", "items",
       make_enum_schema(named_schemas, "Permission",
-                   "reveal: see the content of secret configs; access keys can see those of their "
-                   "application. emergency: publish without approvals and during freeze times. inspect: see "
-                   "users, teams, access keys, rules, who has access, and change requests without contents.",
-                   enum_names(kAllPermissions.back())));
+                       "reveal: see the content of secret configs; access keys can see those of their "
+                       "application. emergency: publish without approvals and during freeze times. inspect: see "
+                       "users, teams, access keys, rules, who has access, and change requests without contents.",
+                       enum_names(kAllPermissions.back())));
 }
 
 RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {
   using T = Scope;
-  RecordDescriptor descriptor = make_record(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
-                        member<&T::application>("application", "Only for this application; empty: for all"),
-                        member<&T::team>("team", "Only for the applications of this team; empty: for all"));
+  RecordDescriptor descriptor =
+      make_record(TypeTag<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
+                  member<&T::application>("application", "Only for this application; empty: for all"),
+                  member<&T::team>("team", "Only for the applications of this team; empty: for all"));
   for (FieldDescriptor& field : descriptor.fields)
     field.presence = presence;
   return descriptor;
@@ -44,27 +45,29 @@ const Codec& get_codec(TypeTag<Role>) {
 RecordDescriptor describe(TypeTag<Grant> tag) {
   static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::required);
   return make_record(tag, {.name = "Grant", .description = "A role and its scope"}, member<&Grant::role>("role"),
-                flattened_member<&Grant::scope>(kScope));
+                     flattened_member<&Grant::scope>(kScope));
 }
 
 const RecordDescriptor& grant_request_descriptor() {
   static const RecordDescriptor kScope = describe_scope(FieldDescriptor::Presence::omit_empty);
-  static const RecordDescriptor kDescriptor = make_record(TypeTag<Grant>(), {}, member<&Grant::role>("role"), flattened_member<&Grant::scope>(kScope));
+  static const RecordDescriptor kDescriptor =
+      make_record(TypeTag<Grant>(), {}, member<&Grant::role>("role"), flattened_member<&Grant::scope>(kScope));
   return kDescriptor;
 }
 
 RecordDescriptor describe(TypeTag<RoleSummary> tag) {
   using T = RoleSummary;
   return make_record(tag, {}, member<&T::name>("name").with_codec(codec_with_schema<std::string, role_schema>()),
-                member<&T::permissions>("permissions").with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
-                member<&T::description>("description"));
+                     member<&T::permissions>("permissions")
+                         .with_codec(codec_with_schema<std::vector<std::string>, permissions_schema>()),
+                     member<&T::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<ListRolesResponse> tag) {
   using T = ListRolesResponse;
   return make_record(tag, {.name = "Roles", .example = R"({"items": [{"name": "viewer", "permissions": ["read"],
                    "description": "Reads published configs and their history"}]})"},
-                member<&T::items>("items"));
+                     member<&T::items>("items"));
 }
 
 }  // namespace cc::contract

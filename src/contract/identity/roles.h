@@ -27,12 +27,13 @@ struct ListRolesResponse {
 };
 RecordDescriptor describe(TypeTag<ListRolesResponse>);
 
-inline constexpr Operation<Empty, ListRolesResponse> kListRoles{{.path = "/v1/roles",
-                                                       .id = "listRoles",
-                                                       .tag = "Identity",
-                                                       .summary = "List roles",
-                                                       .features = kConsistency,
-                                                       .responses = {{{200, "All roles with their permissions"}}},
-                                                       .excluded_statuses = {403}}};
+inline constexpr Operation<Empty, ListRolesResponse> kListRoles{
+    {.path = "/v1/roles",
+     .id = "listRoles",
+     .tag = "Identity",
+     .summary = "List roles",
+     .features = kConsistency,
+     .responses = {{{200, "All roles with their permissions"}}},
+     .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

@@ -5,54 +5,57 @@ namespace cc::contract {
 RecordDescriptor describe(TypeTag<TeamMember> tag) {
   using T = TeamMember;
   return make_record(tag, {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
-                member<&T::name>("name"),
-                member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
+                     member<&T::name>("name"),
+                     member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
 }
 
 RecordDescriptor describe(TypeTag<TeamRules> tag) {
   using T = TeamRules;
-  return make_record(tag, {.name = "TeamRules", .description = "What a team requires in addition to an environment"},
-                member<&T::environment>("environment"),
-                member<&T::approvals>("approvals", "The minimum number of approvals that a change needs").omit_empty(),
-                member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps"));
+  return make_record(
+      tag, {.name = "TeamRules", .description = "What a team requires in addition to an environment"},
+      member<&T::environment>("environment"),
+      member<&T::approvals>("approvals", "The minimum number of approvals that a change needs").omit_empty(),
+      member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps"));
 }
 
 RecordDescriptor describe(TypeTag<Team> tag) {
   using T = Team;
   return make_record(tag, {}, member<&T::name>("name"), member<&T::description>("description"),
-                member<&T::members>("members", "Users"), member<&T::groups>("groups", "Their users are members, too"),
-                member<&T::grants>("grants", "The roles that all members have"), member<&T::rules>("rules"),
-                ignored_member<&T::revision>(), member<&T::created_at>("created"));
+                     member<&T::members>("members", "Users"),
+                     member<&T::groups>("groups", "Their users are members, too"),
+                     member<&T::grants>("grants", "The roles that all members have"), member<&T::rules>("rules"),
+                     ignored_member<&T::revision>(), member<&T::created_at>("created"));
 }
 
 RecordDescriptor describe(TypeTag<TeamResponse> tag) {
   using T = TeamResponse;
-  return make_record(tag, {.name = "Team", .example = R"({"name": "sales", "description": "Orders and carts",
+  return make_record(
+      tag, {.name = "Team", .example = R"({"name": "sales", "description": "Orders and carts",
                    "members": [{"name": "zhang", "admin": true}], "groups": [{"name": "sales-dev", "admin": false}],
                    "grants": [{"role": "developer", "environment": "", "application": "", "team": "sales"}],
                    "rules": [{"environment": "prod", "approvals": 2}], "created": "2026-01-02T03:04:05.678Z",
                    "applications": ["order-service"]})"},
-                base_fields<Team>(tag), member<&T::applications>("applications", "Those that the caller may see"),
-                member<&T::dependents>(
-                    "dependents",
-                    "What depends on the roles that users lose, and the directly granted roles that they keep; only in "
-                    "the response to a change of members or roles. Its dry run returns them with the status 200")
-                    .omit_empty());
+      base_fields<Team>(tag), member<&T::applications>("applications", "Those that the caller may see"),
+      member<&T::dependents>(
+          "dependents",
+          "What depends on the roles that users lose, and the directly granted roles that they keep; only in "
+          "the response to a change of members or roles. Its dry run returns them with the status 200")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<TeamRef> tag) {
   return make_record(tag, {},
-                path_param<&TeamRef::name>("name", "The name of the team", R"("sales")")
-                    .schema(R"({"minLength": 1, "maxLength": 128})"));
+                     path_param<&TeamRef::name>("name", "The name of the team", R"("sales")")
+                         .schema(R"({"minLength": 1, "maxLength": 128})"));
 }
 
 RecordDescriptor describe(TypeTag<PutTeamRequest> tag) {
   using T = PutTeamRequest;
   return make_record(tag,
-                {.name = "TeamChange",
-                 .description = "Absent members stay unchanged",
-                 .example = R"({"description": "Orders and carts"})"},
-                flattened_member<&T::team>(), member<&T::description>("description"));
+                     {.name = "TeamChange",
+                      .description = "Absent members stay unchanged",
+                      .example = R"({"description": "Orders and carts"})"},
+                     flattened_member<&T::team>(), member<&T::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<TeamMemberRequest> tag) {
@@ -82,7 +85,8 @@ RecordDescriptor describe(TypeTag<TeamGrantRequest> tag) {
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest> tag) {
   using T = PutTeamRulesRequest;
   return make_record(
-      tag, {.name = "TeamRulesChange", .description = "Absent members stay unchanged", .example = R"({"approvals": 2})"},
+      tag,
+      {.name = "TeamRulesChange", .description = "Absent members stay unchanged", .example = R"({"approvals": 2})"},
       flattened_member<&T::team>(), environment_path_param<&T::environment>(),
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs; 0: none")
           .schema(R"({"maximum": 10})"),

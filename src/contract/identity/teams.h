@@ -74,13 +74,13 @@ inline constexpr Operation<PageRequest, Page<TeamResponse>> kListTeams{
      .excluded_statuses = {403}}};
 
 inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/{name}",
-                                                           .id = "readTeam",
-                                                           .tag = "Identity",
-                                                           .summary = "Read a team",
-                                                           .description = kTeamVisibilityDescription,
-                                                           .features = kConsistency,
-                                                           .responses = {{{200, "The team"}}},
-                                                           .extra_statuses = {404}}};
+                                                             .id = "readTeam",
+                                                             .tag = "Identity",
+                                                             .summary = "Read a team",
+                                                             .description = kTeamVisibilityDescription,
+                                                             .features = kConsistency,
+                                                             .responses = {{{200, "The team"}}},
+                                                             .extra_statuses = {404}}};
 
 inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
     {.method = Method::put,
@@ -135,13 +135,13 @@ inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
      .extra_statuses = {404}}};
 
 inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.method = Method::delete_,
-                                                                         .path = "/v1/teams/{name}/grants",
-                                                                         .id = "revokeTeamRole",
-                                                                         .tag = "Identity",
-                                                                         .summary = "Revoke a role of a team",
-                                                                         .features = kMutation,
-                                                                         .responses = {{{200, "The team"}}},
-                                                                         .extra_statuses = {404}}};
+                                                                            .path = "/v1/teams/{name}/grants",
+                                                                            .id = "revokeTeamRole",
+                                                                            .tag = "Identity",
+                                                                            .summary = "Revoke a role of a team",
+                                                                            .features = kMutation,
+                                                                            .responses = {{{200, "The team"}}},
+                                                                            .extra_statuses = {404}}};
 
 inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
     {.method = Method::put,

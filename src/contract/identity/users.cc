@@ -6,7 +6,8 @@ namespace {
 
 template <auto pointer>
 auto user_path_param() {
-  return path_param<pointer>("name", "The name of the user", R"("zhang")").schema(R"({"minLength": 1, "maxLength": 128})");
+  return path_param<pointer>("name", "The name of the user", R"("zhang")")
+      .schema(R"({"minLength": 1, "maxLength": 128})");
 }
 
 }  // namespace
@@ -17,8 +18,8 @@ RecordDescriptor describe(TypeTag<User> tag) {
       tag, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), ignored_member<&T::password_hash>(),
       member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
       member<&T::grants>("grants", "The roles granted directly to the user; teams can add more"),
-      member<&T::created_at>("created"), ignored_member<&T::token_epoch>(), ignored_member<&T::password_reset_at>(), ignored_member<&T::revision>(),
-      ignored_member<&T::external_account>(),
+      member<&T::created_at>("created"), ignored_member<&T::token_epoch>(), ignored_member<&T::password_reset_at>(),
+      ignored_member<&T::revision>(), ignored_member<&T::external_account>(),
       member<&T::disabled_by_directory>(
           "disabled_by_directory",
           "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired")
@@ -95,12 +96,12 @@ RecordDescriptor describe(TypeTag<SetPasswordRequest> tag) {
 RecordDescriptor describe(TypeTag<UserGrantRequest> tag) {
   using T = UserGrantRequest;
   return make_record(tag,
-                {.name = "GrantRequest",
-                 .description = "A role and its scope: everything, an environment, an application or a team, or "
-                                "one of the latter two in an environment",
-                 .example = R"({"role": "publisher", "environment": "prod",
+                     {.name = "GrantRequest",
+                      .description = "A role and its scope: everything, an environment, an application or a team, or "
+                                     "one of the latter two in an environment",
+                      .example = R"({"role": "publisher", "environment": "prod",
                    "application": "order-service"})"},
-                flattened_member<&T::user>(), flattened_member<&T::grant>(grant_request_descriptor()));
+                     flattened_member<&T::user>(), flattened_member<&T::grant>(grant_request_descriptor()));
 }
 
 }  // namespace cc::contract

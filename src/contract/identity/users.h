@@ -61,21 +61,21 @@ inline constexpr std::string_view kRoleVisibilityDescription =
     "For other users, the list shows only roles that overlap the scope that the caller administers.";
 
 inline constexpr Operation<PageRequest, Page<UserResponse>> kListUsers{{.path = "/v1/users",
-                                                                     .id = "listUsers",
-                                                                     .tag = "Identity",
-                                                                     .summary = "List users",
-                                                                     .description = kRoleVisibilityDescription,
-                                                                     .features = kConsistency,
-                                                                     .responses = {{{200, "All users, by name"}}}}};
+                                                                        .id = "listUsers",
+                                                                        .tag = "Identity",
+                                                                        .summary = "List users",
+                                                                        .description = kRoleVisibilityDescription,
+                                                                        .features = kConsistency,
+                                                                        .responses = {{{200, "All users, by name"}}}}};
 
 inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/{name}",
-                                                           .id = "readUser",
-                                                           .tag = "Identity",
-                                                           .summary = "Read a user",
-                                                           .description = kRoleVisibilityDescription,
-                                                           .features = kConsistency,
-                                                           .responses = {{{200, "The user"}}},
-                                                           .extra_statuses = {404}}};
+                                                             .id = "readUser",
+                                                             .tag = "Identity",
+                                                             .summary = "Read a user",
+                                                             .description = kRoleVisibilityDescription,
+                                                             .features = kConsistency,
+                                                             .responses = {{{200, "The user"}}},
+                                                             .extra_statuses = {404}}};
 
 inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
     {.method = Method::put,
@@ -124,14 +124,15 @@ inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
      .responses = {{{200, "The user; logins are no longer blocked"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<UserGrantRequest, UserResponse> kGrantRole{{.method = Method::post,
-                                                                .path = "/v1/users/{name}/grants",
-                                                                .id = "grantRole",
-                                                                .tag = "Identity",
-                                                                .summary = "Grant a role",
-                                                                .features = kMutation,
-                                                                .responses = {{{200, "The user with all grants"}}},
-                                                                .extra_statuses = {404}}};
+inline constexpr Operation<UserGrantRequest, UserResponse> kGrantRole{
+    {.method = Method::post,
+     .path = "/v1/users/{name}/grants",
+     .id = "grantRole",
+     .tag = "Identity",
+     .summary = "Grant a role",
+     .features = kMutation,
+     .responses = {{{200, "The user with all grants"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<UserGrantRequest, UserResponse> kRevokeRole{
     {.method = Method::delete_,

@@ -16,9 +16,9 @@ RecordDescriptor describe(TypeTag<SchemaInfo> tag) {
   using T = SchemaInfo;
   return make_record(tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
-                member<&T::pattern>("pattern", "The pattern of config addresses"),
-                member<&T::revision>("revision").schema(kPositiveIntegerSchema), member<&T::author>("author"),
-                member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
+                     member<&T::pattern>("pattern", "The pattern of config addresses"),
+                     member<&T::revision>("revision").schema(kPositiveIntegerSchema), member<&T::author>("author"),
+                     member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
 }
 
 RecordDescriptor describe(TypeTag<Page<SchemaInfo>> tag) {
@@ -32,30 +32,31 @@ RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
   return make_record(
       tag, {}, flattened_member<&T::pattern>(address_path_descriptor()),
       query_param<&T::effective>("effective",
-                              "true: the path is the address of a config, and the response is one schema that "
-                              "combines all schemas whose patterns match it; {} if there is none",
-                              "true"),
+                                 "true: the path is the address of a config, and the response is one schema that "
+                                 "combines all schemas whose patterns match it; {} if there is none",
+                                 "true"),
       header_param<&T::if_none_match>("If-None-Match", "The ETag that the client has; 304 if it is still current",
-                                   R"("\"42\"")"));
+                                      R"("\"42\"")"));
 }
 
 RecordDescriptor describe(TypeTag<PutSchemaRequest> tag) {
   using T = PutSchemaRequest;
-  return make_record(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body<&T::content>(), dry_run_query_param<&T::dry_run>(),
-                flattened_member<&T::precondition>());
+  return make_record(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body<&T::content>(),
+                     dry_run_query_param<&T::dry_run>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<SchemaViolation> tag) {
   using T = SchemaViolation;
   return make_record(tag, {}, member<&T::line>("line").schema(kPositiveIntegerSchema),
-                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
-                member<&T::message>("message"));
+                     member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
+                     member<&T::message>("message"));
 }
 
 RecordDescriptor describe(TypeTag<ViolatingConfig> tag) {
   using T = ViolatingConfig;
-  return make_record(tag, {}, member<&T::address>("address"), member<&T::release_number>("release").schema(kPositiveIntegerSchema),
-                member<&T::problems>("problems", "The first 10 problems"));
+  return make_record(tag, {}, member<&T::address>("address"),
+                     member<&T::release_number>("release").schema(kPositiveIntegerSchema),
+                     member<&T::problems>("problems", "The first 10 problems"));
 }
 
 RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
@@ -67,9 +68,10 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
       member<&T::pattern>("pattern"),
       member<&T::revision>("revision",
                            "The revision of the schema; with dry_run=true that of the current schema, 0: none"),
-      member<&T::checked_count>("checked",
-                          "The number of published configs that match the pattern. Secret configs are counted only "
-                          "with permission to see them."),
+      member<&T::checked_count>(
+          "checked",
+          "The number of published configs that match the pattern. Secret configs are counted only "
+          "with permission to see them."),
       member<&T::violating_count>("unsatisfied", "The number of them that violate the schema. They stay published."),
       member<&T::configs>("configs", "The first 100 of them"),
       member<&T::warnings>(
@@ -80,12 +82,14 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaRequest> tag) {
-  return make_record(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()), if_match_header<&DeleteSchemaRequest::if_match>());
+  return make_record(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()),
+                     if_match_header<&DeleteSchemaRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaResponse> tag) {
-  return make_record(tag, {.name = "RemovedSchema", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 43})"},
-                member<&DeleteSchemaResponse::pattern>("pattern"), member<&DeleteSchemaResponse::revision>("revision"));
+  return make_record(
+      tag, {.name = "RemovedSchema", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 43})"},
+      member<&DeleteSchemaResponse::pattern>("pattern"), member<&DeleteSchemaResponse::revision>("revision"));
 }
 
 RecordDescriptor describe(TypeTag<ProposeSchemaRequest> tag) {

@@ -111,23 +111,25 @@ inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
                     "Published configs are not changed; the response lists those that violate the schema. Requires "
                     "`manage_applications` for everything that the pattern covers.",
      .features = kIdempotencyKey,
-     .raw_body_spec = R"({"required": true, "description":
+     .raw_body_spec =
+         R"({"required": true, "description":
        "The schema: draft 4, 6, 7, 2019-09 or 2020-12, at most 256 KiB. Other content types are accepted, too.",
        "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}, "example":)"
-             R"("{\"type\": \"object\", \"properties\": {\"server\": {\"type\": \"object\", \"properties\": )"
-             R"({\"port\": {\"type\": \"integer\"}}, \"required\": [\"port\"]}}, \"required\": [\"server\"]}"}}})",
+         R"("{\"type\": \"object\", \"properties\": {\"server\": {\"type\": \"object\", \"properties\": )"
+         R"({\"port\": {\"type\": \"integer\"}}, \"required\": [\"port\"]}}, \"required\": [\"server\"]}"}}})",
      .responses = {{{200, "The schema was saved or is unchanged, or is valid (dry_run=true)"},
                     {201, "The first schema of the pattern was saved"}}},
      .extra_statuses = {404, 412}}};
 
-inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSchema{{.method = Method::delete_,
-                                                                         .path = kSchemaPath,
-                                                                         .id = "deleteSchema",
-                                                                         .tag = "Configs",
-                                                                         .summary = "Delete the schema of a pattern",
-                                                                         .features = kIdempotencyKey,
-                                                                         .responses = {{{200, "Deleted"}}},
-                                                                         .extra_statuses = {404, 412}}};
+inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSchema{
+    {.method = Method::delete_,
+     .path = kSchemaPath,
+     .id = "deleteSchema",
+     .tag = "Configs",
+     .summary = "Delete the schema of a pattern",
+     .features = kIdempotencyKey,
+     .responses = {{{200, "Deleted"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ProposeSchemaRequest, RawResponse> kProposeSchema{
     {.method = Method::post,

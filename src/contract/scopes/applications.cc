@@ -21,10 +21,11 @@ RecordDescriptor describe(TypeTag<Application> tag) {
                                "Shared application only: maps a config name to the team that owns it. Roles for that "
                                "team allow changes to the config, and the team's rules apply to those changes")
           .omit_empty(),
-      member<&T::anonymous_read_environments>("anonymous_read",
-                                 "The environments in which all callers read its configs, except secret ones")
+      member<&T::anonymous_read_environments>(
+          "anonymous_read", "The environments in which all callers read its configs, except secret ones")
           .omit_empty(),
-      member<&T::last_changed_at>("changed", "Only in lists: the time of the last change of a config that the caller may read"),
+      member<&T::last_changed_at>("changed",
+                                  "Only in lists: the time of the last change of a config that the caller may read"),
       ignored_member<&T::revision>());
 }
 
@@ -77,28 +78,30 @@ RecordDescriptor describe(TypeTag<Cluster> tag) {
   using T = Cluster;
   return make_record(tag, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",
                    "cluster": "default", "description": "", "created": "2026-01-02T03:04:05.678Z"})"},
-                member<&T::environment>("environment"), member<&T::application>("application"),
-                member<&T::name>("cluster"), member<&T::description>("description"), member<&T::created_at>("created"),
-                ignored_member<&T::revision>());
+                     member<&T::environment>("environment"), member<&T::application>("application"),
+                     member<&T::name>("cluster"), member<&T::description>("description"),
+                     member<&T::created_at>("created"), ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<ListClustersRequest> tag) {
   using T = ListClustersRequest;
-  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(), flattened_member<&T::page>());
+  return make_record(tag, {}, environment_filter_param<&T::environment>(), application_filter_param<&T::application>(),
+                     flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<ClusterRef> tag) {
   using T = ClusterRef;
   return make_record(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
-                cluster_path_param<&T::name>());
+                     cluster_path_param<&T::name>());
 }
 
 RecordDescriptor describe(TypeTag<PutClusterRequest> tag) {
   return make_record(tag,
-                {.name = "ClusterChange",
-                 .description = "Absent members stay unchanged",
-                 .example = R"({"description": "the site in Shanghai"})"},
-                flattened_member<&PutClusterRequest::cluster>(), member<&PutClusterRequest::description>("description"));
+                     {.name = "ClusterChange",
+                      .description = "Absent members stay unchanged",
+                      .example = R"({"description": "the site in Shanghai"})"},
+                     flattened_member<&PutClusterRequest::cluster>(),
+                     member<&PutClusterRequest::description>("description"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteClusterResponse> tag) {

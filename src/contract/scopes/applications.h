@@ -23,7 +23,7 @@ struct PutApplicationRequest {
   std::string name;
   std::optional<std::string> team{}, description{};
   std::optional<std::vector<std::string>> parsers{};
-  std::optional<TeamByConfigName> config_teams{};                    // other configs keep theirs; an empty team: none
+  std::optional<TeamByConfigName> config_teams{};               // other configs keep theirs; an empty team: none
   std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
 };
 RecordDescriptor describe(TypeTag<PutApplicationRequest>);
@@ -41,13 +41,13 @@ inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
      .excluded_statuses = {403}}};
 
 inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path = "/v1/applications/{app}",
-                                                                           .id = "readApplication",
-                                                                           .tag = "Places",
-                                                                           .summary = "Read an application",
-                                                                           .features = kConsistency,
-                                                                           .auth = AuthPolicy::allow_anonymous_read,
-                                                                           .responses = {{{200, "The application"}}},
-                                                                           .extra_statuses = {404}}};
+                                                                          .id = "readApplication",
+                                                                          .tag = "Places",
+                                                                          .summary = "Read an application",
+                                                                          .features = kConsistency,
+                                                                          .auth = AuthPolicy::allow_anonymous_read,
+                                                                          .responses = {{{200, "The application"}}},
+                                                                          .extra_statuses = {404}}};
 
 inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
     {.method = Method::put,
@@ -139,13 +139,14 @@ inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
      .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
      .extra_statuses = {404}}};
 
-inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{{.method = Method::delete_,
-                                                                        .path = "/v1/clusters/{env}/{app}/{cluster}",
-                                                                        .id = "deleteCluster",
-                                                                        .tag = "Places",
-                                                                        .summary = "Delete a cluster without configs",
-                                                                        .features = kMutation,
-                                                                        .responses = {{{200, "Deleted"}}},
-                                                                        .extra_statuses = {404, 412}}};
+inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{
+    {.method = Method::delete_,
+     .path = "/v1/clusters/{env}/{app}/{cluster}",
+     .id = "deleteCluster",
+     .tag = "Places",
+     .summary = "Delete a cluster without configs",
+     .features = kMutation,
+     .responses = {{{200, "Deleted"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

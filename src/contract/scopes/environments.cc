@@ -34,12 +34,13 @@ struct WireRequiredSteps {
 
 RecordDescriptor describe(TypeTag<WireRequiredSteps> tag) {
   using T = WireRequiredSteps;
-  return make_record(tag,
-                {.description = "The steps in which each change of a published config is rolled out. Without instances "
-                                "and percents: 1 instance, 10, 50 and 100 %"},
-                member<&T::instances>("instances", "The number of instances in the first step").omit_empty(),
-                member<&T::percents>("percents", "The percentages of the following steps").omit_empty(),
-                member<&T::interval>("every", "The duration of each step; default: 1m").omit_empty());
+  return make_record(
+      tag,
+      {.description = "The steps in which each change of a published config is rolled out. Without instances "
+                      "and percents: 1 instance, 10, 50 and 100 %"},
+      member<&T::instances>("instances", "The number of instances in the first step").omit_empty(),
+      member<&T::percents>("percents", "The percentages of the following steps").omit_empty(),
+      member<&T::interval>("every", "The duration of each step; default: 1m").omit_empty());
 }
 
 namespace {
@@ -54,7 +55,8 @@ WireRequiredSteps required_steps_to_wire(const RequiredRolloutSteps& steps) {
 
 Result<RequiredRolloutSteps> required_steps_from_wire(WireRequiredSteps wire) {
   TRY(const GraySteps steps,
-      to_gray_steps({.instances = wire.instances, .percents = std::move(wire.percents), .interval = std::move(wire.interval)}));
+      to_gray_steps(
+          {.instances = wire.instances, .percents = std::move(wire.percents), .interval = std::move(wire.interval)}));
   return RequiredRolloutSteps::from_gray_steps(steps);
 }
 
@@ -130,11 +132,12 @@ RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
 
 RecordDescriptor describe(TypeTag<EnvironmentResponse> tag) {
   using T = EnvironmentResponse;
-  return make_record(tag, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
+  return make_record(
+      tag, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
                    "created": "2026-01-02T03:04:05.678Z", "production": true, "order": 3, "color": "red"})"},
-                base_fields<Environment>(tag), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
-                member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty(),
-                member<&T::teams>("teams", "Only in lists: the teams that add rules here").omit_empty());
+      base_fields<Environment>(tag), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
+      member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty(),
+      member<&T::teams>("teams", "Only in lists: the teams that add rules here").omit_empty());
 }
 
 EnvironmentResponse to_environment_response(Environment environment, Timestamp now) {
@@ -166,10 +169,11 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {
   using T = CopyEnvironmentRequest;
-  return make_record(tag, {.name = "EnvironmentCopyRequest", .example = R"({"from": "staging", "dry_run": true})"},
-                flattened_member<&T::target>(), member<&T::source>("from", "The environment whose configs are copied"),
-                member<&T::preview_revision>("previewed", "The revision of a preview; 412 if a config has changed since"),
-                member<&T::dry_run>("dry_run", "Only show what would be copied").omit_empty());
+  return make_record(
+      tag, {.name = "EnvironmentCopyRequest", .example = R"({"from": "staging", "dry_run": true})"},
+      flattened_member<&T::target>(), member<&T::source>("from", "The environment whose configs are copied"),
+      member<&T::preview_revision>("previewed", "The revision of a preview; 412 if a config has changed since"),
+      member<&T::dry_run>("dry_run", "Only show what would be copied").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentResponse> tag) {
@@ -179,7 +183,8 @@ RecordDescriptor describe(TypeTag<CopyEnvironmentResponse> tag) {
                    "configs": ["qa/order-service/default/application.yaml"], "with_gray_releases": []})"},
       member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
       member<&T::configs>("configs", "The addresses of the copies"),
-      member<&T::configs_with_gray_releases>("with_gray_releases", "Configs of the source whose gray releases are not copied"));
+      member<&T::configs_with_gray_releases>("with_gray_releases",
+                                             "Configs of the source whose gray releases are not copied"));
 }
 
 RecordDescriptor describe(TypeTag<EnvironmentRef> tag) {

@@ -53,14 +53,15 @@ inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironm
          {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
      .excluded_statuses = {403}}};
 
-inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment{{.path = "/v1/environments/{env}",
-                                                                              .id = "readEnvironment",
-                                                                              .tag = "Places",
-                                                                              .summary = "Read an environment",
-                                                                              .features = kConsistency,
-                                                                              .auth = AuthPolicy::allow_anonymous_read,
-                                                                              .responses = {{{200, "The environment"}}},
-                                                                              .extra_statuses = {404}}};
+inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment{
+    {.path = "/v1/environments/{env}",
+     .id = "readEnvironment",
+     .tag = "Places",
+     .summary = "Read an environment",
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .responses = {{{200, "The environment"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironment{
     {.method = Method::put,

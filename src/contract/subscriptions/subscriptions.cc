@@ -35,42 +35,47 @@ Result<> validate_delivery_ids(const RetryDeliveriesRequest& request) {
 }  // namespace
 
 const Codec& get_codec(TypeTag<ReceiverType>) {
-  return converting_codec<ReceiverType, std::string, [](ReceiverType receiver_type) { return to_string(receiver_type); }, parse_receiver_type>(
+  return converting_codec<ReceiverType, std::string,
+                          [](ReceiverType receiver_type) { return to_string(receiver_type); }, parse_receiver_type>(
       receiver_type_schema);
 }
 
 const Codec& get_codec(TypeTag<NotificationLanguage>) {
-  return converting_codec<NotificationLanguage, std::string, [](NotificationLanguage language) { return to_string(language); }, parse_language>(
+  return converting_codec<NotificationLanguage, std::string,
+                          [](NotificationLanguage language) { return to_string(language); }, parse_language>(
       message_language_schema);
 }
 
 const Codec& get_codec(TypeTag<NotificationDelivery::State>) {
-  return open_enum_codec<parse_delivery_state, NotificationDelivery::State::unknown>(
-      [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting)); });
+  return open_enum_codec<parse_delivery_state, NotificationDelivery::State::unknown>([](json::object& named_schemas) {
+    return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting));
+  });
 }
 
 RecordDescriptor describe(TypeTag<Subscription::FailureState> tag) {
   using T = Subscription::FailureState;
-  return make_record(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"), member<&T::reason>("reason"));
+  return make_record(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"),
+                     member<&T::reason>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
   using T = NotificationDelivery;
   return make_record(tag,
-                {.name = "Delivery",
-                 .description = "A message that was delivered, has failed or is waiting",
-                 .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
+                     {.name = "Delivery",
+                      .description = "A message that was delivered, has failed or is waiting",
+                      .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
                    "action": "config.publish", "target": "prod/order-service/default/application.yaml",
                    "changes": 1, "state": "failed", "attempts": 412, "status": 503, "duration_ms": 12,
                    "response": "no healthy upstream"})"},
-                member<&T::first_audit_id>("id", "The ID of the first audit record in the message"), ignored_member<&T::last_audit_id>(),
-                member<&T::time>("time"), member<&T::action>("action"), member<&T::target>("target"),
-                member<&T::change_count>("changes", "The number of changes in the message"),
-                member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
-                member<&T::attempt_count>("attempts"),
-                member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
-                member<&T::duration>("duration_ms"),
-                member<&T::response>("response", "The beginning of the response, or why there was none"));
+                     member<&T::first_audit_id>("id", "The ID of the first audit record in the message"),
+                     ignored_member<&T::last_audit_id>(), member<&T::time>("time"), member<&T::action>("action"),
+                     member<&T::target>("target"),
+                     member<&T::change_count>("changes", "The number of changes in the message"),
+                     member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
+                     member<&T::attempt_count>("attempts"),
+                     member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
+                     member<&T::duration>("duration_ms"),
+                     member<&T::response>("response", "The beginning of the response, or why there was none"));
 }
 
 RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
@@ -135,35 +140,37 @@ RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
   using T = PutSubscriptionResponse;
-  return make_record(tag,
-                {.name = "ChangedSubscription",
-                 .description = "A subscription; with its secret if it was just created",
-                 .example = get_descriptor<SubscriptionResponse>().metadata.example},
-                base_fields<SubscriptionResponse>(tag),
-                member<&T::secret>("secret", "The secret with which messages are signed; shown only once").omit_empty());
+  return make_record(
+      tag,
+      {.name = "ChangedSubscription",
+       .description = "A subscription; with its secret if it was just created",
+       .example = get_descriptor<SubscriptionResponse>().metadata.example},
+      base_fields<SubscriptionResponse>(tag),
+      member<&T::secret>("secret", "The secret with which messages are signed; shown only once").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
   using T = TestSubscriptionResponse;
   return make_record(tag,
-                {.name = "SubscriptionTestResult",
-                 .description = "The response of the receiver",
-                 .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
-                member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
-                member<&T::duration>("duration_ms"), member<&T::response>("response"));
+                     {.name = "SubscriptionTestResult",
+                      .description = "The response of the receiver",
+                      .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
+                     member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
+                     member<&T::duration>("duration_ms"), member<&T::response>("response"));
 }
 
 RecordDescriptor describe(TypeTag<ListDeliveriesRequest> tag) {
   using T = ListDeliveriesRequest;
   return make_record(tag, {}, flattened_member<&T::subscription>(),
-                query_param<&T::state>("state", "Only messages in this state", R"("failed")"), flattened_member<&T::page>());
+                     query_param<&T::state>("state", "Only messages in this state", R"("failed")"),
+                     flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<RetryDeliveriesRequest> tag) {
   using T = RetryDeliveriesRequest;
-  return with_validator<T, validate_delivery_ids>(
-      make_record(tag, {.name = "RetriedDeliveries", .example = R"({"deliveries": [4711]})"}, flattened_member<&T::subscription>(),
-             member<&T::delivery_ids>("deliveries", "The IDs of the messages; absent: all failed messages").omit_empty()));
+  return with_validator<T, validate_delivery_ids>(make_record(
+      tag, {.name = "RetriedDeliveries", .example = R"({"deliveries": [4711]})"}, flattened_member<&T::subscription>(),
+      member<&T::delivery_ids>("deliveries", "The IDs of the messages; absent: all failed messages").omit_empty()));
 }
 
 }  // namespace cc::contract

@@ -50,7 +50,8 @@ std::string split_value_chunks(std::string_view value) {
 TextPair trim_common_ends(TextPair texts) {
   auto& [left, right] = texts;
   const std::size_t head =
-      truncate_at_character(left, static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin())).size();
+      truncate_at_character(left, static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin()))
+          .size();
   left.remove_prefix(head);
   right.remove_prefix(head);
   auto tail = static_cast<std::size_t>(std::mismatch(left.rbegin(), left.rend(), right.rbegin(), right.rend()).first -
@@ -85,8 +86,7 @@ std::vector<TextPair> diff_value_pair(TextPair values) {
 std::string format_diff_context(std::string_view equal, bool follows_hunk, bool precedes_hunk) {
   const std::string_view head =
       truncate_at_character(equal, follows_hunk ? std::min(equal.find('\n'), kDiffContextBytes) : 0);
-  const std::size_t near =
-      std::max(equal.rfind('\n') + 1, equal.size() - std::min(equal.size(), kDiffContextBytes));
+  const std::size_t near = std::max(equal.rfind('\n') + 1, equal.size() - std::min(equal.size(), kDiffContextBytes));
   const std::size_t tail = precedes_hunk ? truncate_at_character(equal, near).size() : equal.size();
   return tail <= head.size() + 1 ? std::string(equal) : fmt::format("{}…{}", head, equal.substr(tail));
 }
@@ -105,10 +105,8 @@ void abbreviate_values(std::optional<std::string>& before, std::optional<std::st
   std::array<std::size_t, 2> omitted{};
   const char* equal = values[0].data();
   bool is_full = false, has_dropped_hunk = false;
-  for (bool is_first = true;
-       const TextPair& hunk : is_compared ? diff_value_pair(values) : std::vector{values}) {
-    const std::string context =
-        format_diff_context({equal, hunk[0].begin()}, !std::exchange(is_first, false), true);
+  for (bool is_first = true; const TextPair& hunk : is_compared ? diff_value_pair(values) : std::vector{values}) {
+    const std::string context = format_diff_context({equal, hunk[0].begin()}, !std::exchange(is_first, false), true);
     equal = hunk[0].data() + hunk[0].size();
     has_dropped_hunk = is_full;
     for (std::size_t side = 0; side < 2; ++side) {

@@ -119,10 +119,12 @@ std::string_view take_line(std::string_view text, std::size_t& pos) {
 Diff::Diff(std::string_view before, std::string_view after) : before_(before), after_(after) {
   const std::vector<std::string_view> a = split_lines_keeping_newlines(before);
   const std::vector<std::string_view> b = split_lines_keeping_newlines(after);
-  while (common_prefix_lines_ < a.size() && common_prefix_lines_ < b.size() && a[common_prefix_lines_] == b[common_prefix_lines_])
+  while (common_prefix_lines_ < a.size() && common_prefix_lines_ < b.size() &&
+         a[common_prefix_lines_] == b[common_prefix_lines_])
     ++common_prefix_lines_;
   std::size_t tail = 0;
-  while (tail < a.size() - common_prefix_lines_ && tail < b.size() - common_prefix_lines_ && a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
+  while (tail < a.size() - common_prefix_lines_ && tail < b.size() - common_prefix_lines_ &&
+         a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
     ++tail;
 
   // Lines as numbers. An ordered map, because a hash map could be made slow by chosen lines.
@@ -142,7 +144,8 @@ Diff::Diff(std::string_view before, std::string_view after) : before_(before), a
 }
 
 bool Diff::is_unchanged(const std::vector<bool>& unchanged_flags, std::size_t line) const {
-  return line < common_prefix_lines_ || line - common_prefix_lines_ >= unchanged_flags.size() || unchanged_flags[line - common_prefix_lines_];
+  return line < common_prefix_lines_ || line - common_prefix_lines_ >= unchanged_flags.size() ||
+         unchanged_flags[line - common_prefix_lines_];
 }
 
 std::optional<DiffLine> Diff::Cursor::next() {
@@ -150,14 +153,18 @@ std::optional<DiffLine> Diff::Cursor::next() {
   if (old_offset_ < before.size() && !diff_->is_unchanged(diff_->old_unchanged_, old_line_count_))
     return DiffLine{.kind = Kind::removed, .text = take_line(before, old_offset_), .old_line = ++old_line_count_};
   if (new_offset_ < after.size() && !diff_->is_unchanged(diff_->new_unchanged_, new_line_count_))
-    return DiffLine{.kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_line_count_};
+    return DiffLine{
+        .kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_line_count_};
   if (old_offset_ == before.size() || new_offset_ == after.size()) return std::nullopt;
   take_line(after, new_offset_);
-  return DiffLine{
-      .kind = Kind::same, .text = take_line(before, old_offset_), .old_line = ++old_line_count_, .new_line = ++new_line_count_};
+  return DiffLine{.kind = Kind::same,
+                  .text = take_line(before, old_offset_),
+                  .old_line = ++old_line_count_,
+                  .new_line = ++new_line_count_};
 }
 
-void for_each_diff_line(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& visit) {
+void for_each_diff_line(std::string_view before, std::string_view after,
+                        const std::function<void(const DiffLine&)>& visit) {
   const Diff diff(before, after);
   Diff::Cursor cursor(diff);
   while (auto line = cursor.next()) {
@@ -167,8 +174,11 @@ void for_each_diff_line(std::string_view before, std::string_view after, const s
 }
 
 UnifiedDiffWriter::UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name,
-                         std::size_t context_lines)
-    : header_(fmt::format("--- {}\n+++ {}\n", before_name, after_name)), context_lines_(context_lines), cursor_(diff), hunk_end_(diff) {}
+                                     std::size_t context_lines)
+    : header_(fmt::format("--- {}\n+++ {}\n", before_name, after_name)),
+      context_lines_(context_lines),
+      cursor_(diff),
+      hunk_end_(diff) {}
 
 // Starts searching after the previous hunk; returns false if there are no more changes.
 bool UnifiedDiffWriter::begin_hunk(std::string& out) {
@@ -194,8 +204,10 @@ bool UnifiedDiffWriter::begin_hunk(std::string& out) {
   for (std::size_t i = 0; i < context_lines_; ++i)
     hunk_end_.next();
   out += std::exchange(header_, {});
-  out += fmt::format("@@ -{} +{} @@\n", format_hunk_range(cursor_.old_line_count() + 1, hunk_end_.old_line_count() - cursor_.old_line_count()),
-                     format_hunk_range(cursor_.new_line_count() + 1, hunk_end_.new_line_count() - cursor_.new_line_count()));
+  out += fmt::format(
+      "@@ -{} +{} @@\n",
+      format_hunk_range(cursor_.old_line_count() + 1, hunk_end_.old_line_count() - cursor_.old_line_count()),
+      format_hunk_range(cursor_.new_line_count() + 1, hunk_end_.new_line_count() - cursor_.new_line_count()));
   return true;
 }
 
@@ -211,10 +223,11 @@ bool UnifiedDiffWriter::append_next_chunk(std::string& out, std::size_t min_byte
 }
 
 std::string format_unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
-                         std::string_view after_name, std::size_t context_lines) {
+                                std::string_view after_name, std::size_t context_lines) {
   const Diff diff(before, after);
   std::string out;
-  UnifiedDiffWriter(diff, before_name, after_name, context_lines).append_next_chunk(out, std::numeric_limits<std::size_t>::max());
+  UnifiedDiffWriter(diff, before_name, after_name, context_lines)
+      .append_next_chunk(out, std::numeric_limits<std::size_t>::max());
   return out;
 }
 

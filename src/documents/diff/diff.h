@@ -27,7 +27,7 @@ class Diff {
   class Cursor {
    public:
     explicit Cursor(const Diff& diff) : diff_(&diff) {}
-    std::optional<DiffLine> next();                       // nullopt at the end; the text includes its newline
+    std::optional<DiffLine> next();                                 // nullopt at the end; the text includes its newline
     std::size_t old_line_count() const { return old_line_count_; }  // number of lines before the position
     std::size_t new_line_count() const { return new_line_count_; }
     bool operator==(const Cursor&) const = default;
@@ -47,12 +47,14 @@ class Diff {
 };
 
 // Calls `visit` for each line in order: a list of all lines would take many times the memory of the texts.
-void for_each_diff_line(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& visit);
+void for_each_diff_line(std::string_view before, std::string_view after,
+                        const std::function<void(const DiffLine&)>& visit);
 
 // A diff in the format of `diff -u`, with "\ No newline at end of file", in chunks; empty if the texts are equal.
 class UnifiedDiffWriter {
  public:
-  UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name, std::size_t context_lines = 3);
+  UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name,
+                    std::size_t context_lines = 3);
   // Appends lines until `out` has at least `min_bytes` bytes; returns false at the end.
   bool append_next_chunk(std::string& out, std::size_t min_bytes);
 
@@ -65,6 +67,6 @@ class UnifiedDiffWriter {
 };
 
 std::string format_unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
-                         std::string_view after_name, std::size_t context_lines = 3);
+                                std::string_view after_name, std::size_t context_lines = 3);
 
 }  // namespace cc

@@ -113,9 +113,10 @@ bool is_independent_section(const TopSection& section) {
 }  // namespace
 
 std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
-                                                                 std::string_view right) {
+                                                                std::string_view right) {
   if (format != Format::yaml && format != Format::properties) return std::nullopt;
-  const std::array<std::vector<TopSection>, 2> sides{split_top_sections(format, left), split_top_sections(format, right)};
+  const std::array<std::vector<TopSection>, 2> sides{split_top_sections(format, left),
+                                                     split_top_sections(format, right)};
   struct SectionGroup {
     std::array<std::size_t, 2> counts{};
     std::string_view text{};
@@ -125,13 +126,18 @@ std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, s
   for (const std::size_t side : {0u, 1u}) {
     for (const TopSection& section : sides[side]) {
       SectionGroup& group = by_name.try_emplace(section.name, SectionGroup{.text = section.text}).first->second;
-      if (++group.counts[side] > 1 || group.text != section.text || !is_independent_section(section)) group.is_needed = true;
+      if (++group.counts[side] > 1 || group.text != section.text || !is_independent_section(section))
+        group.is_needed = true;
     }
   }
   // One key must stay on each side: an empty document is not paired with another.
-  const auto is_retained = [](const SectionGroup& group) { return group.is_needed || group.counts[0] == 0 || group.counts[1] == 0; };
+  const auto is_retained = [](const SectionGroup& group) {
+    return group.is_needed || group.counts[0] == 0 || group.counts[1] == 0;
+  };
   for (const std::vector<TopSection>& side : sides) {
-    const auto has_key = [&](const TopSection& section) { return !section.name.empty() && is_retained(by_name.at(section.name)); };
+    const auto has_key = [&](const TopSection& section) {
+      return !section.name.empty() && is_retained(by_name.at(section.name));
+    };
     if (side.size() > 1 && std::ranges::none_of(side, has_key)) by_name.at(side[1].name).is_needed = true;
   }
   if (std::ranges::all_of(std::views::values(by_name), is_retained)) return std::nullopt;

@@ -15,6 +15,6 @@ namespace cc {
 // content uses a notation in which sections cannot be found without a parser.
 // requires: both pass validate_syntax()
 std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
-                                                                 std::string_view right);
+                                                                std::string_view right);
 
 }  // namespace cc

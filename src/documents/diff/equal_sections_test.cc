@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "documents/formats/format.h"
 #include "documents/diff/key_diff.h"
+#include "documents/formats/format.h"
 
 namespace cc {
 namespace {

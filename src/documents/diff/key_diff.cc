@@ -50,7 +50,7 @@ class KeyDiffBuilder {
  public:
   // `contents` must outlive this object.
   KeyDiffBuilder(std::array<Format, 2> formats, std::array<const VerbatimKeys*, 2> contents, const KeyMatching& pairing,
-          std::string_view mask)
+                 std::string_view mask)
       : formats_(formats), contents_(contents), pairing_(pairing), mask_(mask) {
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after})
       for (const FlatDocument& document : contents[side]->documents)
@@ -118,7 +118,8 @@ class KeyDiffBuilder {
   void compare(std::size_t document, const FlatKeyValue& old, const FlatKeyValue& current, const ChangedKey& row) {
     const std::size_t old_document = *pairing_.counterpart_document(KeyMatching::after, document);
     if (!is_same_value(formats_[0], old, formats_[1], current))
-      add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old), format_masked(KeyMatching::after, document, current));
+      add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old),
+              format_masked(KeyMatching::after, document, current));
     const VerbatimPaths &old_paths = contents_[0]->paths[old_document], &paths = contents_[1]->paths[document];
     const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
     const std::string& to = paths.contains(current.key) ? paths.at(current.key) : current.key;
@@ -147,10 +148,11 @@ class KeyDiffBuilder {
 
   // The name can be a password, or the part of one before its "=".
   std::string_view display_name(KeyMatching::Side side, std::size_t document, const KeyMatching::ListItem& item,
-                              const FlatKeyValue& value) const {
+                                const FlatKeyValue& value) const {
     const std::string_view name = item.name.substr(0, kMaxItemName);
     if (mask_.empty() || name.starts_with('-')) return name;
-    const bool is_hidden = needs_mask("key", name) || (value.value.starts_with(name) && should_mask(side, document, value));
+    const bool is_hidden =
+        needs_mask("key", name) || (value.value.starts_with(name) && should_mask(side, document, value));
     return is_hidden ? std::string_view() : name;
   }
 
@@ -158,15 +160,15 @@ class KeyDiffBuilder {
     if (item.key == first.key && item.name.empty())
       row.item_name = escape_unprintable(format_masked(KeyMatching::after, document, first), kMaxItemName);
     row.key = item_row_key(item.key, document);
-    add_row(row, RowKind::moved, item_row_key(item.counterpart_key, *pairing_.counterpart_document(KeyMatching::after, document)),
-            row.key);
+    add_row(row, RowKind::moved,
+            item_row_key(item.counterpart_key, *pairing_.counterpart_document(KeyMatching::after, document)), row.key);
   }
 
   // Whether an old [] or {} has got members, whose rows say all.
   bool was_filled(std::size_t document, const FlatKeyValue& value) const {
     if (value.type != FlatValueType::empty_list && value.type != FlatValueType::empty_map) return false;
-    const std::string inside =
-        *pairing_.counterpart_key(KeyMatching::before, document, value.key) + (value.type == FlatValueType::empty_list ? '[' : '.');
+    const std::string inside = *pairing_.counterpart_key(KeyMatching::before, document, value.key) +
+                               (value.type == FlatValueType::empty_list ? '[' : '.');
     const std::size_t other = *pairing_.counterpart_document(KeyMatching::before, document);
     const auto found = added_.lower_bound({other, inside});
     return found != added_.end() && found->first == other && found->second.starts_with(inside);
@@ -179,7 +181,7 @@ class KeyDiffBuilder {
   std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
   std::set<const KeyMatching::ListItem*> moved_;
   std::map<const KeyMatching::ListItem*, const FlatKeyValue*> last_pattern_;  // its value on the old side
-  std::set<std::pair<std::size_t, std::string_view>> added_;     // document and key
+  std::set<std::pair<std::size_t, std::string_view>> added_;                  // document and key
   std::vector<ChangedKey> rows_;
 };
 
@@ -218,7 +220,7 @@ class TextLines {
     std::string_view text;
     std::string skeleton{};  // the text with a newline in the place of each value
     FlatKeyValues values{};
-    FlatKeyValues continued{};       // the beginning of a value of several lines to which it belongs
+    FlatKeyValues continued{};  // the beginning of a value of several lines to which it belongs
     bool needs_quotes = false;  // to show blanks at its end, and in XML at its beginning
   };
 
@@ -257,7 +259,7 @@ class TextLines {
       const char* const value_end = at->first + found.value.size();
       if (value_end < from) continue;
       const std::string key = found.name == kUnnamedLineKey ? fmt::format("line {}", line.number)
-                                                         : found.scope + found.name.substr(0, kMaxCopy);
+                                                            : found.scope + found.name.substr(0, kMaxCopy);
       if (at->first < from || value_end > end) {
         line.continued.push_back({key, std::string(found.value.substr(0, kMaxCopy))});
       } else {
@@ -285,8 +287,8 @@ std::string format_masked_line(const TextLines::Line& line, std::string_view mas
   // A line without values, such as a comment, can be an old setting.
   const auto names_password = [](const std::string& word) { return needs_mask(word, "x"); };
   if (!mask.empty() && (std::ranges::any_of(line.continued, is_secret) ||
-                        (line.values.empty() &&
-                         (needs_mask("", line.text) || std::ranges::any_of(split_key_words(line.text), names_password)))))
+                        (line.values.empty() && (needs_mask("", line.text) ||
+                                                 std::ranges::any_of(split_key_words(line.text), names_password)))))
     return std::string(mask);
   std::string text;
   auto value = line.values.begin();
@@ -326,7 +328,8 @@ class LineDiffBuilder {
   void add(const DiffLine& diff_line) {
     if (diff_line.kind == DiffLine::Kind::same) return finish_hunk(SIZE_MAX);
     if (diff_line.kind == DiffLine::Kind::removed) {
-      by_skeleton_.emplace((removed_[diff_line.old_line] = contents_[0]->line(diff_line.old_line)).skeleton, diff_line.old_line);
+      by_skeleton_.emplace((removed_[diff_line.old_line] = contents_[0]->line(diff_line.old_line)).skeleton,
+                           diff_line.old_line);
       return;
     }
     TextLines::Line line = contents_[1]->line(diff_line.new_line);
@@ -427,7 +430,7 @@ class LineDiffBuilder {
   std::map<std::size_t, TextLines::Line> removed_;  // by index; since the last equal line, and not yet in `rows_`
   std::set<std::pair<std::string, std::size_t>> by_skeleton_;
   std::map<std::size_t, UnpairedLine> unpaired_;  // by row; only lines with values
-  std::size_t hunk_ = 0;                  // grows with each line that has kept its place
+  std::size_t hunk_ = 0;                          // grows with each line that has kept its place
 };
 
 // A shell takes the CR for a part of the value, and some readers drop a last line that has no end.
@@ -457,17 +460,22 @@ std::optional<VerbatimKeys> flatten_for_diff(Format format, std::string_view con
 }  // namespace
 
 std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after, const Deadline& deadline,
-                                                    std::string_view mask, const KeyMatching::NameNormalizer& normalize_name) {
+                                                 std::string_view after, const Deadline& deadline,
+                                                 std::string_view mask,
+                                                 const KeyMatching::NameNormalizer& normalize_name) {
   // Only Spring Boot reads properties in the place of another format.
   const bool verbatim = is_untyped_format(old_format) == is_untyped_format(new_format);
   const auto old = flatten_for_diff(old_format, before, verbatim),
              current = flatten_for_diff(new_format, after, verbatim);
   if (deadline.is_expired()) return std::nullopt;
   if (!old || !current) {
-    auto rows = LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), mask, normalize_name != nullptr).rows();
-    if (new_format == Format::text && !before.empty() && !after.empty() && describe_line_endings(before) != describe_line_endings(after))
-      rows.push_back({.key = "line ends", .before = describe_line_endings(before), .after = describe_line_endings(after)});
+    auto rows =
+        LineDiffBuilder(TextLines(old_format, before), TextLines(new_format, after), mask, normalize_name != nullptr)
+            .rows();
+    if (new_format == Format::text && !before.empty() && !after.empty() &&
+        describe_line_endings(before) != describe_line_endings(after))
+      rows.push_back(
+          {.key = "line ends", .before = describe_line_endings(before), .after = describe_line_endings(after)});
     return rows;
   }
   const KeyMatching pairing(old->documents, current->documents, {}, deadline, normalize_name);

@@ -207,8 +207,10 @@ TEST(SameLinesTest, DoNotMoveToAnEqualLineOfAnotherItemOrText) {
   for (const auto& [format, notation] : notations) {
     const auto item = [&](const char* name, bool on) { return fmt::format(fmt::runtime(notation), name, on); };
     const auto all = [&](const std::string& items) { return format == Format::xml ? "<r>" + items + "</r>" : items; };
-    EXPECT_EQ(map_unchanged_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false))).at(2),
-              0u)
+    EXPECT_EQ(
+        map_unchanged_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false)))
+            .at(2),
+        0u)
         << notation;
   }
 }
@@ -432,8 +434,8 @@ void check_line_rows(unsigned seed, Format format) {
   }
   before.emplace_back("</r>");
   after.emplace_back("</r>");
-  const auto rows = diff_keys(format, fmt::format("{}", fmt::join(before, "\n")), format,
-                                 fmt::format("{}", fmt::join(after, "\n")));
+  const auto rows =
+      diff_keys(format, fmt::format("{}", fmt::join(before, "\n")), format, fmt::format("{}", fmt::join(after, "\n")));
   const auto row_line = [&](const ChangedKey& row) {
     return before.begin() + static_cast<std::ptrdiff_t>(row.line) - 1;
   };

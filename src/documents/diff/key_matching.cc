@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kUnpaired = SIZE_MAX;
 // The members that identify an item; the first that it has counts.
 constexpr std::array<std::string_view, 7> kIdentifierMembers{".id",     ".name",     ".key",          ".alert",
-                                                      ".record", ".job_name", ".metadata.name"};
+                                                             ".record", ".job_name", ".metadata.name"};
 
 // A list item or a document, with all values below it.
 struct Subtree {
@@ -193,7 +193,8 @@ std::vector<bool> find_moved_items(const Subtrees& items) {
   for (std::size_t j = 0; j < items.size(); ++j) {
     if (items[j].counterpart == kUnpaired) continue;
     moved[j] = true;
-    const auto at = std::ranges::lower_bound(ends, items[j].counterpart, {}, [&](std::size_t k) { return items[k].counterpart; });
+    const auto at =
+        std::ranges::lower_bound(ends, items[j].counterpart, {}, [&](std::size_t k) { return items[k].counterpart; });
     if (at != ends.begin()) previous[j] = *(at - 1);
     at == ends.end() ? ends.push_back(j) : void(*at = j);
   }
@@ -206,7 +207,8 @@ std::vector<bool> find_moved_items(const Subtrees& items) {
 
 class KeyMatching::Builder {
  public:
-  Builder(KeyMatching& out, const KeyPredicate& is_ignored, const Deadline& deadline, const NameNormalizer& normalize_name)
+  Builder(KeyMatching& out, const KeyPredicate& is_ignored, const Deadline& deadline,
+          const NameNormalizer& normalize_name)
       : out_(out), is_ignored_(is_ignored), deadline_(deadline), normalize_name_(normalize_name) {}
 
   Subtrees read(Side side, const FlatDocuments& documents) {
@@ -219,8 +221,8 @@ class KeyMatching::Builder {
         tree.values.push_back({&entry, true});
       tree.set_name(tree.find("metadata.name"), normalize_name_);
       const FlatKeyValue* const kind = tree.find("kind");
-      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.profile_expressions, ","), kind == nullptr ? "" : kind->value,
-                                  tree.identity);
+      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.profile_expressions, ","),
+                                  kind == nullptr ? "" : kind->value, tree.identity);
       Document& known = out_.documents_[side].emplace_back();
       for (const Subtree::Value& entry : tree.values)
         known.values.emplace(entry.flat->key, entry.flat);
@@ -257,7 +259,8 @@ class KeyMatching::Builder {
       const std::size_t from = trees[side]->key.size();
       for (const Subtree::Value& value : trees[side]->values) {
         const std::string_view key = value.flat->key;
-        const std::size_t at = depth > kMaxListIndexesPerKey ? std::string_view::npos : find_list_index_offset(key, from);
+        const std::size_t at =
+            depth > kMaxListIndexesPerKey ? std::string_view::npos : find_list_index_offset(key, from);
         if (at == std::string_view::npos) continue;
         const std::string_view digits = key.substr(at + 1, key.find(']', at) - at - 1);
         if (digits.size() > 9 || (digits.size() > 1 && digits[0] == '0')) continue;
@@ -269,8 +272,9 @@ class KeyMatching::Builder {
     for (auto& [name, sides] : lists) {
       if (deadline_.is_expired()) return;
       // With gaps it is a map, whose keys are numbers such as 404.
-      if (std::ranges::any_of(sides,
-                              [](const auto& side_items) { return !side_items.empty() && side_items.rbegin()->first >= side_items.size(); })) {
+      if (std::ranges::any_of(sides, [](const auto& side_items) {
+            return !side_items.empty() && side_items.rbegin()->first >= side_items.size();
+          })) {
         for (const auto& [index, item] : sides[before])
           if (sides[after].contains(index)) pair_nested_lists({&item, &sides[after].at(index)}, depth + 1);
         continue;
@@ -290,22 +294,25 @@ class KeyMatching::Builder {
   std::array<std::size_t, 2> document_{};  // of each side, whose lists are being paired
 };
 
-KeyMatching::KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const KeyPredicate& is_ignored,
-                 const Deadline& deadline, const NameNormalizer& normalize_name) {
+KeyMatching::KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents,
+                         const KeyPredicate& is_ignored, const Deadline& deadline,
+                         const NameNormalizer& normalize_name) {
   Builder builder(*this, is_ignored, deadline, normalize_name);
   builder.pair({builder.read(before, old_documents), builder.read(after, new_documents)}, 0);
 }
 
 bool is_item_identifier_key(std::string_view key) {
   const std::size_t end = key.rfind(']');
-  return end != std::string_view::npos && std::ranges::find(kIdentifierMembers, key.substr(end + 1)) != kIdentifierMembers.end();
+  return end != std::string_view::npos &&
+         std::ranges::find(kIdentifierMembers, key.substr(end + 1)) != kIdentifierMembers.end();
 }
 
 std::optional<std::size_t> KeyMatching::counterpart_document(Side side, std::size_t document_index) const {
   return documents_[side][document_index].items.at("").counterpart_index;
 }
 
-std::vector<const KeyMatching::ListItem*> KeyMatching::enclosing_items(Side side, std::size_t document_index, std::string_view key) const {
+std::vector<const KeyMatching::ListItem*> KeyMatching::enclosing_items(Side side, std::size_t document_index,
+                                                                       std::string_view key) const {
   const auto& items = documents_[side][document_index].items;
   std::vector<const ListItem*> enclosing{&items.at("")};
   for (const std::size_t at : find_list_index_offsets(key))
@@ -314,7 +321,8 @@ std::vector<const KeyMatching::ListItem*> KeyMatching::enclosing_items(Side side
   return enclosing;
 }
 
-std::optional<std::string> KeyMatching::counterpart_key(Side side, std::size_t document_index, std::string_view key) const {
+std::optional<std::string> KeyMatching::counterpart_key(Side side, std::size_t document_index,
+                                                        std::string_view key) const {
   const ListItem& item = *enclosing_items(side, document_index, key).back();
   if (!item.counterpart_index) return std::nullopt;
   return std::string(item.counterpart_key).append(key.substr(item.key.size()));

@@ -31,16 +31,18 @@ class KeyMatching {
   using NameNormalizer = std::function<std::string(const FlatKeyValue& name)>;
   // A list item, or a document.
   struct ListItem {
-    std::string_view key{};              // "routes[2]"; "" for a document
-    std::string_view name{};             // the value that identifies it; "" if it has none
+    std::string_view key{};                          // "routes[2]"; "" for a document
+    std::string_view name{};                         // the value that identifies it; "" if it has none
     std::optional<std::size_t> counterpart_index{};  // its index on the other side
-    std::string_view counterpart_key{};        // "routes[3]"
-    bool moved = false;                  // only for the fewest items that explain the new order
+    std::string_view counterpart_key{};              // "routes[3]"
+    bool moved = false;                              // only for the fewest items that explain the new order
   };
 
-  // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it afterwards.
-  KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const KeyPredicate& is_ignored = {},
-          const Deadline& deadline = {}, const NameNormalizer& normalize_name = {});
+  // Takes near-linear time. Once `deadline` has passed, the remaining lists are paired by position: check it
+  // afterwards.
+  KeyMatching(const FlatDocuments& old_documents, const FlatDocuments& new_documents,
+              const KeyPredicate& is_ignored = {}, const Deadline& deadline = {},
+              const NameNormalizer& normalize_name = {});
 
   // The index of the same document on the other side.
   std::optional<std::size_t> counterpart_document(Side side, std::size_t document_index) const;

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/text/text.h"
-#include "documents/formats/format.h"
-#include "documents/diff/key_diff.h"
 #include "documents/diff/abbreviate_values.h"
+#include "documents/diff/key_diff.h"
+#include "documents/formats/format.h"
 
 namespace cc {
 namespace {
@@ -17,14 +17,15 @@ constexpr std::size_t kMaxSummarizedContentBytes = 256u << 10, kMaxSummarizedByt
 std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
   std::size_t bytes = 0;
   for (const ChangedKey& change : changes)
-    bytes += change.key.size() + (change.before ? change.before->size() : 0) + (change.after ? change.after->size() : 0);
+    bytes +=
+        change.key.size() + (change.before ? change.before->size() : 0) + (change.after ? change.after->size() : 0);
   return bytes;
 }
 
 }  // namespace
 
 void KeySummarizer::add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
-                        std::string_view after) {
+                               std::string_view after) {
   const std::uint64_t limit = processed_bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
   const std::uint64_t old_cost = estimate_parse_cost(old_format, before, limit),
                       new_cost = estimate_parse_cost(new_format, after, limit);
@@ -39,7 +40,8 @@ void KeySummarizer::add_config(std::string_view address, Format old_format, std:
     return;
   }
   for (ChangedKey& change : changes) {
-    ChangeStats& configs = stats_by_change_[Change(std::move(change.key), std::move(change.before), std::move(change.after))];
+    ChangeStats& configs =
+        stats_by_change_[Change(std::move(change.key), std::move(change.before), std::move(change.after))];
     ++configs.config_count;
     configs.last_address_index = addresses_.size();
   }
@@ -61,11 +63,13 @@ KeyDiffSummary KeySummarizer::summarize(std::size_t max_keys) const {
   });
   ranked.resize(std::min(ranked.size(), max_keys));
   KeyDiffSummary summary{.omitted_key_count = static_cast<std::uint32_t>(stats_by_change_.size() - ranked.size()),
-                     .omitted_config_count = unsummarized_count_};
+                         .omitted_config_count = unsummarized_count_};
   for (const Entry* const change : ranked) {
     const auto& [key, before, after] = change->first;
-    KeyChangeSummary summarized{
-        .key = escape_unprintable(key, kMaxSummaryTextBytes), .before = before, .after = after, .config_count = change->second.config_count};
+    KeyChangeSummary summarized{.key = escape_unprintable(key, kMaxSummaryTextBytes),
+                                .before = before,
+                                .after = after,
+                                .config_count = change->second.config_count};
     if (summarized.config_count == 1) summarized.config_address = addresses_[change->second.last_address_index];
     abbreviate_values(summarized.before, summarized.after, kMaxSummaryTextBytes);
     summary.keys.push_back(std::move(summarized));

@@ -21,7 +21,7 @@ class KeySummarizer {
   // The change of one config; "" for a content that does not exist. It counts as another config if it has the same
   // keys and values, or is too large. requires: both contents pass validate_syntax()
   void add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
-           std::string_view after);
+                  std::string_view after);
   // A config whose contents are secret or unknown.
   void add_unsummarized() { ++unsummarized_count_; }
 
@@ -38,7 +38,8 @@ class KeySummarizer {
   std::vector<std::string> addresses_;
   std::map<Change, ChangeStats> stats_by_change_;
   std::uint32_t unsummarized_count_ = 0;
-  std::size_t processed_bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
+  std::size_t processed_bytes_ =
+      0;  // of compared contents and of changes, which aliases can make larger than their content
 };
 
 }  // namespace cc

@@ -9,8 +9,8 @@ namespace {
 std::vector<std::string> summary_lines(const KeyDiffSummary& summary) {
   std::vector<std::string> lines;
   for (const KeyChangeSummary& entry : summary.keys) {
-    lines.push_back(
-        fmt::format("{} {} {} {}", entry.key, entry.before.value_or("-"), entry.after.value_or("-"), entry.config_count));
+    lines.push_back(fmt::format("{} {} {} {}", entry.key, entry.before.value_or("-"), entry.after.value_or("-"),
+                                entry.config_count));
   }
   return lines;
 }

@@ -10,9 +10,9 @@
 
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
+#include "documents/diff/key_matching.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
-#include "documents/diff/key_matching.h"
 #include "documents/keys/text_values.h"
 
 namespace cc {
@@ -37,9 +37,11 @@ struct KeyedLines {
       if (!documents[i].line_numbers.empty()) by_last_line.emplace(std::ranges::max(documents[i].line_numbers), i);
     for_each_key(format, content, [&](const KeyPosition& position) {
       const auto document = by_last_line.lower_bound(position.line);
-      if (document == by_last_line.end() || position.line >= keys.size() || position.path.size() > kMaxKeyLength) return;
+      if (document == by_last_line.end() || position.line >= keys.size() || position.path.size() > kMaxKeyLength)
+        return;
       // flatten() gives a name to a document that is a list.
-      const bool is_list = position.path.starts_with('[') && documents[document->second].keys[0].key.starts_with("document[");
+      const bool is_list =
+          position.path.starts_with('[') && documents[document->second].keys[0].key.starts_with("document[");
       keys[position.line] = {document->second, (is_list ? "document" : "") + std::string(position.path)};
     });
   }
@@ -71,7 +73,7 @@ std::string_view strip_trailing_comma(std::string_view line) {
 }  // namespace
 
 std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view before, Format new_format,
-                                    std::string_view after) {
+                                             std::string_view after) {
   const KeyedLines old(old_format, before), current(new_format, after);
   std::vector<std::size_t> mapping(old.keys.size());
   for_each_diff_line(before, after, [&](const DiffLine& line) {
@@ -87,7 +89,7 @@ std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view
   // With this argument it pairs only items that are more than half equal. In doubt, a comment is outdated.
   const KeyMatching matching(old.documents, current.documents, [](const FlatKeyValue&) { return false; });
   std::size_t key_line = 0;  // in `after`, for the last key so far
-  bool in_block = false;        // a text of YAML with lines of its own, which belong to that key
+  bool in_block = false;     // a text of YAML with lines of its own, which belong to that key
   for (std::size_t line = 1; line < old.keys.size(); ++line) {
     const auto& [document, key] = old.keys[line];
     const std::string_view text = trim(old.lines[line - 1]);
@@ -96,12 +98,14 @@ std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view
       continue;
     }
     const auto other = matching.counterpart_key(KeyMatching::before, document, key);
-    const auto found =
-        other ? line_by_key.find({*matching.counterpart_document(KeyMatching::before, document), *other}) : line_by_key.end();
+    const auto found = other ? line_by_key.find({*matching.counterpart_document(KeyMatching::before, document), *other})
+                             : line_by_key.end();
     key_line = found == line_by_key.end() ? 0 : found->second;
     in_block = old_format == Format::yaml && (text.contains(" |") || text.contains(" >"));
     mapping[line] =
-        key_line != 0 && strip_trailing_comma(text) == strip_trailing_comma(trim(current.lines[key_line - 1])) ? key_line : 0;
+        key_line != 0 && strip_trailing_comma(text) == strip_trailing_comma(trim(current.lines[key_line - 1]))
+            ? key_line
+            : 0;
   }
   return mapping;
 }

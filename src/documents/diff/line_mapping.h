@@ -12,6 +12,6 @@ namespace cc {
 // For the number of each line of `before`, from 1: the line of `after` with the same text and key; 0 if there is none.
 // requires: both pass validate_syntax()
 std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view before, Format new_format,
-                                    std::string_view after);
+                                             std::string_view after);
 
 }  // namespace cc

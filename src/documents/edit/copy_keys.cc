@@ -10,15 +10,15 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "documents/edit/key_editor.h"
+#include "documents/edit/set_value.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/keys/tree_node.h"
-#include "documents/edit/key_editor.h"
-#include "documents/keys/properties_text.h"
 #include "documents/keys/key_patterns.h"
-#include "documents/edit/set_value.h"
+#include "documents/keys/properties_text.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
@@ -47,7 +47,7 @@ void for_each_key_or_item(const std::map<std::string, std::string>& keys, const 
 }
 
 Result<DocumentKeyMaps> compute_expected_keys(Format format, std::string_view target, std::string_view source,
-                                    std::span<const KeyCopySpec> copies) {
+                                              std::span<const KeyCopySpec> copies) {
   TRY(DocumentKeyMaps expected, flatten_to_maps(format, target));
   TRY(const DocumentKeyMaps source_keys, flatten_to_maps(format, source));
   for (const KeyCopySpec& copy : copies) {
@@ -80,7 +80,8 @@ Result<> verify_keys(Format format, const std::string& text, DocumentKeyMaps exp
   std::string first;
   for (std::size_t i = 0; first.empty() && i < std::min(current.size(), expected.size()); ++i) {
     for (const auto& [key, value] : current[i])
-      if (const auto same = expected[i].find(key); first.empty() && (same == expected[i].end() || same->second != value))
+      if (const auto same = expected[i].find(key);
+          first.empty() && (same == expected[i].end() || same->second != value))
         first = key;
     for (const auto& [key, value] : expected[i])
       if (first.empty() && !current[i].contains(key)) first = key;
@@ -116,20 +117,24 @@ std::string apply_edits(std::string_view content, const std::vector<TextEdit>& e
 // Numbers and booleans are written without quotes, everything else with quotes.
 std::string format_literal(std::string_view value) {
   const TreeNodePtr plain = resolve_plain_scalar(value);
-  return plain->kind == TreeNodeKind::number_or_bool && plain->text == value ? std::string(value)
-                                                                : boost::json::serialize(boost::json::string(value));
+  return plain->kind == TreeNodeKind::number_or_bool && plain->text == value
+             ? std::string(value)
+             : boost::json::serialize(boost::json::string(value));
 }
 
 // Replaces aliases by their values, because the target text does not have their anchors.
 IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::string_view content,
-                             std::span<const KeyCopySpec> copies) {
+                               std::span<const KeyCopySpec> copies) {
   IndexedDocument text{std::string(content), editor.locate_keys(content)};
   if (format != Format::yaml) return text;
   std::vector<TextEdit> edits;
   const auto values = flatten_to_maps(format, content);
   for (const KeyCopySpec& copy : copies) {
-    const std::size_t index = copy.source_key ? text.find_key_index(copy.source_document_index, *copy.source_key) : KeyLocation::kNoIndex;
-    if (index == KeyLocation::kNoIndex || !text.keys[index].value_span || !text.slice(*text.keys[index].value_span).starts_with('*')) continue;
+    const std::size_t index =
+        copy.source_key ? text.find_key_index(copy.source_document_index, *copy.source_key) : KeyLocation::kNoIndex;
+    if (index == KeyLocation::kNoIndex || !text.keys[index].value_span ||
+        !text.slice(*text.keys[index].value_span).starts_with('*'))
+      continue;
     const TextSpan span = *text.keys[index].value_span;
     const auto value = (*values)[copy.source_document_index].find(*copy.source_key);
     if (value != (*values)[copy.source_document_index].end())
@@ -141,8 +146,9 @@ IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::stri
   return {std::move(changed), std::move(keys)};
 }
 
-Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view target, std::string_view source_text,
-                                 std::span<const KeyCopySpec> copies, const Deadline& deadline) {
+Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view target,
+                                 std::string_view source_text, std::span<const KeyCopySpec> copies,
+                                 const Deadline& deadline) {
   const IndexedDocument source = expand_aliases(editor, format, source_text, copies);
   const auto find_source = [&](const KeyCopySpec& copy) -> const KeyLocation* {
     const std::size_t index = source.find_key_index(copy.source_document_index, *copy.source_key);
@@ -161,7 +167,8 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::st
       continue;
     }
     const KeyLocation* const source_key = find_source(copy);
-    auto edit = source_key == nullptr ? std::nullopt : editor.replace_value(text, text.keys[index], source, *source_key);
+    auto edit =
+        source_key == nullptr ? std::nullopt : editor.replace_value(text, text.keys[index], source, *source_key);
     if (!edit) return key_not_copyable_error(copy.target_key);
     edits.push_back(*std::move(edit));
   }
@@ -192,14 +199,17 @@ std::string make_single_key_document(Format format, const std::string& literal) 
 }
 
 // The notation of a new value for a key that had the value `old`.
-Result<std::string> choose_literal(Format format, const std::string& key, std::string_view old, std::string_view value) {
+Result<std::string> choose_literal(Format format, const std::string& key, std::string_view old,
+                                   std::string_view value) {
   const TreeNodePtr expected = resolve_plain_scalar(value);
-  const bool is_number = resolve_plain_scalar(old)->kind == TreeNodeKind::number_or_bool && expected->kind == TreeNodeKind::number_or_bool;
+  const bool is_number =
+      resolve_plain_scalar(old)->kind == TreeNodeKind::number_or_bool && expected->kind == TreeNodeKind::number_or_bool;
   for (std::string& literal : make_literal_candidates(format, old, value)) {
     const std::string document = make_single_key_document(format, literal);
     if (!validate_syntax(format, document)) continue;
     const auto parsed = flatten_to_maps(format, document);
-    if (!parsed || parsed->size() != 1 || parsed->front().size() != 1 || parsed->front().begin()->first != "v") continue;
+    if (!parsed || parsed->size() != 1 || parsed->front().size() != 1 || parsed->front().begin()->first != "v")
+      continue;
     const std::string& actual = parsed->front().begin()->second;
     if (actual == value || (is_number && actual == expected->text)) return std::move(literal);
   }
@@ -213,7 +223,8 @@ Result<std::string> format_list_literal(const IndexedDocument& text, std::size_t
     if (item.kind != KeyLocation::Kind::scalar) {
       return fail(errors::KeyIsListOfMaps{.key = text.keys[list].key});
     }
-    has_numbers = has_numbers && item.value_span && resolve_plain_scalar(text.slice(*item.value_span))->kind == TreeNodeKind::number_or_bool;
+    has_numbers = has_numbers && item.value_span &&
+                  resolve_plain_scalar(text.slice(*item.value_span))->kind == TreeNodeKind::number_or_bool;
   }
   std::vector<std::string> items;
   for (const std::string_view item : split(value, ','))
@@ -222,7 +233,7 @@ Result<std::string> format_list_literal(const IndexedDocument& text, std::size_t
 }
 
 std::string make_property_lines(const DocumentKeyMaps& documents, std::size_t document, const std::string& key,
-                            std::string_view value) {
+                                std::string_view value) {
   const bool is_list = document < documents.size() && !documents[document].contains(key);
   if (!is_list) return format_property_line(key, value);
   std::string lines;
@@ -260,7 +271,11 @@ Result<std::string> remove_key(Format format, std::string_view content, const st
   for (std::size_t document = 0; document < documents.size(); ++document) {
     bool has_key = false;
     for_each_key_or_item(documents[document], key, [&](const auto&) { has_key = true; });
-    if (has_key) removed.push_back({.target_document_index = document, .target_key = key, .source_document_index = 0, .source_key = std::nullopt});
+    if (has_key)
+      removed.push_back({.target_document_index = document,
+                         .target_key = key,
+                         .source_document_index = 0,
+                         .source_key = std::nullopt});
   }
   if (removed.empty()) return fail(errors::KeyNotInDocument{.key = key});
   auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : key_not_copyable_error(key);
@@ -281,15 +296,16 @@ AliasTargetMap find_aliased_keys(Format format, std::string_view content) {
       const auto [first, is_new] = written.try_emplace({documents[document].line_numbers[i], entry.value}, entry.key);
       if (is_new) continue;
       const std::size_t index = text.find_key_index(document, entry.key);
-      if (index == KeyLocation::kNoIndex || (text.keys[index].value_span && text.slice(*text.keys[index].value_span).starts_with('*')))
+      if (index == KeyLocation::kNoIndex ||
+          (text.keys[index].value_span && text.slice(*text.keys[index].value_span).starts_with('*')))
         repeated.emplace(std::pair(document, entry.key), first->second);
     }
   }
   return repeated;
 }
 
-Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index, const std::string& key,
-                            std::string_view value) {
+Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index,
+                                       const std::string& key, std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
   if (format == Format::properties) {
     TRY(const DocumentKeyMaps documents, flatten_to_maps(format, text));
@@ -323,7 +339,7 @@ Result<std::string> set_document_value(Format format, std::string_view content, 
 }
 
 Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
-                                    const std::string& key, const std::string& value) {
+                                                 const std::string& key, const std::string& value) {
   if (std::string_view lines = value; format == Format::yaml && lines.ends_with('\n')) {
     lines.remove_suffix(1);
     std::string block = "v: |\n";

@@ -28,9 +28,9 @@ struct KeyCopySpec {
 // The result has the same flat keys as `target`, except that the copied ones have the values of `source`, in the same
 // notation. Missing keys are added next to the keys that surround them in `source`.
 //
-// requires: both texts pass validate_syntax(), and the format has flat keys. Returns invalid_argument with the key if the
-// text cannot be changed this way: an alias repeats the value, or a map in braces would get a value of several lines.
-// Returns timeout after `deadline`.
+// requires: both texts pass validate_syntax(), and the format has flat keys. Returns invalid_argument with the key if
+// the text cannot be changed this way: an alias repeats the value, or a map in braces would get a value of several
+// lines. Returns timeout after `deadline`.
 Result<std::string> copy_keys(Format format, std::string_view target, std::string_view source,
                               std::span<const KeyCopySpec> keys, const Deadline& deadline = {});
 
@@ -45,11 +45,11 @@ AliasTargetMap find_aliased_keys(Format format, std::string_view content);
 // Sets the existing `key` to `value`. For a list of strings or numbers, `value` contains the new items, separated by
 // commas. Keys that repeat a single value change with it. Returns invalid_argument for other lists, and in the cases
 // above.
-Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index, const std::string& key,
-                            std::string_view value);
+Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index,
+                                       const std::string& key, std::string_view value);
 
 // set_document_value(), but in YAML a value that ends with a newline is written as a block, and not as one line.
 Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
-                                    const std::string& key, const std::string& value);
+                                                 const std::string& key, const std::string& value);
 
 }  // namespace cc

@@ -15,13 +15,15 @@ std::size_t IndexedDocument::find_key_index(std::size_t document_index, std::str
   return found == index_by_key_.end() ? KeyLocation::kNoIndex : found->second;
 }
 
-std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index, std::string_view key,
-                                         const IndexedDocument& source, const KeyLocation& source_key) {
+std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index,
+                                                   std::string_view key, const IndexedDocument& source,
+                                                   const KeyLocation& source_key) {
   InsertionPoint point;
   const KeyLocation* child = &source_key;
   std::string_view target_parent_key;
   for (;; child = &source.keys[child->parent_index]) {
-    const KeyLocation* const parent = child->parent_index == KeyLocation::kNoIndex ? nullptr : &source.keys[child->parent_index];
+    const KeyLocation* const parent =
+        child->parent_index == KeyLocation::kNoIndex ? nullptr : &source.keys[child->parent_index];
     const std::string_view rest = std::string_view(source_key.key).substr(parent == nullptr ? 0 : parent->key.size());
     if (!key.ends_with(rest)) return std::nullopt;
     target_parent_key = key.substr(0, key.size() - rest.size());
@@ -45,11 +47,13 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target
   }
   if (point.sibling_indexes.empty()) return point;
   point.previous_sibling_index = point.sibling_indexes.back();
-  const std::size_t prefix = child->parent_index == KeyLocation::kNoIndex ? 0 : source.keys[child->parent_index].key.size();
+  const std::size_t prefix =
+      child->parent_index == KeyLocation::kNoIndex ? 0 : source.keys[child->parent_index].key.size();
   for (auto pos = static_cast<std::size_t>(child - source.keys.data()); pos-- > 0;) {
     const KeyLocation& before = source.keys[pos];
     if (before.document_index != source_key.document_index || before.parent_index != child->parent_index) continue;
-    const std::size_t same = target.find_key_index(document_index, std::string(target_parent_key) + before.key.substr(prefix));
+    const std::size_t same =
+        target.find_key_index(document_index, std::string(target_parent_key) + before.key.substr(prefix));
     if (same == KeyLocation::kNoIndex || target.keys[same].parent_index != point.parent_index) continue;
     point.previous_sibling_index = same;
     break;

@@ -25,15 +25,16 @@ struct KeyLocation {
   enum class Kind : unsigned char { scalar, list, map };
 
   std::size_t document_index = 0;
-  std::string key;             // with the name that flatten() gives it
+  std::string key;                      // with the name that flatten() gives it
   std::size_t parent_index = kNoIndex;  // the entry that contains it; kNoIndex for the top level
   Kind kind = Kind::scalar;
-  bool is_list_item = false;             // an item of a list
-  bool in_flow_collection = false;         // the map or list that contains it has brackets
-  std::size_t name_begin = 0;            // position of its name
-  std::size_t name_end = 0;       // in YAML, the position after the colon
-  std::optional<TextSpan> value_span{};  // nullopt if the value cannot be replaced separately, because it has its own lines
-  std::string tag{};                // in YAML, the tag directly before `value_span`, with its blanks: "!Ref "
+  bool is_list_item = false;        // an item of a list
+  bool in_flow_collection = false;  // the map or list that contains it has brackets
+  std::size_t name_begin = 0;       // position of its name
+  std::size_t name_end = 0;         // in YAML, the position after the colon
+  std::optional<TextSpan>
+      value_span{};   // nullopt if the value cannot be replaced separately, because it has its own lines
+  std::string tag{};  // in YAML, the tag directly before `value_span`, with its blanks: "!Ref "
 };
 
 struct IndexedDocument {
@@ -61,11 +62,12 @@ class KeyEditor {
   virtual ~KeyEditor() = default;
   virtual std::vector<KeyLocation> locate_keys(std::string_view content) const = 0;
   // Replaces the value of `target_key` by that of `source_key`, a key of `source`.
-  virtual std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
-                                          const KeyLocation& source_key) const = 0;
+  virtual std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key,
+                                                const IndexedDocument& source, const KeyLocation& source_key) const = 0;
   // Adds `source_key`, a key of `source`, as `key`.
-  virtual std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document_index, std::string_view key,
-                                      const IndexedDocument& source, const KeyLocation& source_key) const = 0;
+  virtual std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document_index,
+                                          std::string_view key, const IndexedDocument& source,
+                                          const KeyLocation& source_key) const = 0;
   // Also removes maps that are empty afterwards.
   virtual std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const = 0;
 };
@@ -79,17 +81,21 @@ const KeyEditor& get_key_editor(Format format);
 std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
                                           std::span<const KeyCopySpec> keys);
 // Likewise.
-std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source, std::span<const KeyCopySpec> keys);
+std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source,
+                                     std::span<const KeyCopySpec> keys);
 
 // The position for a new key.
 struct InsertionPoint {
-  std::size_t parent_index = KeyLocation::kNoIndex;    // the map in `target`
-  std::vector<const KeyLocation*> missing_parents{};  // missing maps, as in `source`, that must be created in it, the outermost first
-  std::vector<std::size_t> sibling_indexes{};    // existing keys of the map
-  std::size_t previous_sibling_index = KeyLocation::kNoIndex;     // the sibling before the new key; kNoIndex if the map is empty
+  std::size_t parent_index = KeyLocation::kNoIndex;  // the map in `target`
+  std::vector<const KeyLocation*>
+      missing_parents{};  // missing maps, as in `source`, that must be created in it, the outermost first
+  std::vector<std::size_t> sibling_indexes{};  // existing keys of the map
+  std::size_t previous_sibling_index =
+      KeyLocation::kNoIndex;  // the sibling before the new key; kNoIndex if the map is empty
 };
-std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index, std::string_view key,
-                                         const IndexedDocument& source, const KeyLocation& source_key);
+std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index,
+                                                   std::string_view key, const IndexedDocument& source,
+                                                   const KeyLocation& source_key);
 
 // The outermost map that contains only this key, or the key itself.
 const KeyLocation& find_removal_root(const IndexedDocument& document, const KeyLocation& key);

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "documents/keys/json_token.h"
 #include "documents/edit/key_editor.h"
+#include "documents/keys/json_token.h"
 
 namespace cc {
 namespace {
@@ -25,8 +25,8 @@ std::size_t line_indentation(std::string_view content, std::size_t pos) {
 // The value, with its further lines indented for the position of the key.
 std::string reindent_value(const IndexedDocument& source, const KeyLocation& source_key, std::size_t indentation) {
   return shift_indentation(source.slice(*source_key.value_span),
-                     static_cast<std::ptrdiff_t>(indentation) -
-                         static_cast<std::ptrdiff_t>(line_indentation(source.content, source_key.name_begin)));
+                           static_cast<std::ptrdiff_t>(indentation) -
+                               static_cast<std::ptrdiff_t>(line_indentation(source.content, source_key.name_begin)));
 }
 
 // The text between a name and its value: ": ".
@@ -88,14 +88,14 @@ class JsonKeyEditor final : public KeyEditor {
     return keys;
   }
 
-  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
-                                  const KeyLocation& source_key) const override {
+  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key,
+                                        const IndexedDocument& source, const KeyLocation& source_key) const override {
     return TextEdit{target_key.value_span->offset, target_key.value_span->size,
                     reindent_value(source, source_key, line_indentation(target.content, target_key.name_begin))};
   }
 
   std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
-                              const IndexedDocument& source, const KeyLocation& source_key) const override {
+                                  const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
     if (!point) return std::nullopt;
     const std::string_view content = target.content;
@@ -114,8 +114,8 @@ class JsonKeyEditor final : public KeyEditor {
 
  private:
   // `"name": value`, inside the missing maps. `whitespace` is the indentation.
-  static std::string format_member(const InsertionPoint& point, const IndexedDocument& source, const KeyLocation& source_key,
-                            std::string whitespace) {
+  static std::string format_member(const InsertionPoint& point, const IndexedDocument& source,
+                                   const KeyLocation& source_key, std::string whitespace) {
     const bool has_lines = whitespace.contains('\n');
     std::string begin, end;
     for (const KeyLocation* map : point.missing_parents) {
@@ -143,7 +143,8 @@ class JsonKeyEditor final : public KeyEditor {
     if (braces.size == 0) return std::nullopt;
     const std::string outer = "\n" + std::string(line_indentation(content, braces.offset), ' ');
     const std::string inner = outer + "  ";
-    return TextEdit{braces.offset, braces.size, "{" + inner + format_member(point, source, source_key, inner) + outer + "}"};
+    return TextEdit{braces.offset, braces.size,
+                    "{" + inner + format_member(point, source, source_key, inner) + outer + "}"};
   }
 };
 

@@ -3,17 +3,17 @@
 #include <map>
 #include <utility>
 
-#include "documents/keys/tree_node.h"
 #include "documents/edit/key_editor.h"
-#include "documents/keys/properties_text.h"
 #include "documents/keys/key_patterns.h"
+#include "documents/keys/properties_text.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
 
 struct PropertyLine {
   std::size_t document = 0;
-  FlatKeyValues keys;                   // several for `hosts[]=a,b`
+  FlatKeyValues keys;              // several for `hosts[]=a,b`
   std::size_t begin = 0, end = 0;  // without the line end
 };
 
@@ -101,8 +101,9 @@ std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_v
       const auto& same = target_lines.find(copy.target_document_index, source_lines.entries()[at].keys.front().key);
       if (!same.empty()) return next_line_start(target, target_lines.entries()[same.back()].end);
     }
-    const auto last = std::find_if(target_lines.entries().rbegin(), target_lines.entries().rend(),
-                                   [&](const PropertyLine& line) { return line.document == copy.target_document_index; });
+    const auto last =
+        std::find_if(target_lines.entries().rbegin(), target_lines.entries().rend(),
+                     [&](const PropertyLine& line) { return line.document == copy.target_document_index; });
     return last == target_lines.entries().rend() ? target.size() : next_line_start(target, last->end);
   };
 
@@ -117,15 +118,17 @@ std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_v
           at > 0 && !is_property_line_end(target[at - 1]) && (edits.empty() || edits.back().offset != at);
       edits.push_back({at, 0, (needs_newline ? "\n" : "") + format_copied_lines(source_lines, copy)});
     } else if (const auto& source_indexes = source_lines.find(copy.source_document_index, *copy.source_key);
-               is_single_line_value(target_lines, lines, copy.target_key) && is_single_line_value(source_lines, source_indexes, *copy.source_key)) {
+               is_single_line_value(target_lines, lines, copy.target_key) &&
+               is_single_line_value(source_lines, source_indexes, *copy.source_key)) {
       const PropertyLine& line = target_lines.entries()[lines.front()];
       const std::size_t value = find_property_value_start(target_lines.text(line));
       const std::string_view new_text = source_lines.text(source_lines.entries()[source_indexes.front()]);
-      edits.push_back(
-          {line.begin + value, line.end - line.begin - value, std::string(new_text.substr(find_property_value_start(new_text)))});
+      edits.push_back({line.begin + value, line.end - line.begin - value,
+                       std::string(new_text.substr(find_property_value_start(new_text)))});
     } else {
       const PropertyLine& first = target_lines.entries()[lines.front()];
-      edits.push_back({first.begin, next_line_start(target, first.end) - first.begin, format_copied_lines(source_lines, copy)});
+      edits.push_back(
+          {first.begin, next_line_start(target, first.end) - first.begin, format_copied_lines(source_lines, copy)});
       for (const std::size_t at : lines)
         if (at != lines.front()) remove(target_lines.entries()[at]);
     }

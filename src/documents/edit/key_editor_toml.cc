@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/text/text.h"
-#include "documents/formats/toml.h"
 #include "documents/edit/key_editor.h"
+#include "documents/formats/toml.h"
 
 namespace cc {
 namespace {
@@ -80,18 +80,20 @@ class TomlKeyEditor final : public KeyEditor {
     return std::move(locator.keys);
   }
 
-  std::optional<TextEdit> replace_value(const IndexedDocument&, const KeyLocation& target_key, const IndexedDocument& source,
-                                  const KeyLocation& source_key) const override {
+  std::optional<TextEdit> replace_value(const IndexedDocument&, const KeyLocation& target_key,
+                                        const IndexedDocument& source, const KeyLocation& source_key) const override {
     if (!target_key.value_span || !source_key.value_span) return std::nullopt;
-    return TextEdit{target_key.value_span->offset, target_key.value_span->size, std::string(source.slice(*source_key.value_span))};
+    return TextEdit{target_key.value_span->offset, target_key.value_span->size,
+                    std::string(source.slice(*source_key.value_span))};
   }
 
   std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
-                              const IndexedDocument& source, const KeyLocation& source_key) const override {
+                                  const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
     if (!point || !source_key.value_span) return std::nullopt;
     const std::string_view content = target.content;
-    const std::string in_brackets = " = " + std::string(source.slice(*source_key.value_span)), value = in_brackets + "\n";
+    const std::string in_brackets = " = " + std::string(source.slice(*source_key.value_span)),
+                      value = in_brackets + "\n";
     std::string name;
     for (const KeyLocation* map : point->missing_parents)
       name += toml_name(source, *map) + ".";
@@ -101,12 +103,14 @@ class TomlKeyEditor final : public KeyEditor {
     const bool is_new_table = point->parent_index == KeyLocation::kNoIndex && !point->missing_parents.empty();
     std::size_t neighbor = KeyLocation::kNoIndex;
     for (const std::size_t index : point->sibling_indexes) {
-      if (!is_new_table && target.keys[index].value_span && (neighbor == KeyLocation::kNoIndex || index <= point->previous_sibling_index))
+      if (!is_new_table && target.keys[index].value_span &&
+          (neighbor == KeyLocation::kNoIndex || index <= point->previous_sibling_index))
         neighbor = index;
     }
     if (neighbor != KeyLocation::kNoIndex) {
       const KeyLocation& sibling = target.keys[neighbor];
-      if (sibling.in_flow_collection) return TextEdit{sibling.value_span->offset + sibling.value_span->size, 0, ", " + name + in_brackets};
+      if (sibling.in_flow_collection)
+        return TextEdit{sibling.value_span->offset + sibling.value_span->size, 0, ", " + name + in_brackets};
       const std::size_t begin = line_start(content, sibling.name_begin);
       return add_line(content, next_line_start(content, sibling.value_span->offset + sibling.value_span->size),
                       std::string(content.substr(begin, sibling.name_begin - begin)) + name + value);
@@ -119,7 +123,8 @@ class TomlKeyEditor final : public KeyEditor {
         return add_line(content, end, name + value);
     }
     return add_line(content, content.size(),
-                    (content.empty() ? "[" : "\n[") + toml_path(source, source_key) + "]\n" + toml_name(source, source_key) + value);
+                    (content.empty() ? "[" : "\n[") + toml_path(source, source_key) + "]\n" +
+                        toml_name(source, source_key) + value);
   }
 
   std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
@@ -130,7 +135,8 @@ class TomlKeyEditor final : public KeyEditor {
     if (!root->value_span) return std::nullopt;
     if (root->in_flow_collection) return remove_flow_entry(target, *root);
     const std::size_t begin = line_start(target.content, root->name_begin);
-    return TextEdit{begin, next_line_start(target.content, root->value_span->offset + root->value_span->size) - begin, ""};
+    return TextEdit{begin, next_line_start(target.content, root->value_span->offset + root->value_span->size) - begin,
+                    ""};
   }
 
  private:

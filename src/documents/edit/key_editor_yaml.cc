@@ -6,10 +6,10 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "documents/edit/key_editor.h"
 #include "documents/formats/text_scan.h"
 #include "documents/formats/yaml_visitor.h"
 #include "documents/keys/tree_node.h"
-#include "documents/edit/key_editor.h"
 
 namespace cc {
 namespace {
@@ -214,8 +214,8 @@ std::optional<std::string> value_lines(const IndexedDocument& text, const KeyLoc
   }
   const std::string_view lines =
       std::string_view(text.content).substr(key.name_end, find_block_end(text.content, key) - key.name_end);
-  return shift_indentation(strip_line_ending(lines),
-                     static_cast<std::ptrdiff_t>(column) - static_cast<std::ptrdiff_t>(key_column(text.content, key)));
+  return shift_indentation(strip_line_ending(lines), static_cast<std::ptrdiff_t>(column) -
+                                                         static_cast<std::ptrdiff_t>(key_column(text.content, key)));
 }
 
 std::string name_with_colon(const IndexedDocument& text, const KeyLocation& key) {
@@ -226,13 +226,14 @@ std::string name_with_colon(const IndexedDocument& text, const KeyLocation& key)
 std::string format_flow_value(const IndexedDocument& text, const KeyLocation& key) {
   std::string value(text.slice(*key.value_span));
   const bool is_quoted = value.starts_with('"') || value.starts_with('\'');
-  if (key.kind != KeyLocation::Kind::scalar || is_quoted || value.find_first_of(",[]{}") == std::string::npos) return value;
+  if (key.kind != KeyLocation::Kind::scalar || is_quoted || value.find_first_of(",[]{}") == std::string::npos)
+    return value;
   return boost::json::serialize(boost::json::string(value));
 }
 
 // Adds `, name: value` after the neighbour, inside the missing maps.
-std::optional<TextEdit> add_flow_entry(const IndexedDocument& target, const InsertionPoint& point, const IndexedDocument& source,
-                                        const KeyLocation& source_key) {
+std::optional<TextEdit> add_flow_entry(const IndexedDocument& target, const InsertionPoint& point,
+                                       const IndexedDocument& source, const KeyLocation& source_key) {
   const KeyLocation& neighbor = target.keys[point.previous_sibling_index];
   if (!neighbor.value_span || !source_key.value_span) return std::nullopt;
   std::string text = ", ";
@@ -251,31 +252,36 @@ class YamlKeyEditor final : public KeyEditor {
     return std::move(locator.keys);
   }
 
-  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
-                                  const KeyLocation& source_key) const override {
+  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key,
+                                        const IndexedDocument& source, const KeyLocation& source_key) const override {
     if (target_key.value_span && source_key.value_span) {
       std::string value =
-          source_key.tag + (target_key.in_flow_collection ? format_flow_value(source, source_key) : std::string(source.slice(*source_key.value_span)));
+          source_key.tag + (target_key.in_flow_collection ? format_flow_value(source, source_key)
+                                                          : std::string(source.slice(*source_key.value_span)));
       if (target_key.value_span->size == 0 && !value.empty()) value.insert(0, 1, ' ');
-      return TextEdit{target_key.value_span->offset - target_key.tag.size(), target_key.tag.size() + target_key.value_span->size, std::move(value)};
+      return TextEdit{target_key.value_span->offset - target_key.tag.size(),
+                      target_key.tag.size() + target_key.value_span->size, std::move(value)};
     }
     if (target_key.in_flow_collection) return std::nullopt;
     auto lines = value_lines(source, source_key, key_column(target.content, target_key));
     if (!lines) return std::nullopt;
     const std::string_view current =
-        std::string_view(target.content).substr(target_key.name_end, find_block_end(target.content, target_key) - target_key.name_end);
+        std::string_view(target.content)
+            .substr(target_key.name_end, find_block_end(target.content, target_key) - target_key.name_end);
     return TextEdit{target_key.name_end, strip_line_ending(current).size(), *std::move(lines)};
   }
 
   std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
-                              const IndexedDocument& source, const KeyLocation& source_key) const override {
+                                  const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
     if (!point) return std::nullopt;
     const bool is_empty = point->previous_sibling_index == KeyLocation::kNoIndex;
     if (is_empty && !target.keys.empty()) return std::nullopt;
-    if (!is_empty && target.keys[point->previous_sibling_index].in_flow_collection) return add_flow_entry(target, *point, source, source_key);
+    if (!is_empty && target.keys[point->previous_sibling_index].in_flow_collection)
+      return add_flow_entry(target, *point, source, source_key);
     std::size_t column = is_empty ? 0 : key_column(target.content, target.keys[point->sibling_indexes.front()]);
-    const std::size_t pos = is_empty ? target.content.size() : find_block_end(target.content, target.keys[point->previous_sibling_index]);
+    const std::size_t pos =
+        is_empty ? target.content.size() : find_block_end(target.content, target.keys[point->previous_sibling_index]);
     std::string text = pos > 0 && target.content[pos - 1] != '\n' ? "\n" : "";
     for (const KeyLocation* map : point->missing_parents) {
       text.append(column, ' ').append(name_with_colon(source, *map)).append("\n");

@@ -10,17 +10,17 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/edit/key_editor.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/formats/text_scan.h"
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
-#include "documents/edit/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/keys/tree_node.h"
-#include "documents/edit/key_editor.h"
 #include "documents/keys/properties_text.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
@@ -108,9 +108,11 @@ void for_each_string(Format format, std::string_view content, const Visit& visit
     });
   } else if (format == Format::env) {
     for (const EnvVariable& variable : parse_env_variables(content))
-      visit(variable.value, [&] { return std::optional(TextSpan{variable.value_begin, variable.value_end - variable.value_begin}); });
+      visit(variable.value,
+            [&] { return std::optional(TextSpan{variable.value_begin, variable.value_end - variable.value_begin}); });
   } else if (format == Format::toml) {
-    if (const toml::parse_result parsed = toml::parse(content)) for_each_string(TomlOffsetIndex(content), parsed.table(), visit);
+    if (const toml::parse_result parsed = toml::parse(content))
+      for_each_string(TomlOffsetIndex(content), parsed.table(), visit);
   } else {
     try {
       for (const YAML::Node& document : YAML::LoadAll(preprocess_yaml(content)))
@@ -225,10 +227,11 @@ std::vector<std::string> make_literal_candidates(Format format, std::string_view
   return {std::string(old_literal == "true" || old_literal == "false" ? normalize_boolean(value) : value), quoted};
 }
 
-Result<std::string> set_config_value(Format format, std::string_view content, std::string_view key, std::string_view value,
-                              bool add_if_missing) {
+Result<std::string> set_config_value(Format format, std::string_view content, std::string_view key,
+                                     std::string_view value, bool add_if_missing) {
   if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string changed, set_config_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
+    TRY(const std::string changed,
+        set_config_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
     return std::string(kByteOrderMark) + changed;
   }
   if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});

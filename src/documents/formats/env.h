@@ -20,15 +20,15 @@ namespace cc {
 struct EnvVariable {
   std::string_view name;  // a part of the content
   std::string value{};
-  std::size_t begin_offset = 0;                       // of `export`, or else of the name
+  std::size_t begin_offset = 0;                // of `export`, or else of the name
   std::size_t value_begin = 0, value_end = 0;  // with its quotes
 };
 
 // In their order; a name can be repeated. requires: `content` passes validate_syntax(), and has no byte order mark
 std::vector<EnvVariable> parse_env_variables(std::string_view content);
 
-// The default format of a new config: format_from_extension(), but text for a file of env that has another syntax, such as a
-// script.
+// The default format of a new config: format_from_extension(), but text for a file of env that has another syntax, such
+// as a script.
 Format detect_format(std::string_view name, std::string_view content);
 
 // Whether a file can have a variable with this name: letters and digits of ASCII, `_`, `.` and `-`.

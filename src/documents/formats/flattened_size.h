@@ -11,8 +11,8 @@ namespace cc {
 
 // Of one node and all below it, without the keys above it.
 struct FlattenedSize {
-  static constexpr std::uint64_t kKeyOverheadBytes = 72;  // bytes, apart from the texts
-  static constexpr std::size_t kTypicalListIndexLength = 5;      // the usual length of "[123]"
+  static constexpr std::uint64_t kKeyOverheadBytes = 72;     // bytes, apart from the texts
+  static constexpr std::size_t kTypicalListIndexLength = 5;  // the usual length of "[123]"
 
   std::uint64_t key_count = 1, bytes = kKeyOverheadBytes;
 

@@ -41,7 +41,8 @@ TEST(FlatSize, IsLimitedInEachFormat) {
   refused.emplace_back(Format::yaml, repeat("---\n" + nested_aliases(5), 3));
   refused.emplace_back(Format::yaml, nested_aliases(5) + "set: !!set\n  ? [" + repeat("*l4,", 8) + "*l4]\n");
   for (const auto& [format, text] : refused)
-    EXPECT_THAT(format_check_result(format, text), HasReason("flat_size_too_large", {{"limit", "16 MiB"}})) << to_string(format);
+    EXPECT_THAT(format_check_result(format, text), HasReason("flat_size_too_large", {{"limit", "16 MiB"}}))
+        << to_string(format);
   for (const auto& [format, text] : lists_below_a_long_key(1000, 15'000))
     EXPECT_EQ(format_check_result(format, text), "accepted") << to_string(format);
 }

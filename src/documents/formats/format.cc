@@ -49,7 +49,8 @@ std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::
   FlattenedSize flat_size;
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   const bool is_measured = format != Format::xml && content.size() <= max_cost &&
-                           find_invalid_utf8(content) == std::string_view::npos && !find_syntax_error(format, content, flat_size);
+                           find_invalid_utf8(content) == std::string_view::npos &&
+                           !find_syntax_error(format, content, flat_size);
   return std::max<std::uint64_t>(content.size(), is_measured ? flat_size.bytes / kMaxFlatGrowth : 0);
 }
 
@@ -82,7 +83,8 @@ Result<> check_content(std::string_view content,
     error = check_body(body, flat_size);
     const std::uint64_t limit = kMaxFlatGrowth * std::max<std::uint64_t>(body.size(), kMinTextBytes);
     if (!error && flat_size.bytes > limit)
-      error = SyntaxError{0, errors::FlatSizeTooLarge{.size = format_size(flat_size.bytes), .limit = format_size(limit)}};
+      error =
+          SyntaxError{0, errors::FlatSizeTooLarge{.size = format_size(flat_size.bytes), .limit = format_size(limit)}};
   }
   if (!error) return {};
   const TextPosition position = offset_to_position(body, error->offset);
@@ -95,12 +97,15 @@ Result<> check_content(std::string_view content,
 }  // namespace
 
 Result<> validate_syntax(Format format, std::string_view content) {
-  return check_content(content,
-                       [&](std::string_view body, FlattenedSize& flat_size) { return find_syntax_error(format, body, flat_size); });
+  return check_content(content, [&](std::string_view body, FlattenedSize& flat_size) {
+    return find_syntax_error(format, body, flat_size);
+  });
 }
 
 Result<> visit_yaml(std::string_view content, YamlVisitor& visitor) {
-  return check_content(content, [&](std::string_view body, FlattenedSize& flat_size) { return check_yaml_syntax(body, flat_size, &visitor); });
+  return check_content(content, [&](std::string_view body, FlattenedSize& flat_size) {
+    return check_yaml_syntax(body, flat_size, &visitor);
+  });
 }
 
 }  // namespace cc

@@ -1,6 +1,6 @@
 // One checker per format, for format.cc only, and their error messages. The input is valid UTF-8 without its byte order
-// mark. The result has the offset of the first error. For any input, no checker recurses deeper than kMaxNestingDepth or takes
-// more than O(n log n) time.
+// mark. The result has the offset of the first error. For any input, no checker recurses deeper than kMaxNestingDepth
+// or takes more than O(n log n) time.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ using SyntaxCheckResult = std::optional<SyntaxError>;
 // They set `flat_size` for a valid content. It may lack the texts of values that are written only once.
 SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor = nullptr);
-SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size, bool allow_comments = false);  // and trailing commas
+SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size,
+                                    bool allow_comments = false);  // and trailing commas
 SyntaxCheckResult check_toml_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_env_syntax(std::string_view content, FlattenedSize& flat_size);
 SyntaxCheckResult check_xml_syntax(std::string_view content);

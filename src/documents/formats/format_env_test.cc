@@ -4,11 +4,11 @@
 #include <gtest/gtest.h>
 
 #include "base/error_matchers.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/edit/set_value.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
-#include "documents/edit/copy_keys.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/edit/set_value.h"
 
 namespace cc {
 namespace {
@@ -24,14 +24,14 @@ TEST(EnvFormat, ReadsWhatComposeAndDotenvHaveInCommon) {
       variables_in_env("# note\n\nexport A=1\r\n  b_c = two words # why\nURL=http://h/#top\nEMPTY=\nNONE= # none\n"
                        "export=1\nS='a\\n\n${B}'\nD=\"a\\n\\\"\\$\\d\" # why\nLAST=x"),
       (FlatKeyValues{{"A", "1"},
-                {"b_c", "two words"},
-                {"URL", "http://h/#top"},
-                {"EMPTY", ""},
-                {"NONE", ""},
-                {"export", "1"},
-                {"S", "a\\n\n${B}"},
-                {"D", "a\n\"$\\d"},
-                {"LAST", "x"}}));
+                     {"b_c", "two words"},
+                     {"URL", "http://h/#top"},
+                     {"EMPTY", ""},
+                     {"NONE", ""},
+                     {"export", "1"},
+                     {"S", "a\\n\n${B}"},
+                     {"D", "a\n\"$\\d"},
+                     {"LAST", "x"}}));
   EXPECT_EQ(variables_in_env("A=1\nA=2\n"), (FlatKeyValues{{"A", "2"}}));
   EXPECT_THAT(variables_in_env("# only a comment"), testing::IsEmpty());
 }

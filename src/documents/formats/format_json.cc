@@ -95,7 +95,7 @@ class JsonCheckHandler {
     return add_value(closed);
   }
 
-  std::vector<Collection> collections_;                                // the open ones
+  std::vector<Collection> collections_;                                        // the open ones
   std::vector<std::map<std::string, std::size_t, std::less<>>> open_objects_;  // per object: key → its number
   std::string key_;
   std::size_t count_ = 0;
@@ -147,7 +147,8 @@ SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& fla
   std::size_t pos = parser.write_some(false, content.data(), content.size(), error);
   if (const auto& duplicate = parser.handler().duplicate) {
     const std::size_t first = find_key_offset(content, duplicate->first);
-    return SyntaxError{find_key_offset(content, duplicate->second), duplicate_key_error(content, duplicate->key, first)};
+    return SyntaxError{find_key_offset(content, duplicate->second),
+                       duplicate_key_error(content, duplicate->key, first)};
   }
   if (!error && pos < content.size()) error = json::error::extra_data;
   if (error == json::error::extra_data) pos = content.find_first_not_of(" \t\r\n", pos);

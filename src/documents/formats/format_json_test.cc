@@ -73,7 +73,8 @@ TEST(CheckJson, RejectsInvalidStrings) {
 
 TEST(CheckJson, AcceptsUpTo100Levels) {
   EXPECT_EQ(json(repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(json(repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(json(repeat("[", 101) + repeat("]", 101)),
+            syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(json(repeat("{\"a\":", 100) + "1" + repeat("}", 100)), "accepted");
   EXPECT_EQ(json(repeat("{\"a\":", 101)), syntax_error_message(1, 501, errors::SyntaxTooDeep{.limit = 100}));
 }

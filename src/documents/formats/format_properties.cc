@@ -50,7 +50,8 @@ class LogicalLine {
 // `key[]=a,b` is a list, and each item repeats the key. An escape can stand for the bracket.
 void add_property(FlattenedSize& flat_size, std::string_view key, std::size_t commas) {
   const std::uint64_t items = key.ends_with(']') || key.contains('\\') ? commas + 1 : 1;
-  flat_size.add(key.size() + (items > 1 ? FlattenedSize::kTypicalListIndexLength : 0), {.key_count = items, .bytes = items * FlattenedSize::kKeyOverheadBytes});
+  flat_size.add(key.size() + (items > 1 ? FlattenedSize::kTypicalListIndexLength : 0),
+                {.key_count = items, .bytes = items * FlattenedSize::kKeyOverheadBytes});
 }
 
 }  // namespace

@@ -62,7 +62,8 @@ TEST(CheckFormat, DoesNotCountTheByteOrderMarkAsAColumn) {
 
 TEST(CheckFormat, RejectsInvalidUtf8InEveryFormatWithTheOffset) {
   for (const Format format : kAll) {
-    EXPECT_EQ(format_check_result(format, "a\n中\xC4\xE3"), syntax_error_message(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
+    EXPECT_EQ(format_check_result(format, "a\n中\xC4\xE3"),
+              syntax_error_message(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
         << to_string(format);
   }
   EXPECT_EQ(format_check_result(Format::text, "\xEF\xBB\xBF\xFF"),
@@ -89,7 +90,8 @@ TEST(CheckFormat, ReturnsLineColumnAndReason) {
   const Result<> result = validate_syntax(Format::json, "{\n \"a\": 1,\n  \"a\": 2}");
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::invalid_argument);
-  EXPECT_EQ(result.error().message, syntax_error_message(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
+  EXPECT_EQ(result.error().message,
+            syntax_error_message(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
   EXPECT_EQ(boost::json::parse(result.error().details_json),
             (boost::json::value{{"line", 3},
                                 {"column", 3},

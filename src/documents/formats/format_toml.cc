@@ -39,9 +39,9 @@ std::size_t skip_string(std::string_view content, std::size_t pos) {
 // For each table named by a header or a dotted key, toml++ searches all tables before it.
 constexpr std::size_t kMaxTables = 20'000;
 
-// Finds the first position that is nested deeper than kMaxNestingDepth, counting the tables of the header and of dotted keys,
-// and brackets. Also reports too many tables. The result is correct for valid documents. After the first syntax error
-// it does not matter, because the parser stops there.
+// Finds the first position that is nested deeper than kMaxNestingDepth, counting the tables of the header and of dotted
+// keys, and brackets. Also reports too many tables. The result is correct for valid documents. After the first syntax
+// error it does not matter, because the parser stops there.
 SyntaxCheckResult check_toml_limits(std::string_view content) {
   struct OpenBracket {
     std::size_t levels;  // including those of the dotted key before it

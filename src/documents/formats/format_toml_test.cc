@@ -62,7 +62,8 @@ TEST(CheckToml, ReportsThePositionOfAnError) {
 
 TEST(CheckToml, AcceptsUpTo100LevelsOfBrackets) {
   EXPECT_EQ(toml("a = " + repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(toml("a = " + repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 105, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("a = " + repeat("[", 101) + repeat("]", 101)),
+            syntax_error_message(1, 105, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("a = " + repeat("{a=", 100) + "1" + repeat("}", 100)), "accepted");
   EXPECT_EQ(toml("a = " + repeat("{a=", 101)), syntax_error_message(1, 305, errors::SyntaxTooDeep{.limit = 100}));
 }
@@ -71,9 +72,11 @@ TEST(CheckToml, CountsDottedKeysAndHeadersAsLevels) {
   EXPECT_EQ(toml(repeat("a.", 100) + "b = 1.5"), "accepted");
   EXPECT_EQ(toml(repeat("a.", 101) + "b = 1"), syntax_error_message(1, 202, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc = 1.5\n"), "accepted");
-  EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc.d = 1\n"), syntax_error_message(2, 2, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc.d = 1\n"),
+            syntax_error_message(2, 2, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[[" + repeat("a.", 98) + "b]]\nc = 1\n"), "accepted");
-  EXPECT_EQ(toml("[[" + repeat("a.", 99) + "b]]\nc = 1\n"), syntax_error_message(1, 204, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("[[" + repeat("a.", 99) + "b]]\nc = 1\n"),
+            syntax_error_message(1, 204, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[" + repeat("'a.]\\'.\"b\\\"]\". ", 49) + "b]\nc = {x.y = 1}\n"),
             syntax_error_message(2, 7, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml(repeat("a.b.c=[[{d.e=1},{d.e=1.5}],[1.2,1.3]]\n[x.y]\n[[z]]\n", 1)), "accepted");

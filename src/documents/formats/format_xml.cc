@@ -29,7 +29,8 @@ class XmlChecker {
       from_user_data(self).on_declaration(version, encoding != nullptr ? encoding : "UTF-8");
     });
     XML_SetStartDoctypeDeclHandler(parser, [](void* self, const char*, const char*, const char*, int has_subset) {
-      if (has_subset != 0) from_user_data(self).stop(SyntaxError{from_user_data(self).offset(), errors::XmlInternalSubset{}});
+      if (has_subset != 0)
+        from_user_data(self).stop(SyntaxError{from_user_data(self).offset(), errors::XmlInternalSubset{}});
     });
     XML_SetElementHandler(
         parser, [](void* self, const char*, const char**) { from_user_data(self).on_start_tag(); },
@@ -105,8 +106,8 @@ class XmlChecker {
         return {open_.back(), errors::XmlUnclosedElement{.name = name_at(open_.back() + 1)}};
       case XML_ERROR_TAG_MISMATCH:
         return {pos - 2, errors::XmlMismatchedEndTag{.name = name_at(pos),
-                                                    .open = name_at(open_.back() + 1),
-                                                    .first_line = offset_to_position(content_, open_.back()).line}};
+                                                     .open = name_at(open_.back() + 1),
+                                                     .first_line = offset_to_position(content_, open_.back()).line}};
       case XML_ERROR_UNCLOSED_TOKEN:
         return {pos, errors::XmlUnclosedMarkup{.start = name_at(pos)}};
       case XML_ERROR_UNCLOSED_CDATA_SECTION:
@@ -165,7 +166,8 @@ SyntaxCheckResult check_xml_syntax(std::string_view content) {
     return SyntaxError{pos, errors::XmlForbiddenCharacter{}};
   }
   // Also a second byte order mark, which Expat would skip.
-  if (const std::size_t pos = content.find_first_not_of(" \t\r\n"); pos != std::string_view::npos && content[pos] != '<') {
+  if (const std::size_t pos = content.find_first_not_of(" \t\r\n");
+      pos != std::string_view::npos && content[pos] != '<') {
     return SyntaxError{pos, errors::XmlTextBeforeRoot{}};
   }
   return XmlChecker(content).run();

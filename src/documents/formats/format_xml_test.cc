@@ -72,7 +72,8 @@ TEST(CheckXml, NeverResolvesEntities) {
     EXPECT_EQ(xml("<a b='" + reference + "'/>"), syntax_error_message(1, 7, errors::XmlBareAmpersand{}));
   EXPECT_EQ(xml("<a>&;</a>"), syntax_error_message(1, 4, errors::XmlBareAmpersand{}));
   for (const std::string_view number : {"#0", "#x0", "#xD800", "#x110000", "#xFFFE", "#99999999999"}) {
-    EXPECT_EQ(xml("<a>&" + std::string(number) + ";</a>"), syntax_error_message(1, 4, errors::XmlForbiddenReference{})) << number;
+    EXPECT_EQ(xml("<a>&" + std::string(number) + ";</a>"), syntax_error_message(1, 4, errors::XmlForbiddenReference{}))
+        << number;
   }
 }
 
@@ -80,10 +81,12 @@ TEST(CheckXml, AcceptsADocumentTypeWithoutDeclarations) {
   EXPECT_EQ(xml("<!DOCTYPE properties SYSTEM \"http://java.sun.com/dtd/properties.dtd\">\n<properties/>"), "accepted");
   EXPECT_EQ(xml("<!DOCTYPE mapper PUBLIC \"-//mybatis.org//DTD Mapper 3.0//EN\" 'mapper>[.dtd'><mapper/>"), "accepted");
   const LocalizedMessage own = errors::XmlInternalSubset{};
-  EXPECT_EQ(xml("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><a>&x;</a>"), syntax_error_message(1, 13, own));
+  EXPECT_EQ(xml("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><a>&x;</a>"),
+            syntax_error_message(1, 13, own));
   EXPECT_EQ(xml("<!DOCTYPE a\n[]><a/>"), syntax_error_message(2, 1, own));
   EXPECT_EQ(xml("<a/><!DOCTYPE a>"), syntax_error_message(1, 5, errors::XmlContentAfterRoot{}));
-  EXPECT_EQ(xml("<!DOCTYPE a><!DOCTYPE a><a/>"), syntax_error_message(1, 13, errors::XmlInvalidProlog{.found = "<!DOCTYPE"}));
+  EXPECT_EQ(xml("<!DOCTYPE a><!DOCTYPE a><a/>"),
+            syntax_error_message(1, 13, errors::XmlInvalidProlog{.found = "<!DOCTYPE"}));
   EXPECT_EQ(xml("<!DOCTYPE a"), "line 1, column 12: no root element");
 }
 
@@ -103,7 +106,8 @@ TEST(CheckXml, ChecksTheDeclarationStrictly) {
        {"", " encoding='UTF-8'", " version='2.0'", " version='1.0' encoding=''", " version='1.0'encoding='UTF-8'",
         " version=1.0", " version='1.0' standalone='maybe'", " version='1.0' more='1'", " version='1.0' x",
         " version='1.0' standalone='yes' encoding='UTF-8'"}) {
-    EXPECT_EQ(xml("<?xml" + std::string(declaration) + "?><a/>"), syntax_error_message(1, 1, errors::XmlMalformedDeclaration{}))
+    EXPECT_EQ(xml("<?xml" + std::string(declaration) + "?><a/>"),
+              syntax_error_message(1, 1, errors::XmlMalformedDeclaration{}))
         << declaration;
   }
 }

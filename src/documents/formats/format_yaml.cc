@@ -90,7 +90,8 @@ class YamlChecker : public YAML::EventHandler {
     notify_visitor(YamlNode::Kind::alias, pos);
     expansion_size_ = std::min(expansion_size_ + target.size, kMaxExpansion + 1);
     if (expansion_size_ > kMaxExpansion) stop(pos, errors::YamlAliasesTooLarge{.mebibytes = kMaxExpansion >> 20});
-    if (open_.size() + target.depth > kMaxNestingDepth) stop(pos, errors::YamlAliasesTooDeep{.limit = kMaxNestingDepth});
+    if (open_.size() + target.depth > kMaxNestingDepth)
+      stop(pos, errors::YamlAliasesTooDeep{.limit = kMaxNestingDepth});
     if (target.is_scalar) {
       add_node(pos, target.size, target.flat_size, 0, target.text, true);
     } else {
@@ -163,18 +164,20 @@ class YamlChecker : public YAML::EventHandler {
   }
 
   void notify_visitor(YamlNode::Kind kind, std::size_t pos, std::string_view text = {}, std::string_view tag = {},
-            bool has_brackets = false) const {
+                      bool has_brackets = false) const {
     if (visitor_ == nullptr) return;
     const OpenCollection* const parent = open_.empty() ? nullptr : &open_.back();
     visitor_->on_node({.kind = kind,
-                  .offset = pos,
-                  .is_key = parent != nullptr && parent->is_map && parent->key_is_next,
-                  .is_in_flow = has_brackets || (parent != nullptr && parent->is_flow),
-                  .text = text,
-                  .tag = tag == "?" || tag == "!" ? std::string_view() : tag});
+                       .offset = pos,
+                       .is_key = parent != nullptr && parent->is_map && parent->key_is_next,
+                       .is_in_flow = has_brackets || (parent != nullptr && parent->is_flow),
+                       .text = text,
+                       .tag = tag == "?" || tag == "!" ? std::string_view() : tag});
   }
 
-  [[noreturn]] static void stop(std::size_t pos, LocalizedMessage problem) { throw StopParsing{{pos, std::move(problem)}}; }
+  [[noreturn]] static void stop(std::size_t pos, LocalizedMessage problem) {
+    throw StopParsing{{pos, std::move(problem)}};
+  }
 
   bool begins_document(std::size_t pos) const {
     const std::string_view rest = content_.substr(pos);
@@ -236,7 +239,8 @@ class YamlChecker : public YAML::EventHandler {
   }
 
   // Called for each complete node: counts it in the collection around it, and checks whether a key is a duplicate.
-  void add_node(std::size_t pos, std::size_t size, const FlattenedSize& flat_size, std::size_t depth, Key text, bool is_scalar) {
+  void add_node(std::size_t pos, std::size_t size, const FlattenedSize& flat_size, std::size_t depth, Key text,
+                bool is_scalar) {
     if (open_.empty()) {
       flat_.bytes += flat_size.bytes + 2 * FlattenedSize::kKeyOverheadBytes;  // a document has its own lists
       return;
@@ -247,7 +251,9 @@ class YamlChecker : public YAML::EventHandler {
     if (parent.is_map && parent.key_is_next) {
       parent.key_offset = is_scalar && !text ? std::string_view::npos : pos;
       parent.key_size = size;
-      if (!is_scalar) parent.flat_size.add(FlattenedSize::kTypicalListIndexLength, flat_size);  // the keys of a !!set become the items of a list
+      if (!is_scalar)
+        parent.flat_size.add(FlattenedSize::kTypicalListIndexLength,
+                             flat_size);  // the keys of a !!set become the items of a list
     } else {
       parent.flat_size.add(parent.key_size, flat_size);
     }
@@ -289,7 +295,7 @@ class YamlChecker : public YAML::EventHandler {
   std::vector<OpenCollection> open_;
   std::map<YAML::anchor_t, AnchorInfo> anchors_;
   std::size_t expansion_size_ = 0;  // size added by aliases
-  FlattenedSize flat_;          // of the complete documents
+  FlattenedSize flat_;              // of the complete documents
 };
 
 // Passes the content to the parser in pieces, and stops the parser if it has read too far ahead of its events. The
@@ -317,8 +323,8 @@ class YamlInputBuffer : public std::streambuf {
     for (std::size_t i = chunk_.find('?'); i != std::string::npos; i = chunk_.find('?', i + 1)) {
       if (is_question_mark_in_scalar(content_, pos_ + i)) chunk_[i] = kQuestionMarkPlaceholder;
     }
-    for (auto blank = std::ranges::lower_bound(space_offsets_, pos_); blank != space_offsets_.end() && *blank < pos_ + chunk_.size();
-         ++blank)
+    for (auto blank = std::ranges::lower_bound(space_offsets_, pos_);
+         blank != space_offsets_.end() && *blank < pos_ + chunk_.size(); ++blank)
       chunk_[*blank - pos_] = '\t';
     pos_ += chunk_.size();
     const auto brackets = std::ranges::count_if(chunk_, [](char c) { return c == '[' || c == '{'; });
@@ -340,7 +346,7 @@ class YamlInputBuffer : public std::streambuf {
   std::string chunk_;
   std::size_t pos_ = 0;
   std::vector<Chunk> chunks_;
-  std::size_t parsed_chunks_ = 0;          // offset up to which pieces were passed
+  std::size_t parsed_chunks_ = 0;         // offset up to which pieces were passed
   std::size_t items_ = 0, brackets_ = 0;  // in the remaining content
 };
 
@@ -368,7 +374,7 @@ LocalizedMessage translate_parser_error(const std::string& reason) {
 
 // `space_offsets`: see Feed.
 SyntaxCheckResult check_nodes(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor,
-                         const std::vector<std::size_t>& space_offsets) {
+                              const std::vector<std::size_t>& space_offsets) {
   try {
     YamlChecker checker(content, visitor);
     YamlInputBuffer buffer(content, checker, space_offsets);

@@ -23,7 +23,8 @@ TEST(CheckYaml, AcceptsAQuestionMarkInATextBetweenBrackets) {
        {"[http://host/a?b=1, x]", "{when: 0 15 2 * * ?}", "[a?]", "{a?b: 1}", "[why?, \"why?\"]", "a: b?c\n",
         "[? a : b]", "{? a : b, c: d}", "? a?b\n: c\n", "- ? a\n  : b\n", "[a,\n ? b : c]", "a: !<tag:x?y> b\n"})
     EXPECT_EQ(yaml(fine), "accepted") << fine;
-  EXPECT_EQ(yaml("{a?b: 1, \"a?b\": 2}"), syntax_error_message(1, 10, errors::SyntaxDuplicateKey{.key = "a?b", .first_line = 1}));
+  EXPECT_EQ(yaml("{a?b: 1, \"a?b\": 2}"),
+            syntax_error_message(1, 10, errors::SyntaxDuplicateKey{.key = "a?b", .first_line = 1}));
 }
 
 TEST(CheckYaml, AcceptsABlockTextAfterAnAnchorOrATag) {
@@ -67,12 +68,18 @@ TEST(CheckYaml, RejectsInvalidStartsOfANode) {
 TEST(CheckYaml, RejectsADuplicateKeyInOneMapping) {
   EXPECT_EQ(yaml("server:\n  port: 1\n  host: a\n  port: 2\n"),
             syntax_error_message(4, 3, errors::SyntaxDuplicateKey{.key = "port", .first_line = 2}));
-  EXPECT_EQ(yaml("{a: 1, \"a\": 2}"), syntax_error_message(1, 8, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
-  EXPECT_EQ(yaml("\"\\u4e2d\": 1\n中: 2\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "中", .first_line = 1}));
-  EXPECT_EQ(yaml("a: 1\n? a\n: 2\n"), syntax_error_message(2, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
-  EXPECT_EQ(yaml("1: a\n'1': b\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "1", .first_line = 1}));
-  EXPECT_EQ(yaml("~: a\nnull: b\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "null", .first_line = 1}));
-  EXPECT_EQ(yaml("&k a: 1\n*k : 2\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+  EXPECT_EQ(yaml("{a: 1, \"a\": 2}"),
+            syntax_error_message(1, 8, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+  EXPECT_EQ(yaml("\"\\u4e2d\": 1\n中: 2\n"),
+            syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "中", .first_line = 1}));
+  EXPECT_EQ(yaml("a: 1\n? a\n: 2\n"),
+            syntax_error_message(2, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+  EXPECT_EQ(yaml("1: a\n'1': b\n"),
+            syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "1", .first_line = 1}));
+  EXPECT_EQ(yaml("~: a\nnull: b\n"),
+            syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "null", .first_line = 1}));
+  EXPECT_EQ(yaml("&k a: 1\n*k : 2\n"),
+            syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
 }
 
 TEST(CheckYaml, AcceptsTheSameKeyInDifferentMappings) {
@@ -178,15 +185,18 @@ TEST(CheckYaml, RejectsControlCharacters) {
   EXPECT_EQ(yaml("a: 1\nb: \x04x\n"), "line 2, column 4: control character U+0004");
   EXPECT_EQ(yaml("a: é\u0085\u00A0\uFFFD\n"), "accepted");
   for (const std::string_view character : {"\xC2\x81", "\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
-    EXPECT_EQ(yaml("a: é" + std::string(character) + "\n"), syntax_error_message(1, 5, errors::YamlForbiddenCharacter{}));
+    EXPECT_EQ(yaml("a: é" + std::string(character) + "\n"),
+              syntax_error_message(1, 5, errors::YamlForbiddenCharacter{}));
   }
 }
 
 TEST(CheckYaml, AcceptsUpTo100Levels) {
   EXPECT_EQ(yaml(repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(yaml(repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("[", 101) + repeat("]", 101)),
+            syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(yaml(repeat("{a: ", 100) + "1" + repeat("}", 100)), "accepted");
-  EXPECT_EQ(yaml(repeat("{a: ", 101) + "1" + repeat("}", 101)), syntax_error_message(1, 401, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("{a: ", 101) + "1" + repeat("}", 101)),
+            syntax_error_message(1, 401, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(yaml(repeat("- ", 100) + "1"), "accepted");
   EXPECT_EQ(yaml(repeat("- ", 101) + "1"), syntax_error_message(1, 201, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(yaml(repeat("[", 10'001)), syntax_error_message(1, 51, errors::SyntaxTooDeep{.limit = 100}));

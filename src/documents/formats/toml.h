@@ -71,8 +71,8 @@ class TomlOffsetIndex {
 
  private:
   std::size_t content_size_;
-  std::vector<std::size_t> char_offsets_;  // the offset of each
-  std::vector<std::size_t> line_starts_{0};    // the index of the first character of each
+  std::vector<std::size_t> char_offsets_;    // the offset of each
+  std::vector<std::size_t> line_starts_{0};  // the index of the first character of each
 };
 
 // The members of a table in the order of the text; toml++ sorts them by name.

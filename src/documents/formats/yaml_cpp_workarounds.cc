@@ -60,8 +60,7 @@ bool starts_block_scalar(std::string_view rest) {
 bool is_question_mark_in_scalar(std::string_view content, std::size_t offset) {
   constexpr std::size_t kMaxWord = 256;
   std::size_t first = offset;  // start of the word that contains it
-  while (first > 0 && offset - first < kMaxWord &&
-         !std::string_view(" \t\r\n[{,").contains(content[first - 1]))
+  while (first > 0 && offset - first < kMaxWord && !std::string_view(" \t\r\n[{,").contains(content[first - 1]))
     --first;
   if (first < offset) return !std::string_view("!&*").contains(content[first]);
   const std::size_t before = content.substr(0, offset).find_last_not_of(" \t");
@@ -111,14 +110,16 @@ std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view conte
   std::vector<std::size_t> space_offsets;
   for (std::size_t pos = content.find_first_of("&!"); pos != std::string_view::npos;
        pos = content.find_first_of("&!", pos + 1)) {
-    if (pos > 0 && content[pos - 1] == ' ' && is_after_indicators(content, pos) && starts_block_scalar(content.substr(pos)))
+    if (pos > 0 && content[pos - 1] == ' ' && is_after_indicators(content, pos) &&
+        starts_block_scalar(content.substr(pos)))
       space_offsets.push_back(pos - 1);
   }
   return space_offsets;
 }
 
 void SpaceBeforeNodeFilter::on_node(const YamlNode& node) {
-  if (node.offset > 0 && std::ranges::binary_search(space_offsets_, node.offset - 1)) matched_offsets_.push_back(node.offset - 1);
+  if (node.offset > 0 && std::ranges::binary_search(space_offsets_, node.offset - 1))
+    matched_offsets_.push_back(node.offset - 1);
 }
 
 std::string preprocess_yaml(std::string_view content) {

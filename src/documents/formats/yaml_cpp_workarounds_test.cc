@@ -41,7 +41,7 @@ TEST(YamlText, CombinesSurrogatePairs) {
 
 TEST(YamlText, RepairsEscapesThatTheParserMisreads) {
   EXPECT_EQ(restore_scalar_text("a\xA0"
-                        "b\x85"),
+                                "b\x85"),
             "a\u00a0b\u0085");
   EXPECT_EQ(restore_scalar_text("\u00a0é"), "\u00a0é");
 }

@@ -25,11 +25,11 @@ class YamlVisitor {
   virtual void on_document(std::size_t offset) = 0;
   virtual void on_anchor(std::string_view name, std::size_t offset) = 0;  // called before its node
   virtual void on_node(const YamlNode& node) = 0;                         // a collection is reported before its items
-  virtual void on_collection_end() = 0;                                              // the current list or map ends
+  virtual void on_collection_end() = 0;                                   // the current list or map ends
 };
 
-// Like validate_syntax(Format::yaml, content), and reports the nodes to `visitor`. Offsets do not include the byte order
-// mark.
+// Like validate_syntax(Format::yaml, content), and reports the nodes to `visitor`. Offsets do not include the byte
+// order mark.
 Result<> visit_yaml(std::string_view content, YamlVisitor& visitor);
 
 }  // namespace cc

@@ -38,7 +38,7 @@ std::string apollo_items_to_properties(const std::vector<ApolloItem>& items) {
 }
 
 std::vector<ApolloItem> merge_apollo_comments(const std::vector<ApolloItem>& edited,
-                                         const std::vector<ApolloItem>& released) {
+                                              const std::vector<ApolloItem>& released) {
   std::map<std::string, std::vector<ApolloItem>> blocks;  // each released item, after the lines above it
   for (const ApolloItem& item : released)
     blocks[item.key] = {item};

@@ -23,7 +23,7 @@ std::string apollo_items_to_properties(const std::vector<ApolloItem>& items);
 // The keys and values of a release in their order, which applications can rely on, with the comments of the `edited`
 // items. These can have other keys and another order.
 std::vector<ApolloItem> merge_apollo_comments(const std::vector<ApolloItem>& edited,
-                                         const std::vector<ApolloItem>& released);
+                                              const std::vector<ApolloItem>& released);
 
 // Parses [{"key":"a","value":"1","comment":"","lineNum":1}, …], sorted by lineNum. nullopt if the text does not have
 // this form.

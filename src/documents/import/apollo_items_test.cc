@@ -18,8 +18,9 @@ TEST(ApolloItems, KeepTheirOrderAndComments) {
 TEST(ApolloItems, OfAReleaseHaveItsOrderAndTheCommentsOfTheEditedOnes) {
   const std::vector<ApolloItem> edited{
       {"", "", "# last"}, {"new", "1", "not released"}, {"a", "edited", "of a"}, {"z", "1", ""}, {"", "", "# end"}};
-  EXPECT_EQ(apollo_items_to_properties(merge_apollo_comments(edited, {{"z", "1", ""}, {"gone", "2", ""}, {"a", "3", ""}})),
-            "z=1\ngone=2\n# last\n# of a\na=3\n# end\n");
+  EXPECT_EQ(
+      apollo_items_to_properties(merge_apollo_comments(edited, {{"z", "1", ""}, {"gone", "2", ""}, {"a", "3", ""}})),
+      "z=1\ngone=2\n# last\n# of a\na=3\n# end\n");
 }
 
 TEST(ApolloItems, BecomeOneTextInOtherFormats) {

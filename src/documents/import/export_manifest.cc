@@ -180,10 +180,12 @@ ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest 
 ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest) {
   ExportManifest out;
   if (!manifest.origin.cluster_id.empty()) {
-    out.origin = {.cluster_id = manifest.origin.cluster_id, .scope = fmt::format("{}/{}", manifest.origin.scope, directory)};
+    out.origin = {.cluster_id = manifest.origin.cluster_id,
+                  .scope = fmt::format("{}/{}", manifest.origin.scope, directory)};
   }
   const std::string start = fmt::format("{}/", directory);
-  for (auto it = manifest.configs.lower_bound(start); it != manifest.configs.end() && it->first.starts_with(start); ++it)
+  for (auto it = manifest.configs.lower_bound(start); it != manifest.configs.end() && it->first.starts_with(start);
+       ++it)
     out.configs.emplace(it->first.substr(start.size()), it->second);
   return out;
 }
@@ -214,7 +216,7 @@ Result<ExportManifest> parse_manifest(std::string_view text) {
   ExportManifest manifest;
   if (const json::value* const from = object->if_contains(kFromMember); from != nullptr && from->is_object()) {
     manifest.origin = {.cluster_id = string_member(from->get_object(), "cluster_id"),
-                      .scope = string_member(from->get_object(), "place")};
+                       .scope = string_member(from->get_object(), "place")};
   }
   for (const auto& [name, value] : *configs) {
     auto entry = read_manifest_entry(value);

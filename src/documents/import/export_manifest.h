@@ -14,7 +14,7 @@
 namespace cc {
 
 // At the top of the tree. No config of an environment or an application can have this path: their paths include a
-// folder.
+// directory.
 constexpr std::string_view kManifestFile = ".config-center.json";
 
 constexpr std::string_view kProposedDeletionMarker = "deleted";
@@ -34,7 +34,8 @@ struct ManifestEntry {
   Revision revision = 0;  // revision of the export; 0 if it is unknown or the config did not exist
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
-  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker; empty: none
+  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker; empty:
+  // none
   std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
   // Only in a migration: the release that has the content of the file, and those before it, oldest first.
@@ -65,8 +66,8 @@ bool is_system_file(std::string_view name);
 // Removes these files from a tree, except the ones in the manifest, and returns their names.
 std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
-// prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`. The other function
-// returns the manifest for the part of a tree in `directory`. Both adapt the place of the origin.
+// prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`. The other
+// function returns the manifest for the part of a tree in `directory`. Both adapt the place of the origin.
 ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest);
 ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest);
 

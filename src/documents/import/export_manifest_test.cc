@@ -10,14 +10,15 @@ using testing::HasSubstr;
 
 TEST(ExportManifest, RoundTrips) {
   const ExportManifest manifest = {.origin = {"a \"cluster\"", "dev/shop"},
-                                  .configs = {{"default/.env", {Format::text}},
-                                              {"default/\"quoted\\\" 中文", {Format::properties, false, 17, "a sum"}},
-                                              {"default/gone", {.revision = 3, .removed = true}},
-                                              {"default/new", {.revision = 3, .proposed_md5 = "another sum"}},
-                                              {"default/passwords", {Format::json, true}}}};
+                                   .configs = {{"default/.env", {Format::text}},
+                                               {"default/\"quoted\\\" 中文", {Format::properties, false, 17, "a sum"}},
+                                               {"default/gone", {.revision = 3, .removed = true}},
+                                               {"default/new", {.revision = 3, .proposed_md5 = "another sum"}},
+                                               {"default/passwords", {Format::json, true}}}};
   EXPECT_EQ(parse_manifest(serialize_manifest(manifest)).value(), manifest);
   EXPECT_EQ(parse_manifest(serialize_manifest({})).value(), ExportManifest{});
-  EXPECT_EQ(serialize_manifest({.configs = {{"a", {Format::json}}}}), "{\n  \"configs\": {\n    \"a\": \"json\"\n  }\n}\n");
+  EXPECT_EQ(serialize_manifest({.configs = {{"a", {Format::json}}}}),
+            "{\n  \"configs\": {\n    \"a\": \"json\"\n  }\n}\n");
   EXPECT_EQ(serialize_manifest({.origin = {"c", "dev"}, .configs = {{"a", {Format::json, true, 7}}}}),
             "{\n  \"from\": {\"cluster_id\": \"c\", \"place\": \"dev\"},\n  \"configs\": {\n"
             "    \"a\": {\"format\": \"json\", \"secret\": true, \"revision\": 7}\n  }\n}\n");
@@ -45,11 +46,14 @@ TEST(ExportManifest, IsRemovedFromTheTree) {
 }
 
 TEST(ExportManifest, IsWrittenToAndReadFromAFolder) {
-  const ExportManifest application_manifest{.origin = {"c", "dev/shop"}, .configs = {{"default/a", {Format::xml, false, 3}}}};
-  const ExportManifest cluster_manifest{.origin = {"c", "dev/shop/default"}, .configs = {{"a", {Format::xml, false, 3}}}};
+  const ExportManifest application_manifest{.origin = {"c", "dev/shop"},
+                                            .configs = {{"default/a", {Format::xml, false, 3}}}};
+  const ExportManifest cluster_manifest{.origin = {"c", "dev/shop/default"},
+                                        .configs = {{"a", {Format::xml, false, 3}}}};
   EXPECT_EQ(slice_manifest("default", application_manifest), cluster_manifest);
   EXPECT_EQ(prefix_manifest_paths("default", cluster_manifest), application_manifest);
-  EXPECT_EQ(prefix_manifest_paths("beijing", cluster_manifest).origin, ExportOrigin{}) << "there its revisions mean nothing";
+  EXPECT_EQ(prefix_manifest_paths("beijing", cluster_manifest).origin, ExportOrigin{})
+      << "there its revisions mean nothing";
 }
 
 TEST(ExportManifest, RecognisesFilesOfOperatingSystems) {

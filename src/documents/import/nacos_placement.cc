@@ -8,14 +8,15 @@
 namespace cc {
 
 NacosPlacement compute_nacos_placement(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
-                                  std::string_view data_id) {
+                                       std::string_view data_id) {
   const ConfigAddress mapped = mappings.resolve_nacos_address({}, group, data_id);
   ConfigAddress address{.environment = target.environment,
-                .application = target.application.empty() ? mapped.application : target.application,
-                .cluster = target.cluster.empty() ? mapped.cluster : target.cluster,
-                .name = mapped.name};
+                        .application = target.application.empty() ? mapped.application : target.application,
+                        .cluster = target.cluster.empty() ? mapped.cluster : target.cluster,
+                        .name = mapped.name};
   std::optional<Error> error;
-  if (!validate_external_name(MappingKind::nacos_group, group) || !validate_external_name(MappingKind::nacos_data_id, data_id)) {
+  if (!validate_external_name(MappingKind::nacos_group, group) ||
+      !validate_external_name(MappingKind::nacos_data_id, data_id)) {
     error = errors::NacosExportNameInvalid{.group = escape_unprintable(group), .data_id = escape_unprintable(data_id)};
   } else if (address.cluster != mapped.cluster) {
     error = errors::NacosExportClusterNotRead{.cluster = address.cluster};

@@ -20,6 +20,6 @@ struct NacosPlacement {
 
 // The application and the cluster of `target`, if it has them, take precedence over the mappings.
 NacosPlacement compute_nacos_placement(const NameMappings& mappings, const ImportTarget& target, std::string_view group,
-                                  std::string_view data_id);
+                                       std::string_view data_id);
 
 }  // namespace cc

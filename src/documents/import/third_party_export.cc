@@ -24,12 +24,14 @@ namespace {
 constexpr std::string_view kNacosMetadata = ".metadata.yml";  // since Nacos 2
 // The file of earlier versions. It only lists the applications that use a config.
 constexpr std::string_view kNacosApplications = ".meta.yml";
-constexpr std::string_view kNacosEncryptedPrefix = "cipher-";  // prefix of the names of configs that Nacos stores encrypted
+constexpr std::string_view kNacosEncryptedPrefix =
+    "cipher-";  // prefix of the names of configs that Nacos stores encrypted
 
-// Removes the folders above a file if they only repeat the names of the target.
+// Removes the directories above a file if they only repeat the names of the target.
 void remove_common_directory(std::vector<ZipEntry>& files, ExportManifest& manifest) {
   const std::string first = files.empty() ? "" : files.front().name.substr(0, files.front().name.find('/') + 1);
-  if (first.empty() || !std::ranges::all_of(files, [&](const ZipEntry& file) { return file.name.starts_with(first); })) {
+  if (first.empty() ||
+      !std::ranges::all_of(files, [&](const ZipEntry& file) { return file.name.starts_with(first); })) {
     return;
   }
   for (ZipEntry& file : files)
@@ -59,10 +61,10 @@ std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
     for (const YAML::Node& item : metadata) {
       const auto group = item["group"].as<std::string>(), name = item["dataId"].as<std::string>();
       manifest.configs.emplace(fmt::format("{}/{}", group, name),
-                              ManifestEntry{.format = nacos_type_to_format(item["type"].as<std::string>(""), name),
-                                            .secret = is_encrypted_in_nacos(name),
-                                            .declared_type = scalar_or_empty(item["type"]),
-                                            .release = {.comment = scalar_or_empty(item["desc"])}});
+                               ManifestEntry{.format = nacos_type_to_format(item["type"].as<std::string>(""), name),
+                                             .secret = is_encrypted_in_nacos(name),
+                                             .declared_type = scalar_or_empty(item["type"]),
+                                             .release = {.comment = scalar_or_empty(item["desc"])}});
     }
   } catch (const YAML::Exception&) {
     return std::nullopt;
@@ -117,9 +119,9 @@ std::optional<ApolloExportPath> parse_apollo_export_path(std::string_view file) 
   const std::size_t second = first == std::string_view::npos ? first : last.find('+', first + 1);
   if (second == std::string_view::npos || last.substr(0, first) != application) return std::nullopt;
   return ApolloExportPath{.environment = directories[directories.size() - 2],
-                  .application = application,
-                  .cluster = last.substr(first + 1, second - first - 1),
-                  .name = last.substr(second + 1)};
+                          .application = application,
+                          .cluster = last.substr(first + 1, second - first - 1),
+                          .name = last.substr(second + 1)};
 }
 
 // The only element, or the one with the requested name.
@@ -129,7 +131,8 @@ Result<std::string> select_name(const std::set<std::string_view>& names, const s
   const auto found =
       std::ranges::find_if(names, [&](std::string_view name) { return equals_ignore_case(name, requested); });
   if (found != names.end()) return std::string(*found);
-  return fail(AmbiguousError{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 200), .name = requested});
+  return fail(
+      AmbiguousError{.names = escape_unprintable(fmt::format("{}", fmt::join(names, ", ")), 200), .name = requested});
 }
 
 Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarget& target) {
@@ -143,7 +146,8 @@ Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarg
     }
   }
   if (environments.empty()) return false;
-  TRY(const std::string environment, select_name<errors::ApolloExportSeveralEnvironments>(environments, target.environment));
+  TRY(const std::string environment,
+      select_name<errors::ApolloExportSeveralEnvironments>(environments, target.environment));
   std::string application;
   if (!target.application.empty()) {
     TRY(application, select_name<errors::ApolloExportSeveralApplications>(applications, target.application));
@@ -157,11 +161,12 @@ Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarg
       const auto owner = owners.find(std::string(config->name));
       const bool is_shared =
           !target.shared_application.empty() && owner != owners.end() && owner->second == config->application;
-      const std::string_view target_application = is_shared ? std::string_view(target.shared_application) : config->application;
+      const std::string_view target_application =
+          is_shared ? std::string_view(target.shared_application) : config->application;
       std::string content = convert_apollo_export(file.name, std::move(file.content));
       if (content.empty()) continue;  // this cluster has the namespace, but reads the content of `default`
-      out.push_back(
-          {.name = application.empty() ? fmt::format("{}/{}", target_application, name) : name, .content = std::move(content)});
+      out.push_back({.name = application.empty() ? fmt::format("{}/{}", target_application, name) : name,
+                     .content = std::move(content)});
     }
   }
   files = std::move(out);
@@ -193,9 +198,9 @@ std::map<std::string, std::string> find_public_namespace_owners(const std::vecto
 bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manifest) {
   const auto it = std::ranges::find_if(files, [](const ZipEntry& file) { return is_third_party_metadata(file.name); });
   if (it == files.end()) return false;
-  std::optional<ExportManifest> metadata = it->name == kNacosMetadata             ? read_nacos_metadata(it->content)
-                                            : is_nacos_application_list(it->content) ? std::optional(ExportManifest{})
-                                                                                   : std::nullopt;
+  std::optional<ExportManifest> metadata = it->name == kNacosMetadata               ? read_nacos_metadata(it->content)
+                                           : is_nacos_application_list(it->content) ? std::optional(ExportManifest{})
+                                                                                    : std::nullopt;
   if (!metadata) return false;
   files.erase(it);
   for (const ZipEntry& file : files) {

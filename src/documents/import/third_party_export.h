@@ -14,7 +14,7 @@
 
 namespace cc {
 
-// The target of an import. The first folders of the tree provide the levels that are empty here: applications,
+// The target of an import. The first directories of the tree provide the levels that are empty here: applications,
 // clusters.
 struct ImportTarget {
   std::string environment, application, cluster;

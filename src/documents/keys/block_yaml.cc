@@ -35,7 +35,8 @@ std::string_view strip_comment(std::string_view text) {
 bool is_text_key(std::string_view key) {
   constexpr std::size_t kMaxWord = 5;  // length of "false"
   const char first = to_ascii_lower(key.front());
-  return (key.size() > kMaxWord && first >= 'a' && first <= 'z') || resolve_plain_scalar(key)->kind == TreeNodeKind::string;
+  return (key.size() > kMaxWord && first >= 'a' && first <= 'z') ||
+         resolve_plain_scalar(key)->kind == TreeNodeKind::string;
 }
 
 class BlockYamlScanner {
@@ -61,7 +62,7 @@ class BlockYamlScanner {
     bool is_map;
     std::size_t column;
     std::size_t length;     // length of the path to it
-    std::size_t value = 0;  // length of the path to its newest value
+    std::size_t value = 0;  // length of the path to its latest value
     std::size_t index = 0;
   };
 

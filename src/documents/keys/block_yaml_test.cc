@@ -14,16 +14,18 @@ using testing::ElementsAre;
 
 std::vector<std::string> scan_block_keys(std::string_view content) {
   std::vector<std::string> out;
-  const bool read = for_each_block_yaml_key(
-      content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path)); });
+  const bool read = for_each_block_yaml_key(content, [&](const KeyPosition& key) {
+    out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path));
+  });
   return read ? out : std::vector<std::string>{"needs a parser"};
 }
 
 // Reads the keys with a parser: flow mappings are not supported by the line reader.
 std::vector<std::string> keys_by_parser(const std::string& content) {
   std::vector<std::string> out;
-  for_each_key(Format::yaml, content + "\n---\nlast: {one: 1}\n",
-           [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path)); });
+  for_each_key(Format::yaml, content + "\n---\nlast: {one: 1}\n", [&](const KeyPosition& key) {
+    out.push_back(fmt::format("{}:{}:{}", key.line, key.segment_offset, key.path));
+  });
   out.resize(out.size() - std::min<std::size_t>(out.size(), 2));
   return out;
 }

@@ -47,8 +47,9 @@ TEST(DocumentTree, NestsProperties) {
             (Nodes{"a@a.c[0", "c@a.c[0", "=x@a.c[0", "=y@a.c[1", "b@a.b", "=2@a.b"}));
   const DocumentTree tree = parse_document_tree(Format::properties, content);
   EXPECT_TRUE(tree.is_untyped);
-  EXPECT_EQ(node_offset(Format::properties, content, tree.documents[0]->children[0].second->children[1].first->position),
-            content.rfind("a.b"));
+  EXPECT_EQ(
+      node_offset(Format::properties, content, tree.documents[0]->children[0].second->children[1].first->position),
+      content.rfind("a.b"));
 }
 
 TEST(DocumentTree, HasOneRootForEachDocument) {

@@ -20,7 +20,8 @@ using KeyNames = std::set<std::string, std::less<>>;
 // The keys whose values come from that format. The first of `documents` wins.
 KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents);
 
-// For resolve_placeholders(): it then leaves the values of `literal_keys` as they were, also where other values use them.
+// For resolve_placeholders(): it then leaves the values of `literal_keys` as they were, also where other values use
+// them.
 FlatKeyValues escape_placeholders(FlatKeyValues keys, const KeyNames& literal_keys);
 
 }  // namespace cc

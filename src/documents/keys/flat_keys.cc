@@ -66,7 +66,8 @@ class Flattener {
     verbatim_path_.clear();
     if (paths_ != nullptr) paths_->emplace_back();
     if (root.kind == TreeNodeKind::map) {
-      if (paths_ != nullptr && !root.literal.empty()) empty_maps_.push_back({"(tag)", root.literal, FlatValueType::number});
+      if (paths_ != nullptr && !root.literal.empty())
+        empty_maps_.push_back({"(tag)", root.literal, FlatValueType::number});
       add_items(root);
     } else {
       verbatim_path_ = path_ = "document";
@@ -290,7 +291,8 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
       if (size > kMaxFlattenedBytes) return fail(flattened_too_large_error());
       const auto key_positions = std::span(positions).subspan(first, with_positions ? keys.size() : 0);
       first += key_positions.size();
-      documents.push_back(make_flat_document(std::move(keys), {key_positions.begin(), key_positions.end()}, paths != nullptr));
+      documents.push_back(
+          make_flat_document(std::move(keys), {key_positions.begin(), key_positions.end()}, paths != nullptr));
     }
     return documents;
   }
@@ -308,7 +310,8 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
   return documents;
 }
 
-Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view content, std::vector<VerbatimPaths>* paths) {
+Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view content,
+                                               std::vector<VerbatimPaths>* paths) {
   TRY(FlatDocuments documents, flatten_documents(format, content, true, paths));
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   std::vector<std::size_t> starts{0};
@@ -317,8 +320,8 @@ Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view c
   for (FlatDocument& document : documents) {
     for (std::size_t& position : document.line_numbers) {
       position = format == Format::toml
-                  ? std::max<std::size_t>(position >> 32, 1)
-                  : static_cast<std::size_t>(std::ranges::upper_bound(starts, position) - starts.begin());
+                     ? std::max<std::size_t>(position >> 32, 1)
+                     : static_cast<std::size_t>(std::ranges::upper_bound(starts, position) - starts.begin());
     }
   }
   return documents;
@@ -362,7 +365,8 @@ Result<> check_profile_expressions(const FlatDocument& document) {
 
 bool matches_profiles(const FlatDocument& document, std::span<const std::string> profiles) {
   if (document.requires_cloud_platform) return false;
-  return document.profile_expressions.empty() || std::ranges::any_of(document.profile_expressions, [&](const std::string& expression) {
+  return document.profile_expressions.empty() ||
+         std::ranges::any_of(document.profile_expressions, [&](const std::string& expression) {
            return ProfileExpression(expression, profiles).evaluate().value_or(false);
          });
 }

@@ -43,8 +43,8 @@ struct FlatDocument {
   // The expressions of spring.config.activate.on-profile: the document applies only if one of them is true, such as
   // "dev" or "!dev & (eu | us)". Empty for always. Also those of `spring.profiles`, its name before Spring Boot 2.4.
   std::vector<std::string> profile_expressions{};
-  bool requires_cloud_platform = false;                // it requires a cloud platform, which the server does not know
-  bool has_legacy_profile_key = false;  // `spring.profiles`
+  bool requires_cloud_platform = false;  // it requires a cloud platform, which the server does not know
+  bool has_legacy_profile_key = false;   // `spring.profiles`
   // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
   FlatKeyValues import_directives{};
   // Only from flatten_config_with_lines(): for each of `keys` the line of its value, from 1. Only \n ends a line.
@@ -76,7 +76,8 @@ Result<> check_profile_expressions(const FlatDocument& document);
 bool matches_profiles(const FlatDocument& document, std::span<const std::string> profiles);
 // matches_profiles() for protocols other than Spring's: `spring.profiles` is a key like any other.
 bool should_merge_document(const FlatDocument& document, std::span<const std::string> profiles);
-// Adds the keys of the documents for which should_merge_document() is true. The value added last wins; a key keeps its position.
+// Adds the keys of the documents for which should_merge_document() is true. The value added last wins; a key keeps its
+// position.
 void merge_keys(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
 
 }  // namespace cc

@@ -99,7 +99,8 @@ TEST(FlatKeysTest, FormatNumbersLikeJava) {
 }
 
 TEST(FlatKeysTest, OmitAnEmptyMapButKeepItsPositionInAList) {
-  EXPECT_EQ(flattened_keys(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeyValues{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
+  EXPECT_EQ(flattened_keys(Format::yaml, "m: {}\nl: [x, {}, y]\n"),
+            (FlatKeyValues{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
 }
 
 TEST(FlatKeysTest, ContainBlockTextsAfterAnAnchorOrATag) {
@@ -154,7 +155,8 @@ TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
 TEST(FlatKeysTest, SelectDocumentsByProfile) {
   const auto holds = [](std::string_view expression, std::vector<std::string> profiles) {
     const auto documents =
-        flatten_config(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n").value();
+        flatten_config(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n")
+            .value();
     return matches_profiles(documents.at(0), profiles);
   };
   EXPECT_TRUE(holds("dev", {"dev"}));
@@ -172,8 +174,8 @@ TEST(FlatKeysTest, SelectDocumentsByProfile) {
 
 TEST(FlatKeysTest, KeepTheFirstPositionAndTheLastValueWhenMerged) {
   const auto documents = flatten_config(Format::yaml,
-                                 "a: 1\nb: 1\n---\nspring.config.activate.on-profile: dev\nb: 2\n---\n"
-                                 "c: 3\na: 3\n---\nspring.config.activate.on-cloud-platform: kubernetes\nc: 4\n")
+                                        "a: 1\nb: 1\n---\nspring.config.activate.on-profile: dev\nb: 2\n---\n"
+                                        "c: 3\na: 3\n---\nspring.config.activate.on-cloud-platform: kubernetes\nc: 4\n")
                              .value();
   ASSERT_EQ(documents.size(), 4U);
   const std::vector<std::string> none{"default"}, dev{"dev"};

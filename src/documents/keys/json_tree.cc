@@ -3,8 +3,8 @@
 
 #include <boost/json/basic_parser_impl.hpp>
 
-#include "documents/keys/tree_node.h"
 #include "documents/keys/json_token.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {

@@ -109,8 +109,8 @@ std::string strip_list_indexes(std::string_view key) {
 
 std::vector<std::size_t> find_list_index_offsets(std::string_view key) {
   std::vector<std::size_t> found;
-  for (std::size_t at = find_list_index_offset(key); at != std::string_view::npos && found.size() < kMaxListIndexesPerKey;
-       at = find_list_index_offset(key, at + 1))
+  for (std::size_t at = find_list_index_offset(key);
+       at != std::string_view::npos && found.size() < kMaxListIndexesPerKey; at = find_list_index_offset(key, at + 1))
     found.push_back(at);
   return found;
 }

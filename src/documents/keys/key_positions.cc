@@ -16,8 +16,8 @@
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/keys/block_yaml.h"
-#include "documents/keys/tree_node.h"
 #include "documents/keys/json_token.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
@@ -94,7 +94,9 @@ class YamlKeyHandler : public YAML::EventHandler {
   void OnMapEnd() override { end(); }
 
  private:
-  static std::size_t line_number(const YAML::Mark& mark) { return static_cast<std::size_t>(std::max(mark.line, 0)) + 1; }
+  static std::size_t line_number(const YAML::Mark& mark) {
+    return static_cast<std::size_t>(std::max(mark.line, 0)) + 1;
+  }
 
   void scalar(const YAML::Mark& mark, const char* as_key) {
     if (inside_key_ != 0) return;

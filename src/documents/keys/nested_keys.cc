@@ -19,11 +19,13 @@ namespace cc {
 namespace {
 
 constexpr std::size_t kMaxLevels = 100;
-constexpr std::size_t kPlaceholderCost = 64;  // cost of a placeholder, as the number of bytes of text that take the same time
+constexpr std::size_t kPlaceholderCost =
+    64;  // cost of a placeholder, as the number of bytes of text that take the same time
 
 class PlaceholderResolver {
  public:
-  PlaceholderResolver(KeyLookup find_key, std::size_t max_bytes) : find_key_(std::move(find_key)), max_bytes_(max_bytes) {}
+  PlaceholderResolver(KeyLookup find_key, std::size_t max_bytes)
+      : find_key_(std::move(find_key)), max_bytes_(max_bytes) {}
 
   std::string resolve(std::string_view text) {
     std::string out;

@@ -20,7 +20,7 @@ using KeyLookup = std::function<const FlatKeyValue*(std::string_view key)>;
 Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys, const KeyLookup& lookup);
 // The same for one text. `max_bytes`: the limit of the work, in bytes.
 Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup,
-                                            std::size_t max_bytes = kMaxFlattenedBytes);
+                                              std::size_t max_bytes = kMaxFlattenedBytes);
 Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeyValues& keys);
 
 // {"server.hosts[0]":"a"}

@@ -43,7 +43,7 @@ class PropertiesParser {
     const std::size_t end = std::min(content_.find_first_of("\r\n", pos_), content_.size());
     const std::string_view line = content_.substr(pos_ + 1, end - pos_ - 1);
     const bool is_separator = at_line_start && last_comment_ != mark && line.starts_with("---") &&
-                         std::ranges::all_of(line.substr(3), is_space);
+                              std::ranges::all_of(line.substr(3), is_space);
     if (is_separator) {
       if (!document_.empty()) documents_.push_back(std::exchange(document_, {}));
     } else {

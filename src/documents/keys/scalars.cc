@@ -198,13 +198,15 @@ std::optional<std::string> normalize_yaml_float(std::string_view text) {
 }
 
 TreeNodePtr make_string_node(std::string text, std::uint64_t position, std::string_view literal) {
-  return std::make_shared<const TreeNode>(
-      TreeNode{.kind = TreeNodeKind::string, .text = std::move(text), .position = position, .literal = std::string(literal)});
+  return std::make_shared<const TreeNode>(TreeNode{
+      .kind = TreeNodeKind::string, .text = std::move(text), .position = position, .literal = std::string(literal)});
 }
 
 TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t position, std::string_view literal) {
-  return std::make_shared<const TreeNode>(
-      TreeNode{.kind = TreeNodeKind::number_or_bool, .text = std::move(text), .position = position, .literal = std::string(literal)});
+  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::number_or_bool,
+                                                   .text = std::move(text),
+                                                   .position = position,
+                                                   .literal = std::string(literal)});
 }
 
 TreeNodePtr make_null_node(std::uint64_t position) {

@@ -35,7 +35,7 @@ class BlockStack {
     while (paths_.size() <= names_.size()) {
       const std::string list = paths_.back() + names_[paths_.size() - 1];
       paths_.push_back(list.size() > 2 * kMaxScopeLength ? paths_.back()
-                                                       : list + "[" + std::to_string(counts_[list]++) + "].");
+                                                         : list + "[" + std::to_string(counts_[list]++) + "].");
     }
     return paths_.back();
   }
@@ -49,8 +49,7 @@ class BlockStack {
 std::string_view bare_value(std::string_view raw) {
   if (raw.starts_with('"') || raw.starts_with('\'')) {
     const std::size_t end = raw.find(raw.front(), 1);
-    if (end != std::string_view::npos && !raw.substr(end + 1).contains(raw.front()))
-      return raw.substr(1, end - 1);
+    if (end != std::string_view::npos && !raw.substr(end + 1).contains(raw.front())) return raw.substr(1, end - 1);
   }
   raw = trim(raw.substr(0, raw.find(" #")));
   if (raw.ends_with(';') || raw.ends_with(',')) raw.remove_suffix(1);
@@ -162,7 +161,8 @@ class XmlValueScanner {
     const std::size_t end_of_name = std::min(content_.find_first_of(" \t\r\n/>", pos_), content_.size());
     element.name = content_.substr(pos_ + 1, end_of_name - pos_ - 1);
     pos_ = end_of_name;
-    for (std::size_t sign = 0; (sign = content_.find_first_of("=>", pos_)) < content_.size() && content_[sign] == '=';) {
+    for (std::size_t sign = 0;
+         (sign = content_.find_first_of("=>", pos_)) < content_.size() && content_[sign] == '=';) {
       const std::size_t quote = content_.find_first_of("\"'", sign);
       const std::size_t end = quote == std::string_view::npos ? quote : content_.find(content_[quote], quote + 1);
       if (end == std::string_view::npos) break;
@@ -200,7 +200,8 @@ class XmlValueScanner {
     if (end_of_text < pos_) {
       values_.push_back({open_.back().scope, element.name, text, trim(text), whole, blocks_.path()});
       // So does <name> name the element around it.
-      if (open_.size() > 1 && is_in_word_list(element.name, "name key id") && classify_value("", text) == ValueKind::ordinary)
+      if (open_.size() > 1 && is_in_word_list(element.name, "name key id") &&
+          classify_value("", text) == ValueKind::ordinary)
         open_.back().scope = inner_scope(open_[open_.size() - 2].scope, trim(text));
     } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
       values_.back() = {open_.back().scope,   element.name, values_.back().raw_value,
@@ -231,7 +232,8 @@ std::string format_replacement_value(Format format, const TextValue& original, s
       out += c;
     }
   }
-  return out.append(original.value.data() + original.value.size(), original.raw_value.data() + original.raw_value.size());
+  return out.append(original.value.data() + original.value.size(),
+                    original.raw_value.data() + original.raw_value.size());
 }
 
 }  // namespace cc

@@ -15,12 +15,12 @@ namespace cc {
 inline constexpr std::string_view kUnnamedLineKey = "(line)";
 
 struct TextValue {
-  std::string scope;         // the elements, blocks or section around it: "server.location /api."
-  std::string name;          // scope + name is its key, which can occur several times
-  std::string_view raw_value;  // the part of the text to replace, in a line with its quotes and comment
-  std::string_view value;    // without these
-  std::string_view entry_text;    // the whole line, attribute or element, with the line end or blanks before it
-  std::string indexed_scope{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
+  std::string scope;            // the elements, blocks or section around it: "server.location /api."
+  std::string name;             // scope + name is its key, which can occur several times
+  std::string_view raw_value;   // the part of the text to replace, in a line with its quotes and comment
+  std::string_view value;       // without these
+  std::string_view entry_text;  // the whole line, attribute or element, with the line end or blanks before it
+  std::string indexed_scope{};  // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
 // In the order of the text, to which the result refers. requires: `content` passes validate_syntax()

@@ -44,7 +44,8 @@ TreeNode convert_toml_array(const toml::array& array) {
 TreeNode convert_toml_table(const toml::table& table) {
   TreeNode out{.kind = TreeNodeKind::map, .position = pack_toml_position(table.source())};
   for (const auto& [key, value] : members_in_source_order(table))
-    out.children.emplace_back(make_string_node(std::string(key->str()), pack_toml_position(key->source())), convert_toml_node(*value));
+    out.children.emplace_back(make_string_node(std::string(key->str()), pack_toml_position(key->source())),
+                              convert_toml_node(*value));
   return out;
 }
 
@@ -54,7 +55,8 @@ TreeNodePtr convert_toml_node(const toml::node& node) {
   const std::uint64_t position = pack_toml_position(node.source());
   if (const auto* text = node.as_string()) return make_string_node(text->get(), position);
   if (const auto* number = node.as_integer()) return make_number_or_bool_node(std::to_string(number->get()), position);
-  if (const auto* number = node.as_floating_point()) return make_number_or_bool_node(format_java_double(number->get()), position);
+  if (const auto* number = node.as_floating_point())
+    return make_number_or_bool_node(format_java_double(number->get()), position);
   if (const auto* flag = node.as_boolean()) return make_number_or_bool_node(flag->get() ? "true" : "false", position);
   const auto make_time_node = [&](const std::string& text) { return make_string_node(text, position, text); };
   if (const auto* date = node.as_date()) return make_time_node(format_toml_date(date->get()));

@@ -1,5 +1,5 @@
-// Documents as trees whose scalars are text in the form that Spring Boot writes. Only for the parsers in this folder;
-// other code uses document_tree.h.
+// Documents as trees whose scalars are text in the form that Spring Boot writes. Only for the parsers in this
+// directory; other code uses document_tree.h.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct TreeNode {
   TreeNodeKind kind = TreeNodeKind::null;
   std::string text{};
   std::vector<std::pair<TreeNodePtr, TreeNodePtr>> children{};  // key, value; the keys of a list are null
-  std::uint64_t position = 0;                           // position in the text, for offset_of() in document_tree.h
+  std::uint64_t position = 0;  // position in the text, for offset_of() in document_tree.h
   // For verbatim_keys.h. Of a scalar: its notation, if readers can disagree about it. Of a list or map: its tag.
   std::string literal{};
 };
@@ -46,16 +46,19 @@ std::string format_java_double(double value);
 std::string format_key_segment(const TreeNode& key);
 
 // Each function takes content that passes validate_syntax(), without its byte order mark.
-std::vector<TreeNodePtr> parse_yaml_trees(std::string_view content,
-                                const ScalarResolver& resolve_scalar = resolve_plain_scalar);  // without empty documents
-TreeNodePtr parse_json_tree(std::string_view content, bool with_positions = false);  // positions need a second pass over the text
+std::vector<TreeNodePtr> parse_yaml_trees(
+    std::string_view content,
+    const ScalarResolver& resolve_scalar = resolve_plain_scalar);  // without empty documents
+TreeNodePtr parse_json_tree(std::string_view content,
+                            bool with_positions = false);  // positions need a second pass over the text
 TreeNodePtr parse_toml_tree(std::string_view content);
 // `offsets`, if not null, receives the start of the line of each key, in the order of the keys. Once the keys
 // of lists exceed kMaxFlattenedBytes, the rest of each list is one item.
 std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
 
 // The same for each format with is_untyped_format().
-std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content, std::vector<std::size_t>* offsets);
+std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content,
+                                                   std::vector<std::size_t>* offsets);
 
 // Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `offsets`: the position
 // of each key.

@@ -40,7 +40,8 @@ constexpr std::string_view kWordsBeforeAccountId =
     "project subscription "
     "team org organization agent realm entity";
 
-constexpr std::string_view kAddressSuffixes = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
+constexpr std::string_view kAddressSuffixes =
+    "url urls hostname hostnames address addresses addr addrs endpoint dbname";
 constexpr std::string_view kAddressNames =
     "socket authority email emails uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region "
     "connectionstring";
@@ -75,8 +76,7 @@ constexpr std::string_view kSchemesWithoutHost = "classpath file lb forward";
 constexpr std::string_view kStandardsHosts =
     "www.w3.org json-schema.org json.schemastore.org www.apache.org opensource.org schemas.microsoft.com "
     "schemas.xmlsoap.org www.springframework.org java.sun.com flagd.dev";
-constexpr std::string_view kTokenPrefixes =
-    "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
+constexpr std::string_view kTokenPrefixes = "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
 constexpr std::string_view kEncryptionMarkers = "SEALED( ENC( ENC[ {cipher}";
 constexpr std::string_view kPemHeader = "-----BEGIN ";
 constexpr std::string_view kKeyFileExtensions = "key pem crt cer pub p8 p12 pfx jks keytab htpasswd pgpass netrc";
@@ -157,8 +157,7 @@ bool is_host_with_path(std::string_view text) {
   if (colon == std::string_view::npos) return false;
   const std::string_view after = text.substr(colon + 1);
   return is_ipv4_address(after) || is_domain_name(after) ||
-         (is_port_number(after) && is_alnum_or(host, ".-_") &&
-          std::ranges::any_of(host, is_any_letter));
+         (is_port_number(after) && is_alnum_or(host, ".-_") && std::ranges::any_of(host, is_any_letter));
 }
 
 bool is_uuid_value(std::string_view text) {
@@ -193,8 +192,7 @@ ValueKind classify_part(std::string_view part) {
   if (is_listen_address(part)) return ValueKind::ordinary;
   if (is_uuid_value(part)) return ValueKind::account;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
-  if (looks_generated(part, kMinToken) ||
-      (part.size() >= kMinToken && any_part(kTokenPrefixes, " ", begins)))
+  if (looks_generated(part, kMinToken) || (part.size() >= kMinToken && any_part(kTokenPrefixes, " ", begins)))
     return ValueKind::secret;
   // jdbc:oracle:thin:USER/PASSWORD@HOST
   if (begins("jdbc:oracle:") && part.contains('@') && part.find('/') < part.find('@')) return ValueKind::secret;
@@ -227,7 +225,7 @@ ValueKind classify_part(std::string_view part) {
 // The last words of a key.
 struct KeySuffix {
   std::string last, before;
-  std::string map;                 // the name of the map that contains the key, as one word
+  std::string map;              // the name of the map that contains the key, as one word
   bool is_item_member = false;  // one word after a list index, as in "labels[0].key"
   bool is_in_databases = false;
 };
@@ -320,8 +318,8 @@ bool is_directive_variable(std::string_view value) {
 bool has_bearer_token(std::string_view text) {
   bool follows_scheme = false;
   return text.contains("Bearer ") && any_part(text, " \n\"';", [&](std::string_view word) {
-           return std::exchange(follows_scheme, word == "Bearer") && word.size() >= 8 &&
-                  is_alnum_or(word, "+/=_-.") && word.find_first_of(kValueDigits) < word.size();
+           return std::exchange(follows_scheme, word == "Bearer") && word.size() >= 8 && is_alnum_or(word, "+/=_-.") &&
+                  word.find_first_of(kValueDigits) < word.size();
          });
 }
 
@@ -334,7 +332,8 @@ bool has_password_entry(std::string_view text) {
   };
   constexpr std::string_view kJaasPassword = " password=\"";  // as in sasl.jaas.config of Kafka
   if (const std::size_t at = text.find(kJaasPassword);
-      at != std::string_view::npos && text.find_first_not_of("\"${", at + kJaasPassword.size()) == at + kJaasPassword.size())
+      at != std::string_view::npos &&
+      text.find_first_not_of("\"${", at + kJaasPassword.size()) == at + kJaasPassword.size())
     return true;
   if (!text.contains('\n') && !text.contains("\":")) return false;
   return any_part(text, "\n,{", [&](std::string_view entry) {
@@ -346,7 +345,8 @@ bool has_password_entry(std::string_view text) {
     if (sign == std::string_view::npos || !(begins_line || entry.starts_with('"'))) return false;
     const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
     if (value.empty() || std::string_view("/#<$").contains(value.front()) ||
-        is_in_word_list(value.substr(0, value.find_first_of(" \"'")), kBooleanWords) || is_in_word_list(value, "null ~") ||
+        is_in_word_list(value.substr(0, value.find_first_of(" \"'")), kBooleanWords) ||
+        is_in_word_list(value, "null ~") ||
         (directive.empty() ? !is_alnum_or(name, ".-_") : is_directive_variable(value)))
       return false;
     const KeySuffix suffix = parse_key_suffix(name);
@@ -396,7 +396,8 @@ bool is_free_text(std::string_view value) {
 bool is_link_to_document(std::string_view key, std::string_view value) {
   if (!value.starts_with("https://")) return false;
   const KeySuffix suffix = parse_key_suffix(key);
-  return is_in_word_list(suffix.last, "url link") && is_in_word_list(suffix.before, kLinkWords) && !key.ends_with(".url");
+  return is_in_word_list(suffix.last, "url link") && is_in_word_list(suffix.before, kLinkWords) &&
+         !key.ends_with(".url");
 }
 
 std::set<std::string_view> extract_addresses(std::string_view text) {
@@ -462,8 +463,7 @@ std::string resolve_classification_key(const ValuesByKey& values, const std::str
     return key + "." + std::string(option);
   if (key.ends_with(".port") || key.ends_with(".Port")) {
     const std::string map = key.substr(0, key.rfind('.') + 1);
-    if (is_listen_address(lookup(map + "host")) || is_listen_address(lookup(map + "Host")))
-      return map + "listen.port";
+    if (is_listen_address(lookup(map + "host")) || is_listen_address(lookup(map + "Host"))) return map + "listen.port";
   }
   // An embedded file is judged by its content.
   const bool is_data = key.starts_with("data.") || key.starts_with("stringData.");
@@ -490,8 +490,8 @@ std::string_view parse_directive_prefix(std::string_view line) {
     const std::string_view directive(line.begin(), word.end());
     rest = trim(rest.substr(word.size()));
     if (word.empty() || rest.empty() || !is_alnum_or(word, name_follows ? "._-$\"'" : "._-") ||
-        std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 || is_in_word_list(word, "bearer basic") ||
-        classify_part(word) != ValueKind::ordinary)
+        std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 ||
+        is_in_word_list(word, "bearer basic") || classify_part(word) != ValueKind::ordinary)
       break;
     if (name_follows) {
       if (is_in_word_list(word, kDirectiveVerbs)) continue;
@@ -503,7 +503,8 @@ std::string_view parse_directive_prefix(std::string_view line) {
       return i > 0 && is_lower_letter(line.front()) && is_one_value ? directive : std::string_view();
     }
     const std::vector<std::string> words = split_key_words(word);
-    name_follows = (i == 0 || word.contains('-')) && !words.empty() && is_in_word_list(words.back(), kDirectiveSuffixes);
+    name_follows =
+        (i == 0 || word.contains('-')) && !words.empty() && is_in_word_list(words.back(), kDirectiveSuffixes);
   }
   return {};
 }

@@ -16,8 +16,8 @@ inline constexpr std::string_view kBooleanWords = "true false on off yes no enab
 enum class ValueKind {
   ordinary,
   network_address,  // a host, a URL, the port of another service, the name of a database or a bucket
-  account,  // a user name, or the id of a client
-  secret,   // a password, a token or a key, also encrypted or as a part of an address
+  account,          // a user name, or the id of a client
+  secret,           // a password, a token or a key, also encrypted or as a part of an address
 };
 
 // `key` can have any notation: "spring.datasource.url", "DB_HOST", "accessKeyId". This is a guess; in doubt, the value

@@ -17,9 +17,9 @@ namespace cc {
 using VerbatimPaths = std::map<std::string, std::string, std::less<>>;  // by flat key
 
 struct VerbatimKeys {
-  // The keys and lines of flatten_config_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each value that
-  // is not a text for all readers has the type number. A repeated key has all its values: "1, then 2". The tag of a
-  // list or map is among FlatDocument::empty_maps.
+  // The keys and lines of flatten_config_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each
+  // value that is not a text for all readers has the type number. A repeated key has all its values: "1, then 2". The
+  // tag of a list or map is among FlatDocument::empty_maps.
   FlatDocuments documents;
   // For each document, the paths that the flat key does not show: `labels."app.name"` for labels.app.name.
   std::vector<VerbatimPaths> paths{};

@@ -34,7 +34,8 @@ TreeNodePtr make_tagged_node(const std::string& full_tag, const std::string& tex
   std::optional<std::string> number;
   if (tag == "!!int") number = normalize_yaml_int(text);
   if (tag == "!!float") number = normalize_yaml_float(text);
-  return number ? make_number_or_bool_node(*std::move(number), position, written) : make_string_node(text, position, written);
+  return number ? make_number_or_bool_node(*std::move(number), position, written)
+                : make_string_node(text, position, written);
 }
 
 class YamlTreeBuilder : public YAML::EventHandler {
@@ -50,7 +51,9 @@ class YamlTreeBuilder : public YAML::EventHandler {
   void OnDocumentEnd() override {
     if (root_ && root_->kind != TreeNodeKind::null) documents.push_back(std::move(root_));
   }
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, make_null_node(mark_offset(mark))); }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    add(anchor, make_null_node(mark_offset(mark)));
+  }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& parsed_text) override {
     const std::string text = restore_scalar_text(parsed_text);
@@ -65,8 +68,8 @@ class YamlTreeBuilder : public YAML::EventHandler {
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
-    open_.push_back(
-        {.node = {.kind = TreeNodeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)}, .anchor = anchor});
+    open_.push_back({.node = {.kind = TreeNodeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)},
+                     .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
@@ -83,7 +86,7 @@ class YamlTreeBuilder : public YAML::EventHandler {
     YAML::anchor_t anchor;
     bool is_set = false;
     TreeNodePtr key{};
-    bool merge = false;                                                // whether the key is <<
+    bool merge = false;                                                         // whether the key is <<
     std::map<std::pair<TreeNodeKind, std::string>, std::size_t> key_indexes{};  // indexes of the keys in `children`
 
     bool is_key_next() const { return node.kind == TreeNodeKind::map && !key; }

@@ -61,7 +61,8 @@ TEST(LintCases, MatchTheExpectedDecisions) {
   ASSERT_GE(cases.size(), 392);
   std::vector<std::string> otherwise;
   for (const Case& test_case : cases) {
-    if (to_string(compute_verdict(lint_content(test_case.format, test_case.content))) != test_case.center) otherwise.push_back(test_case.name);
+    if (to_string(compute_verdict(lint_content(test_case.format, test_case.content))) != test_case.center)
+      otherwise.push_back(test_case.name);
   }
   EXPECT_THAT(otherwise, testing::UnorderedElementsAreArray(kOtherwise));
 }

@@ -8,9 +8,9 @@
 #include "base/text/text.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
-#include "documents/search/plaintext_secrets.h"
 #include "documents/lint/errors.h"
 #include "documents/lint/format_rules.h"
+#include "documents/search/plaintext_secrets.h"
 
 namespace cc::lint {
 namespace {
@@ -30,7 +30,8 @@ const Rule kByteOrderMarkRule{"byte-order-mark",
                                {"go-toml"}}};
 
 // After a byte order mark serde_yaml counts columns wrongly, and refuses the next unindented line.
-const Rule kYamlBomRule{kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.suggestion, {{"serde_yaml"}}};
+const Rule kYamlBomRule{
+    kByteOrderMarkRule.code, kByteOrderMarkRule.message, kByteOrderMarkRule.suggestion, {{"serde_yaml"}}};
 
 bool is_indented_by_bom(std::string_view content) {
   if (content.empty() || std::string_view("# \t\r\n{[").contains(content[0])) return false;
@@ -232,15 +233,18 @@ std::vector<Problem> lint_passwords(Format format, std::string_view content) {
 }
 
 FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers) {
-  const FixResult unchanged{.content = std::string(content), .remaining_problems = lint_content(format, content, parsers)};
+  const FixResult unchanged{.content = std::string(content),
+                            .remaining_problems = lint_content(format, content, parsers)};
   FixResult result = unchanged;
   // lint_content() reports a limited number of problems, and changes may overlap.
-  while (std::ranges::any_of(result.remaining_problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
+  while (
+      std::ranges::any_of(result.remaining_problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
     result.fix_count += apply_replacements(result.content, result.remaining_problems);
     result.remaining_problems = lint_content(format, result.content, parsers);
   }
   // Removing the byte order mark can make a key a duplicate.
-  return compute_verdict(result.remaining_problems) > compute_verdict(unchanged.remaining_problems) ? unchanged : result;
+  return compute_verdict(result.remaining_problems) > compute_verdict(unchanged.remaining_problems) ? unchanged
+                                                                                                    : result;
 }
 
 }  // namespace cc::lint

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/lint/problem.h"
 #include "documents/lint/parser.h"
+#include "documents/lint/problem.h"
 #include "model/types.h"
 
 namespace cc::lint {
@@ -16,8 +16,8 @@ enum class Verdict { ok, warn, reject };
 std::string_view to_string(Verdict verdict) noexcept;
 Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
-// Sorted by position. When validate_syntax() refuses the document, or it has markers of a merge conflict or is a pointer
-// of Git LFS, only that error. Takes O(n log n).
+// Sorted by position. When validate_syntax() refuses the document, or it has markers of a merge conflict or is a
+// pointer of Git LFS, only that error. Takes O(n log n).
 std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
 // A warning for each password in clear text (documents/search/plaintext_secrets.h), without the text of its line.

@@ -35,7 +35,8 @@ TEST(LintCheck, ReportsWhatEachParserReads) {
   EXPECT_EQ(problems[0].column, 9);
   std::vector<std::string> interpretations;
   for (const Interpretation& interpretation : problems[0].interpretations)
-    interpretations.push_back(fmt::format("{}: {}", fmt::join(interpretation.parser_names, ", "), interpretation.value));
+    interpretations.push_back(
+        fmt::format("{}: {}", fmt::join(interpretation.parser_names, ", "), interpretation.value));
   EXPECT_THAT(interpretations,
               ElementsAre("Spring Boot, PyYAML, go-yaml: 420", "js-yaml 4, js-yaml 5: 644", "serde_yaml: \"0644\""));
 }
@@ -51,11 +52,11 @@ TEST(LintCheck, SaysWhoReadsWhatAndWhatToDo) {
                             .parsers = "Spring Boot", .count = 1, .text = "NO", .value = "false"}),
                         quote_it));
   const ErrorValue both = errors::SeveralParsers{.others = "Spring Boot", .last = "PyYAML"};
-  EXPECT_EQ(
-      lint_message("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
-      fmt::format("{}: {}; {}. {}", english_message(errors::LintAmbiguousValue{.text = "NO"}),
-                  english_message(errors::ParsersReadIt{.parsers = both, .count = 2, .value = "false"}),
-                  english_message(errors::ParsersReadIt{.parsers = "go-yaml", .count = 1, .value = "\"NO\""}), quote_it));
+  EXPECT_EQ(lint_message("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
+            fmt::format("{}: {}; {}. {}", english_message(errors::LintAmbiguousValue{.text = "NO"}),
+                        english_message(errors::ParsersReadIt{.parsers = both, .count = 2, .value = "false"}),
+                        english_message(errors::ParsersReadIt{.parsers = "go-yaml", .count = 1, .value = "\"NO\""}),
+                        quote_it));
   EXPECT_EQ(lint_message("a:\t1\n", named({"pyyaml"})),
             fmt::format("{}: {}. {}", english_message(errors::LintTabAfterColon{}),
                         english_message(errors::ParsersRejectIt{.parsers = "PyYAML", .count = 1}),
@@ -207,8 +208,8 @@ TEST(LintCheck, FindsListsOfSpringBootThatDoNotBeginAtZero) {
 
 TEST(LintCheck, CorrectsOnlyUnambiguousProblems) {
   const FixResult yaml = apply_fixes(Format::yaml,
-                                 "\xEF\xBB\xBF# 0o644\nmode: 0o644  # now\nday:\t2026-12-18\r\nat: 12:30:45\nurl: "
-                                 "\"http:\\/\\/a \\ud83d\\ude00\"\n");
+                                     "\xEF\xBB\xBF# 0o644\nmode: 0o644  # now\nday:\t2026-12-18\r\nat: 12:30:45\nurl: "
+                                     "\"http:\\/\\/a \\ud83d\\ude00\"\n");
   EXPECT_EQ(yaml.content,
             "\xEF\xBB\xBF# 0o644\nmode: 420  # now\nday: \"2026-12-18\"\r\nat: \"12:30:45\"\nurl: \"http://a 😀\"\n");
   EXPECT_EQ(yaml.fix_count, 7);

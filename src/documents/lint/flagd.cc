@@ -99,7 +99,8 @@ bool is_flagd_version(std::string_view text) {
 
 // flagd counts a missing weight as 1, and a negative one as 0.
 bool is_flagd_weight(const TreeNode& node) {
-  if (node.kind != TreeNodeKind::number_or_bool) return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::null;
+  if (node.kind != TreeNodeKind::number_or_bool)
+    return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::null;
   std::string_view number = node.text;
   if (number.starts_with('-')) number.remove_prefix(1);
   if (number.ends_with(".0")) number.remove_suffix(2);
@@ -216,7 +217,8 @@ class FlagdLinter {
     const TreeNode* const variants = resolve_member(node, "variants");
     if (!has_members(variants)) return reject(variants ? *variants : name, errors::FlagdNoVariants{.flag = flag.name});
     if (!read_variants(*variants, flag)) return;
-    if (const TreeNode* const default_variant = resolve_member(node, "defaultVariant")) check_default(*default_variant, flag);
+    if (const TreeNode* const default_variant = resolve_member(node, "defaultVariant"))
+      check_default(*default_variant, flag);
     // A flag with a broken rule can always be disabled: flagd does not evaluate it then.
     if (const TreeNode* const targeting = find_member(node, "targeting"); targeting != nullptr && !is_disabled) {
       check_rule(*targeting, false);
@@ -238,10 +240,13 @@ class FlagdLinter {
   }
 
   void check_default(const TreeNode& default_variant, const Flag& flag) {
-    if (default_variant.kind != TreeNodeKind::string) return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
-    if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text)) return;
-    reject(default_variant, errors::FlagdUnknownDefault{
-                       .name = abbreviate(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
+    if (default_variant.kind != TreeNodeKind::string)
+      return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
+    if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text))
+      return;
+    reject(default_variant,
+           errors::FlagdUnknownDefault{
+               .name = abbreviate(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
   }
 
   // Operators, their arguments and references. Each node is checked once.
@@ -302,7 +307,8 @@ class FlagdLinter {
   // The results that a rule can have, as far as they are written in it, must be variants of the flag.
   void check_results(const TreeNode& node, const Flag& flag, bool is_in_evaluator) {
     if (!charge(node)) return;
-    if (node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool) return check_result(node, node.text, flag);
+    if (node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool)
+      return check_result(node, node.text, flag);
     if (node.kind == TreeNodeKind::list || node.children.size() > 1)
       return reject(node, errors::FlagdResultNotName{.flag = flag.name});
     const std::string_view name = rule_operator(node);
@@ -331,9 +337,9 @@ class FlagdLinter {
 
   void check_result(const TreeNode& node, std::string_view result, const Flag& flag) {
     if (flag.variants.contains(result) || problems_.has_reached_limit(Severity::warning, kFlagdVariant)) return;
-    warn(
-        kFlagdVariant, node,
-        errors::FlagdUnknownResult{.flag = flag.name, .name = abbreviate(result), .names = flag.variants_for_message()});
+    warn(kFlagdVariant, node,
+         errors::FlagdUnknownResult{
+             .flag = flag.name, .name = abbreviate(result), .names = flag.variants_for_message()});
   }
 
   // False if the check has stopped: the verdict is known, or the steps are used up.
@@ -349,7 +355,9 @@ class FlagdLinter {
     add(Severity::error, kFlagdError, node, reason);
   }
 
-  void warn(std::string_view code, const TreeNode& node, const LocalizedMessage& reason) { add(Severity::warning, code, node, reason); }
+  void warn(std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
+    add(Severity::warning, code, node, reason);
+  }
 
   void add(Severity severity, std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
     if (problems_.has_reached_limit(severity, code)) return;

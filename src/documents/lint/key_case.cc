@@ -28,10 +28,11 @@ class KeyCaseFinder {
  public:
   void visit(const TreeNode& node) {
     if (node.children.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
-    std::vector<std::pair<std::string, std::uint64_t>> keys;           // in lower case, with their places
+    std::vector<std::pair<std::string, std::uint64_t>> keys;              // in lower case, with their places
     for (const auto& [key, value] : node.children) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
-      if (key != nullptr && key->kind == TreeNodeKind::string) keys.emplace_back(to_unicode_lower(key->text), key->position);
+      if (key != nullptr && key->kind == TreeNodeKind::string)
+        keys.emplace_back(to_unicode_lower(key->text), key->position);
       visit(*value);
     }
     std::ranges::sort(keys);

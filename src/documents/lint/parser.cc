@@ -30,7 +30,7 @@ std::optional<int> parse_version_number(std::string_view text) {
 
 }  // namespace
 
-// The newest versions whose behaviour was tested.
+// The latest versions whose behaviour was tested.
 const Parsers& default_parsers() {
   using enum Format;
   static const Parsers parsers = {

@@ -27,11 +27,11 @@ using Parsers = std::vector<Parser>;
 // The parsers to check for when an application has none set.
 const Parsers& default_parsers();
 
-// "spring-boot", "spring-boot@3.5", "js-yaml@4"; also parsers that are not common. The default is the newest known
-// version, or the newest known minor version. invalid_argument lists the known names.
+// "spring-boot", "spring-boot@3.5", "js-yaml@4"; also parsers that are not common. The default is the latest known
+// version, or the latest known minor version. invalid_argument lists the known names.
 Result<Parser> resolve_parser(std::string_view spec);
 
-// The newest major version whose behaviour was tested. Later ones are treated like it.
+// The latest major version whose behaviour was tested. Later ones are treated like it.
 int latest_major_version(std::string_view parser_name);
 
 // Those parsers of `parsers` that read this format.

@@ -18,7 +18,7 @@ std::string_view to_string(Severity severity) noexcept;
 
 struct Interpretation {
   std::vector<std::string> parser_names;  // "Spring Boot"
-  std::string value;                 // a literal, such as `420` or `"0644"`, or one of the words below
+  std::string value;                      // a literal, such as `420` or `"0644"`, or one of the words below
 };
 
 // The API sends these words, so they never change. Messages have a phrase for each (rule.cc).
@@ -41,11 +41,11 @@ struct Problem {
   std::size_t offset = 0;  // in bytes of the content
   std::string message;     // what is wrong, what each parser reads, and what to do
   std::vector<Interpretation> interpretations{};
-  std::string suggestion{};               // how to write it so that all parsers agree; may be empty
-  std::optional<Replacement> fix{};  // the same as a text change, if there is only one way
-  std::size_t line = 1, column = 1;  // from 1, columns in code points
-  std::string line_text{};                // the line; shortened to the part around the column
-  std::optional<LocalizedMessage> localized_message{};    // the message in any language
+  std::string suggestion{};                             // how to write it so that all parsers agree; may be empty
+  std::optional<Replacement> fix{};                     // the same as a text change, if there is only one way
+  std::size_t line = 1, column = 1;                     // from 1, columns in code points
+  std::string line_text{};                              // the line; shortened to the part around the column
+  std::optional<LocalizedMessage> localized_message{};  // the message in any language
 };
 
 // Code of a syntax error.

@@ -11,7 +11,8 @@ namespace cc::lint {
 namespace {
 
 const Rule kNoKey{"properties-no-key", errors::LintNoKey{}, errors::FixAddKey{}, {{"spring-boot", errors::AsAbsent{}}}};
-const Rule kTrailingWhitespace{"properties-trailing-blank", errors::LintTrailingBlank{}, errors::FixRemoveOrEscapeSpace{}};
+const Rule kTrailingWhitespace{"properties-trailing-blank", errors::LintTrailingBlank{},
+                               errors::FixRemoveOrEscapeSpace{}};
 const Rule kUrlKey{"properties-url-key", errors::LintUrlKey{}, errors::FixEscapeColon{}};
 const Rule kPath{"properties-path", errors::LintPath{}, errors::FixEscapeBackslash{}};
 const Rule kPathEnd{"properties-path-end", errors::LintPathEnd{}, errors::FixEscapeBackslash{}};

@@ -16,7 +16,8 @@ namespace {
 constexpr std::size_t kMaxProblems = 1000;
 
 bool applies_to(const ParserQuirk& quirk, const Parser& parser) {
-  return quirk.parser_name == parser.name && parser.version >= quirk.since_version && parser.version < quirk.before_version;
+  return quirk.parser_name == parser.name && parser.version >= quirk.since_version &&
+         parser.version < quirk.before_version;
 }
 
 // nullopt for a literal.
@@ -36,7 +37,8 @@ ErrorValue format_parser_names(const Interpretation& interpretation) {
   return errors::SeveralParsers{.others = names.first(names.size() - 1), .last = names.back()};
 }
 
-LocalizedMessage format_clause(const Interpretation& interpretation, const std::optional<LocalizedMessage>& treated_as) {
+LocalizedMessage format_clause(const Interpretation& interpretation,
+                               const std::optional<LocalizedMessage>& treated_as) {
   const ErrorValue parsers = format_parser_names(interpretation);
   const std::size_t count = interpretation.parser_names.size();
   if (treated_as) return errors::ParsersTreatIt{.parsers = parsers, .count = count, .what = *treated_as};
@@ -46,7 +48,7 @@ LocalizedMessage format_clause(const Interpretation& interpretation, const std::
 
 // `treated_as`: one for each reading.
 LocalizedMessage append_clauses(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations,
-                    const std::vector<std::optional<LocalizedMessage>>& treated_as) {
+                                const std::vector<std::optional<LocalizedMessage>>& treated_as) {
   if (interpretations.empty()) return summary;
   LocalizedMessage clauses = format_clause(interpretations[0], treated_as[0]);
   for (std::size_t i = 1; i < interpretations.size(); ++i)
@@ -74,14 +76,15 @@ ErrorValue to_error_value(const Problem& problem) {
 
 void add_remark(Problem& problem, const LocalizedMessage& remark) {
   problem.message += fmt::format(" ({})", format_message(remark, ErrorLanguage::english));
-  if (problem.localized_message) problem.localized_message = errors::ProblemWithRemark{.problem = *problem.localized_message, .remark = remark};
+  if (problem.localized_message)
+    problem.localized_message = errors::ProblemWithRemark{.problem = *problem.localized_message, .remark = remark};
 }
 
 boost::json::object to_json(const Problem& problem) {
   boost::json::array interpretations;
   for (const Interpretation& interpretation : problem.interpretations) {
-    interpretations.push_back(
-        boost::json::object{{"parsers", boost::json::value_from(interpretation.parser_names)}, {"reads", interpretation.value}});
+    interpretations.push_back(boost::json::object{{"parsers", boost::json::value_from(interpretation.parser_names)},
+                                                  {"reads", interpretation.value}});
   }
   return {{"severity", to_string(problem.severity)},
           {"code", problem.code},
@@ -99,7 +102,8 @@ std::string abbreviate(std::string_view text) {
   return text.size() <= kMaxBytes ? std::string(text) : escape_unprintable(text, kMaxBytes);
 }
 
-LocalizedMessage append_interpretations(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations) {
+LocalizedMessage append_interpretations(const LocalizedMessage& summary,
+                                        const std::vector<Interpretation>& interpretations) {
   std::vector<std::optional<LocalizedMessage>> treated_as;
   treated_as.reserve(interpretations.size());
   for (const Interpretation& interpretation : interpretations)
@@ -107,7 +111,8 @@ LocalizedMessage append_interpretations(const LocalizedMessage& summary, const s
   return append_clauses(summary, interpretations, treated_as);
 }
 
-std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text, const Interpretation& interpretation) {
+std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
+                                                                const Interpretation& interpretation) {
   if (interpretation.value == kParseRejected || describe_special_value(interpretation.value)) return std::nullopt;
   return errors::ParsersReadText{.parsers = format_parser_names(interpretation),
                                  .count = interpretation.parser_names.size(),
@@ -141,8 +146,7 @@ bool ProblemCollector::has_reached_limit(Severity severity, std::string_view cod
 
 bool ProblemCollector::is_applicable(const Rule& rule) const {
   return std::ranges::any_of(parsers_, [&](const Parser& parser) {
-    return std::ranges::any_of(rule.quirks,
-                               [&](const ParserQuirk& quirk) { return applies_to(quirk, parser); });
+    return std::ranges::any_of(rule.quirks, [&](const ParserQuirk& quirk) { return applies_to(quirk, parser); });
   });
 }
 
@@ -166,11 +170,11 @@ void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<R
   if (interpretations.empty() && !rule.quirks.empty()) return;
   const LocalizedMessage summary = append_clauses(rule.message, interpretations, treated_as);
   store(with_message({.severity = rule.severity,
-                  .code = rule.code,
-                  .offset = offset,
-                  .interpretations = std::move(interpretations),
-                  .fix = std::move(fix)},
-                 summary, rule.suggestion));
+                      .code = rule.code,
+                      .offset = offset,
+                      .interpretations = std::move(interpretations),
+                      .fix = std::move(fix)},
+                     summary, rule.suggestion));
 }
 
 }  // namespace cc::lint

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "documents/lint/errors.h"
-#include "documents/lint/problem.h"
 #include "documents/lint/parser.h"
+#include "documents/lint/problem.h"
 #include "documents/lint/tool_detector.h"
 
 namespace cc::lint {
@@ -26,8 +26,8 @@ struct ParserQuirk {
 
 struct Rule {
   std::string_view code;
-  LocalizedMessage message;                       // the problem, in a few words
-  LocalizedMessage suggestion;                         // what to do
+  LocalizedMessage message;           // the problem, in a few words
+  LocalizedMessage suggestion;        // what to do
   std::vector<ParserQuirk> quirks{};  // empty: all parsers refuse it or read it differently than intended
   Severity severity = Severity::warning;
 };
@@ -36,10 +36,12 @@ struct Rule {
 std::string abbreviate(std::string_view text);
 
 // "<what>: PyYAML reads it as 420; serde_yaml rejects it"
-LocalizedMessage append_interpretations(const LocalizedMessage& summary, const std::vector<Interpretation>& interpretations);
+LocalizedMessage append_interpretations(const LocalizedMessage& summary,
+                                        const std::vector<Interpretation>& interpretations);
 
 // "Spring Boot reads NO as false". nullopt if the parsers reject the text, or read something that has no literal.
-std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text, const Interpretation& interpretation);
+std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
+                                                                const Interpretation& interpretation);
 
 // Fills in message, phrase and write: "<what>. <write>".
 Problem with_message(Problem problem, const LocalizedMessage& summary, const LocalizedMessage& suggestion);

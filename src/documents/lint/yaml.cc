@@ -124,7 +124,8 @@ class YamlLinter : public YamlVisitor {
 
   void finish() {
     check_duplicate_properties();
-    if (documents_ > 1 && (has_explicit_parsers_ || !tool_.supports_multiple_documents())) problems_.add(kMultipleDocuments, second_document_);
+    if (documents_ > 1 && (has_explicit_parsers_ || !tool_.supports_multiple_documents()))
+      problems_.add(kMultipleDocuments, second_document_);
     tags_.finish();
     if (last_is_block_ && !content_.ends_with('\n') && !content_.ends_with('\r'))
       problems_.add(kBlockWithoutFinalNewline, content_.size());
@@ -222,7 +223,8 @@ class YamlLinter : public YamlVisitor {
     if (mark != '"' && mark != '\'') return;
     const std::size_t end = skip_quoted(content_, pos);
     if (has_unusual_whitespace_) texts_.push_back({pos, end, true});
-    if (end < content_.size() && content_[end] == '#') problems_.add(kCommentWithoutSpace, end, Replacement{end, 0, " "});
+    if (end < content_.size() && content_[end] == '#')
+      problems_.add(kCommentWithoutSpace, end, Replacement{end, 0, " "});
     const std::string_view source = content_.substr(pos, end - pos);
     if (node.is_key) {
       key_offset_ = pos;
@@ -340,7 +342,8 @@ class YamlLinter : public YamlVisitor {
     if (!open_.empty()) {
       OpenCollection& parent = open_.back();
       if (node.is_key) {
-        parent.key_path = hash_path_segment(parent.path == kEmptyPath ? kEmptyPath : hash_path_segment(parent.path, "."), node.text);
+        parent.key_path =
+            hash_path_segment(parent.path == kEmptyPath ? kEmptyPath : hash_path_segment(parent.path, "."), node.text);
         if (node.kind == Kind::plain) {
           check_equivalent_keys(node, pos);
           if (parent.is_in_list && spring_boot_) check_list_key(node.text, pos);
@@ -370,7 +373,8 @@ class YamlLinter : public YamlVisitor {
 
   void check_list_key(std::string_view text, std::size_t pos) {
     static const Parser boot = *resolve_parser("spring-boot");
-    if (is_boolean_literal(text) || !interpret_plain_scalar(boot, text).starts_with('"')) problems_.add(kNonStringListKey, pos);
+    if (is_boolean_literal(text) || !interpret_plain_scalar(boot, text).starts_with('"'))
+      problems_.add(kNonStringListKey, pos);
   }
 
   // 1 and 0x1, true and True; for Spring Boot also yes and true.
@@ -385,19 +389,23 @@ class YamlLinter : public YamlVisitor {
     const auto [same, is_new] = same_values_.try_emplace(fmt::format("{} {}", open_.back().offset, value), text);
     if (is_new) return;
     const std::string& first = same->second;
-    std::vector<Interpretation> interpretations = problems_.group_interpretations([&](const Parser& parser) -> std::string {
-      if (!are_equivalent_keys(parser, first, text)) return "";
-      return parser.name == "pyyaml" ? kParsedAsDuplicateKey : kParseRejected;
-    });
+    std::vector<Interpretation> interpretations =
+        problems_.group_interpretations([&](const Parser& parser) -> std::string {
+          if (!are_equivalent_keys(parser, first, text)) return "";
+          return parser.name == "pyyaml" ? kParsedAsDuplicateKey : kParseRejected;
+        });
     if (interpretations.empty()) return;
     static const Parser script = *resolve_parser("js-yaml");
-    const Severity severity =
-        are_equivalent_keys(boot, first, text) && are_equivalent_keys(script, first, text) ? Severity::error : Severity::warning;
+    const Severity severity = are_equivalent_keys(boot, first, text) && are_equivalent_keys(script, first, text)
+                                  ? Severity::error
+                                  : Severity::warning;
     constexpr std::string_view kCode = "yaml-same-key";
     if (problems_.has_reached_limit(severity, kCode)) return;
-    const LocalizedMessage summary = append_interpretations(errors::LintSameKey{.text = abbreviate(text), .first = abbreviate(first)}, interpretations);
-    problems_.add(with_message({.severity = severity, .code = kCode, .offset = pos, .interpretations = std::move(interpretations)}, summary,
-                            errors::FixQuoteString{}));
+    const LocalizedMessage summary = append_interpretations(
+        errors::LintSameKey{.text = abbreviate(text), .first = abbreviate(first)}, interpretations);
+    problems_.add(with_message(
+        {.severity = severity, .code = kCode, .offset = pos, .interpretations = std::move(interpretations)}, summary,
+        errors::FixQuoteString{}));
   }
 
   ProblemCollector& problems_;

@@ -23,7 +23,7 @@ enum class Dates { none, two_digits, any_digits };
 struct ScalarRules {
   std::string_view parser;
   ParserVersion since;  // first version with this behaviour, until the `since` of the parser's next line
-  bool yes_no;    // NO is false
+  bool yes_no;          // NO is false
   Octal octal;
   bool o_prefix, signed_prefix, b_prefix;
   bool underscores;

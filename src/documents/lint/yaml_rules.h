@@ -14,9 +14,9 @@ inline const Rule kListNotZeroBased{
 inline const Rule kTopLevelList{
     "yaml-top-list", errors::LintTopList{}, errors::FixPutUnderKey{}, {{"go-yaml", errors::AsInvalidMapping{}}}};
 inline const Rule kMultipleDocuments{"yaml-documents",
-                                 errors::LintDocuments{},
-                                 errors::FixSplitDocuments{},
-                                 {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
+                                     errors::LintDocuments{},
+                                     errors::FixSplitDocuments{},
+                                     {{"pyyaml"}, {"js-yaml"}, {"serde_yaml"}, {"go-yaml", errors::AsFirstDocument{}}}};
 inline const Rule kDirective{"yaml-directive",
                              errors::LintDirective{},
                              errors::FixRemoveDirective{},
@@ -32,10 +32,10 @@ inline const Rule kMergeKey{"yaml-merge-key",
                              {"serde_yaml", errors::AsOrdinaryKey{}},
                              {"go-yaml", errors::AsOverride{}, {}, {3, 0}}}};
 inline const Rule kMergeNull{"yaml-merge-nothing",
-                                errors::LintMergeNothing{},
-                                errors::FixRemove{},
-                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
-                                Severity::error};
+                             errors::LintMergeNothing{},
+                             errors::FixRemove{},
+                             {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
+                             Severity::error};
 inline const Rule kMergeScalar{"yaml-merge-scalar",
                                errors::LintMergeScalar{},
                                errors::FixReferToMapping{},
@@ -54,9 +54,9 @@ inline const Rule kCollectionKey{"yaml-collection-key",
 inline const Rule kAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kAnchorPunctuation{"yaml-anchor-name",
-                              errors::LintAnchorName{},
-                              errors::FixRename{},
-                              {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+                                     errors::LintAnchorName{},
+                                     errors::FixRename{},
+                                     {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kAnchorColon{"yaml-anchor-name",
                                errors::LintAnchorColon{},
                                errors::FixRename{},
@@ -64,16 +64,17 @@ inline const Rule kAnchorColon{"yaml-anchor-name",
                                 {"pyyaml", errors::AsStartOfValue{}},
                                 {"go-yaml", errors::AsStartOfValue{}},
                                 {"serde_yaml", errors::AsStartOfValue{}}}};
-inline const Rule kDuplicateAnchor{"yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
+inline const Rule kDuplicateAnchor{
+    "yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
 inline const Rule kAliasKey{
     "yaml-alias-key", errors::LintAliasKey{}, errors::FixSpaceBeforeColon{}, {{"js-yaml"}}, Severity::error};
 inline const Rule kLongKey{"yaml-long-key", errors::LintLongKey{}, errors::FixShorten{}, {}, Severity::error};
 inline const Rule kAnchorWithoutValue{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
 inline const Rule kCommentAsValue{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
 inline const Rule kCommentedOutMapping{"yaml-only-comments",
-                                errors::LintOnlyComments{},
-                                errors::FixEmptyMapping{},
-                                {{"spring-boot", errors::AsInvalidMap{}}}};
+                                       errors::LintOnlyComments{},
+                                       errors::FixEmptyMapping{},
+                                       {{"spring-boot", errors::AsInvalidMap{}}}};
 inline const Rule kEmptyBlock{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
 inline const Rule kBlockHeader{
     "yaml-block-header", errors::LintBlockHeader{}, errors::FixNextLine{}, {}, Severity::error};
@@ -89,9 +90,9 @@ inline const Rule kFlowColon{"yaml-flow-colon",
                              errors::FixAddNull{},
                              {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
 inline const Rule kFlowLeadingColon{"yaml-flow-text",
-                            errors::LintFlowText{},
-                            errors::FixQuote{},
-                            {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+                                    errors::LintFlowText{},
+                                    errors::FixQuote{},
+                                    {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kIndentation{
     "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{
@@ -101,14 +102,14 @@ inline const Rule kEscapedApostrophe{
 inline const Rule kSurrogates{
     "yaml-surrogates", errors::LintSurrogates{}, errors::FixWriteCharacter{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kCommentWithoutSpace{"yaml-tight-comment",
-                                errors::LintTightComment{},
-                                errors::FixSpaceBeforeComment{},
-                                {{"js-yaml", kRejectedByParser, {5, 0}}}};
+                                       errors::LintTightComment{},
+                                       errors::FixSpaceBeforeComment{},
+                                       {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kUnicodeSpace{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
 inline const Rule kDashWithoutSpace{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
 inline const Rule kDuplicateProperty{"yaml-same-property",
-                                errors::LintSameProperty{},
-                                errors::FixKeepOne{},
-                                {{"spring-boot", errors::AsSameProperty{}}}};
+                                     errors::LintSameProperty{},
+                                     errors::FixKeepOne{},
+                                     {{"spring-boot", errors::AsSameProperty{}}}};
 
 }  // namespace cc::lint

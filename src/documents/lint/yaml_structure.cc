@@ -71,8 +71,8 @@ void YamlStructureLinter::check_block_value(const YamlNode& node, bool has_ancho
   if (is_omitted && !has_anchor_or_tag) return;
   for (std::size_t pos = node.offset; pos < content_.size();) {
     // The dashes of a list need no indentation, and most parsers allow the same for the | of a block text.
-    const bool needs_indentation =
-        !std::string_view("#|>").contains(content_[pos]) && !(node.kind == YamlNode::Kind::list && content_[pos] == '-');
+    const bool needs_indentation = !std::string_view("#|>").contains(content_[pos]) &&
+                                   !(node.kind == YamlNode::Kind::list && content_[pos] == '-');
     if (needs_indentation && is_first_on_line(content_, pos) && column_at(content_, pos) <= parent.column)
       return problems_.add(kNotIndented, pos);
     if (is_omitted) return;

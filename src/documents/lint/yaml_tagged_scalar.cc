@@ -22,7 +22,8 @@ std::string normalize_keyword(std::string_view text) {
   std::string title = lowercase;
   const std::size_t first = std::min(lowercase.find_first_of("abcdefghijklmnopqrstuvwxyz"), lowercase.size() - 1);
   title[first] = uppercase[first];
-  return text == lowercase || text == uppercase || text == title || lowercase.ends_with(".nan") ? lowercase : std::string();
+  return text == lowercase || text == uppercase || text == title || lowercase.ends_with(".nan") ? lowercase
+                                                                                                : std::string();
 }
 
 bool is_any_of(std::string_view text, std::initializer_list<std::string_view> words) {

@@ -69,7 +69,9 @@ std::string_view YamlTagLinter::tag_text_at(std::size_t pos) const {
 bool YamlTagLinter::report_if_invalid_name(const YamlNode& node) {
   const std::string_view source = tag_text_at(node.offset);
   if (source.starts_with("!<")) return false;
-  const auto is_invalid = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
+  const auto is_invalid = [](char c) {
+    return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c);
+  };
   // yaml-cpp applies the %TAG of one document to the following ones.
   const std::string_view name = source.substr(0, node.is_in_flow ? source.find(',') : std::string_view::npos);
   const bool is_open = (node.tag.starts_with('!') && node.tag.find('!', 1) != std::string_view::npos) ||
@@ -86,19 +88,23 @@ bool YamlTagLinter::report_if_invalid_name(const YamlNode& node) {
 
 void YamlTagLinter::check_value(const YamlNode& node, std::string_view tag_name) {
   const auto count_rejections = [&](const Parsers& parsers) {
-    return std::ranges::count_if(
-        parsers, [&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text) == kParseRejected; });
+    return std::ranges::count_if(parsers, [&](const Parser& parser) {
+      return interpret_tagged_scalar(parser, tag_name, node.text) == kParseRejected;
+    });
   };
   if (count_rejections(problems_.parsers()) == 0) return;
   static const Parsers defaults = filter_parsers(Format::yaml, default_parsers());
-  const Severity severity = count_rejections(defaults) + 1 >= std::ssize(defaults) ? Severity::error : Severity::warning;
+  const Severity severity =
+      count_rejections(defaults) + 1 >= std::ssize(defaults) ? Severity::error : Severity::warning;
   constexpr std::string_view kCode = "yaml-tag-value";
   if (problems_.has_reached_limit(severity, kCode)) return;
-  std::vector<Interpretation> interpretations =
-      problems_.group_interpretations([&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
-  const LocalizedMessage summary = append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = tag_name}, interpretations);
-  problems_.add(with_message({.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
-                          summary, errors::FixValueOrTag{}));
+  std::vector<Interpretation> interpretations = problems_.group_interpretations(
+      [&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
+  const LocalizedMessage summary =
+      append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = tag_name}, interpretations);
+  problems_.add(with_message(
+      {.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
+      summary, errors::FixValueOrTag{}));
 }
 
 void YamlTagLinter::on_node(const YamlNode& node) {

@@ -16,7 +16,7 @@ class YamlTagLinter {
 
   void on_document(std::size_t offset);
   void on_node(const YamlNode& node);  // requires: it has a tag
-  void finish();                    // must be called after the last node
+  void finish();                       // must be called after the last node
 
  private:
   std::string_view tag_text_at(std::size_t pos) const;
@@ -26,7 +26,7 @@ class YamlTagLinter {
   ProblemCollector& problems_;
   std::string_view content_;
   bool has_explicit_parsers_;
-  bool has_directive_ = false;            // of the current document
+  bool has_directive_ = false;                        // of the current document
   std::size_t tag_count_ = 0, first_tag_offset_ = 0;  // number of tags with a value
   std::vector<std::size_t> empty_tag_offsets_;
 };

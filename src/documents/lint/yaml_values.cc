@@ -19,7 +19,8 @@ std::string_view ambiguity_code(std::string_view text) {
   if (text.size() >= 8 && text[4] == '-') return "yaml-date";
   if (text.contains('_')) return "yaml-underscore";
   if (text.starts_with("-.") || text.starts_with("+.")) return "yaml-leading-dot";
-  if (to_ascii_lower(text[0]) == 'y' || to_ascii_lower(text[0]) == 'n' || to_ascii_lower(text[0]) == 'o') return "yaml-yes-no";
+  if (to_ascii_lower(text[0]) == 'y' || to_ascii_lower(text[0]) == 'n' || to_ascii_lower(text[0]) == 'o')
+    return "yaml-yes-no";
   if (text == "=") return "yaml-equals-sign";
   const std::string_view digits = text.substr(text.find_first_of("0123456789"));
   if (digits.starts_with("0x") || digits.find_first_of("eE") == std::string_view::npos) {
@@ -58,10 +59,10 @@ bool YamlValueLinter::looks_like_version(std::string_view text, std::size_t key_
       minor.find_first_not_of("0123456789") != std::string_view::npos)
     return false;
   if (key_contains_any(key_offset, {"version"})) return true;
-  if (key_contains_any(key_offset,
-               {"price", "cost",  "amount", "total", "tax",   "fee",    "rate",   "ratio",  "percent", "factor",
-                "lat",   "lon",   "lng",    "coord", "width", "height", "size",   "weight", "scale",   "speed",
-                "score", "limit", "thresh", "min",   "max",   "time",   "second", "delay",  "value",   "balance"}))
+  if (key_contains_any(key_offset, {"price",   "cost",   "amount", "total", "tax",   "fee",    "rate",   "ratio",
+                                    "percent", "factor", "lat",    "lon",   "lng",   "coord",  "width",  "height",
+                                    "size",    "weight", "scale",  "speed", "score", "limit",  "thresh", "min",
+                                    "max",     "time",   "second", "delay", "value", "balance"}))
     return false;
   if (key_contains_any(key_offset, {"tag", "image", "release", "python", "node", "java", "php", "ruby"})) return true;
   return dot == 1 && minor.size() == 2;
@@ -82,7 +83,8 @@ std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view te
 void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
   const std::string_view code = ambiguity_code(node.text);
   if (problems_.has_reached_limit(Severity::warning, code)) return;
-  std::vector<Interpretation> interpretations = problems_.group_interpretations([&](const Parser& parser) { return interpret_plain_scalar(parser, node.text); });
+  std::vector<Interpretation> interpretations =
+      problems_.group_interpretations([&](const Parser& parser) { return interpret_plain_scalar(parser, node.text); });
   if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
   if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
@@ -98,7 +100,8 @@ void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::s
 }
 
 // date: 2026-12-18 and created_at: are correct as a date and as a string.
-bool YamlValueLinter::is_date_intended(const std::vector<Interpretation>& interpretations, std::size_t key_offset) const {
+bool YamlValueLinter::is_date_intended(const std::vector<Interpretation>& interpretations,
+                                       std::size_t key_offset) const {
   return key_contains_any(key_offset, {"date", "time", "created", "modified"}) &&
          std::ranges::all_of(interpretations, [](const Interpretation& interpretation) {
            return interpretation.value == kParsedAsDate || interpretation.value.starts_with('"');
@@ -106,7 +109,8 @@ bool YamlValueLinter::is_date_intended(const std::vector<Interpretation>& interp
 }
 
 // A text that all parsers of the application read as another value: 0644 as 420, 12:30 as 750.
-void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos, std::vector<Interpretation> interpretations) {
+void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos,
+                                     std::vector<Interpretation> interpretations) {
   if (!has_explicit_parsers_ || interpretations.empty() || interpretations[0].value.starts_with('"')) return;
   const std::string_view text = node.text, code = ambiguity_code(text);
   const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;
@@ -117,8 +121,8 @@ void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos, std:
   if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
   const std::optional<LocalizedMessage> literal = describe_literal_interpretation(text, interpretations[0]);
   const LocalizedMessage summary = literal ? *literal : describe_ambiguity(node, interpretations);
-  problems_.add(
-      with_message({.code = code, .offset = pos, .interpretations = std::move(interpretations)}, summary, errors::FixQuoteString{}));
+  problems_.add(with_message({.code = code, .offset = pos, .interpretations = std::move(interpretations)}, summary,
+                             errors::FixQuoteString{}));
 }
 
 }  // namespace cc::lint

@@ -47,9 +47,9 @@ const Rule kLineEnd{"yaml-next-line",
                      {"serde_yaml", errors::AsLineBreak{}}}};
 // The rest of the line is not a key, and not indented.
 const Rule kRejectedLineEnd{"yaml-next-line",
-                           errors::LintLineEnd{},
-                           errors::FixEscapeLineEnd{},
-                           {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+                            errors::LintLineEnd{},
+                            errors::FixEscapeLineEnd{},
+                            {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 
 bool is_line_end(std::string_view content, std::size_t pos) {
   return pos >= content.size() || content[pos] == '\n' || content[pos] == '\r';
@@ -98,8 +98,8 @@ bool is_in_ranges(const std::vector<TextRange>& ranges, std::size_t& next, std::
 }
 
 // The start of the line's comment, or its end.
-std::size_t find_comment_start(std::string_view content, const std::vector<TextRange>& scalars, std::size_t text, std::size_t line,
-                       std::size_t line_end) {
+std::size_t find_comment_start(std::string_view content, const std::vector<TextRange>& scalars, std::size_t text,
+                               std::size_t line, std::size_t line_end) {
   content = content.substr(0, line_end);
   for (std::size_t hash = content.find('#', line); hash < line_end; hash = content.find('#', hash + 1)) {
     const bool begins_word = hash == line || content[hash - 1] == ' ' || content[hash - 1] == '\t';
@@ -108,7 +108,8 @@ std::size_t find_comment_start(std::string_view content, const std::vector<TextR
   return line_end;
 }
 
-void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars, const std::vector<TextRange>& flow_collections) {
+void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars,
+               const std::vector<TextRange>& flow_collections) {
   const std::string_view content = problems.content();
   std::size_t text = 0, bracket = 0;
   std::size_t line = 0, line_end = 0, comment = 0;  // positions on the line of the previous tab
@@ -135,7 +136,8 @@ void lint_tabs(ProblemCollector& problems, const std::vector<TextRange>& scalars
 void lint_line_ends(ProblemCollector& problems, std::string_view character, const std::vector<TextRange>& scalars) {
   const std::string_view content = problems.content();
   std::size_t text = 0;
-  for (std::size_t pos = content.find(character); pos != std::string_view::npos; pos = content.find(character, pos + 1)) {
+  for (std::size_t pos = content.find(character); pos != std::string_view::npos;
+       pos = content.find(character, pos + 1)) {
     const bool is_quoted = is_in_ranges(scalars, text, pos) && scalars[text].is_quoted;
     if (is_quoted && character != kNextLine) continue;  // all parsers keep it
     const std::size_t after = pos + character.size();
@@ -157,7 +159,8 @@ bool has_unusual_whitespace(std::string_view content) noexcept {
          content.contains(kParagraph);
 }
 
-void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars, const std::vector<TextRange>& flow_collections) {
+void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRange>& scalars,
+                          const std::vector<TextRange>& flow_collections) {
   lint_tabs(problems, scalars, flow_collections);
   for (const std::string_view character : {kNextLine, kSeparator, kParagraph})
     lint_line_ends(problems, character, scalars);
@@ -165,7 +168,8 @@ void lint_yaml_whitespace(ProblemCollector& problems, const std::vector<TextRang
 
 void lint_yaml_byte_order_marks(ProblemCollector& problems) {
   const std::string_view content = problems.content();
-  for (std::size_t pos = content.find(kInnerBom); pos != std::string_view::npos; pos = content.find(kInnerBom, pos + 3)) {
+  for (std::size_t pos = content.find(kInnerBom); pos != std::string_view::npos;
+       pos = content.find(kInnerBom, pos + 3)) {
     const std::size_t before = pos == 0 ? std::string_view::npos : content.find_last_not_of(' ', pos - 1);
     if (before == std::string_view::npos || is_line_end(content, before))
       problems.add(kBomInside, pos, Replacement{pos, 3, ""});

@@ -191,8 +191,8 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 
 }  // namespace
 
-Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeyValues& keys,
-                                    const FlatKeyValues& resolved_keys) {
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format,
+                                           const FlatKeyValues& keys, const FlatKeyValues& resolved_keys) {
   DataMerger merger(keys, resolved_keys);
   for (const MergeInput& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);

@@ -14,13 +14,13 @@ namespace cc {
 
 struct MergeInput {
   Format format = Format::yaml;
-  std::string_view content;  // of the whole config
-  std::size_t document_index = 0;    // the index in the result of flatten()
+  std::string_view content;        // of the whole config
+  std::size_t document_index = 0;  // the index in the result of flatten()
 };
 
 // The first of `documents` wins. Maps are merged; any other value, also a list, replaces the one with the same flat
-// key. `output_format`: json or yaml. `keys` and `resolved_keys`: the merged keys before and after resolve_placeholders(), or both
-// empty.
+// key. `output_format`: json or yaml. `keys` and `resolved_keys`: the merged keys before and after
+// resolve_placeholders(), or both empty.
 //
 // A value of properties or env, and an unquoted value of YAML with a placeholder, has no type. It is written as a
 // number or a boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their
@@ -28,7 +28,7 @@ struct MergeInput {
 //
 // Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
 // replaced placeholders are too large. requires: flatten() accepts each content
-Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeyValues& keys = {},
-                                    const FlatKeyValues& resolved_keys = {});
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format,
+                                           const FlatKeyValues& keys = {}, const FlatKeyValues& resolved_keys = {});
 
 }  // namespace cc

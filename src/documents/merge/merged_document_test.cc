@@ -20,21 +20,22 @@ TEST(MergedDocument, KeepsTheDataOfOneDocument) {
        {R"({"pin":"1234","on":"false","n":-0.5,"b":false,"l":[],"m":{},"p":null,"hosts":{"a.example.com":5}})",
         R"({"a.b":1,"a":{"b":2},"":{"":3},"x[0]":4})", R"([{"a":{}},[],[[1]]])", R"("text")"}) {
     EXPECT_EQ(merge_to_json({{Format::json, json}}), json);
-    const std::string yaml = render_merged_document(std::vector<MergeInput>{{Format::json, json}}, Format::yaml).value();
+    const std::string yaml =
+        render_merged_document(std::vector<MergeInput>{{Format::json, json}}, Format::yaml).value();
     EXPECT_EQ(merge_to_json({{Format::yaml, yaml}}), json) << yaml;
   }
 }
 
 TEST(MergedDocument, MergesMapsAndReplacesOtherValues) {
   EXPECT_EQ(merge_to_json({{Format::yaml, "{db: {port: 2}, hosts: [c], proxy: null, tls: {on: true}}"},
-                         {Format::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
+                           {Format::yaml, "{db: {host: h, port: 1}, hosts: [a, b], proxy: {host: p}, tls: null}"}}),
             R"({"db":{"host":"h","port":2},"hosts":["c"],"proxy":null,"tls":{"on":true}})");
 }
 
 TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
   EXPECT_EQ(merge_to_json({{Format::properties, "limits.a.com=6\npin=42\nnew.size=7"},
-                         {Format::yaml, "db.port: 2"},
-                         {Format::json, R"({"limits":{"a.com":5},"pin":"1","db":{"port":1}})"}}),
+                           {Format::yaml, "db.port: 2"},
+                           {Format::json, R"({"limits":{"a.com":5},"pin":"1","db":{"port":1}})"}}),
             R"({"limits":{"a.com":6},"pin":"42","db":{"port":2},"new":{"size":7}})");
 }
 
@@ -47,7 +48,7 @@ TEST(MergedDocument, GivesOnlyUnquotedPlaceholdersTheTypeOfTheirValue) {
   const std::string yaml = "debug: ${DEBUG:false}\npin: '${PIN:1234}'\n";
   const FlatKeyValues keys = flatten_config(Format::yaml, yaml).value().at(0).keys;
   EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{Format::yaml, yaml}}, Format::json, keys,
-                            resolve_placeholders(keys).value())
+                                   resolve_placeholders(keys).value())
                 .value(),
             "{\"debug\":false,\"pin\":\"1234\"}\n");
 }
@@ -61,8 +62,8 @@ TEST(MergedDocument, LimitsThePlaceholdersOfValuesThatAreReplaced) {
   for (int i = 0; i < 100; ++i)
     many += R"("${big}",)";
   many.back() = ']';
-  const auto merged = render_merged_document(std::vector<MergeInput>{{Format::json, many}}, Format::json, {{"x", "${big}"}},
-                                      {{"x", std::string(1 << 20, 'x')}});
+  const auto merged = render_merged_document(std::vector<MergeInput>{{Format::json, many}}, Format::json,
+                                             {{"x", "${big}"}}, {{"x", std::string(1 << 20, 'x')}});
   ASSERT_FALSE(merged);
   EXPECT_EQ(merged.error().code, Code::exhausted);
 }

@@ -24,10 +24,10 @@ constexpr std::size_t kMaxActiveProfiles = 200;
 constexpr std::size_t kMaxSearchedConfigs = 10'000;
 constexpr std::size_t kMaxSelectedDocuments = 10'000;
 constexpr std::size_t kMaxImportDepth = 10;
-constexpr std::size_t kMaxDirectiveBytes = 16u << 10;   // in bytes, with its placeholders replaced
+constexpr std::size_t kMaxDirectiveBytes = 16u << 10;  // in bytes, with its placeholders replaced
 constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
-constexpr std::size_t kStepsPerNode = 200;              // to search for a config, or to add a document
-constexpr std::size_t kStepsPerName = 8;                // to copy or evaluate one, apart from its bytes
+constexpr std::size_t kStepsPerNode = 200;             // to search for a config, or to add a document
+constexpr std::size_t kStepsPerName = 8;               // to copy or evaluate one, apart from its bytes
 
 // In Spring Boot's order of precedence.
 constexpr std::array<std::string_view, 5> kSourceExtensions{".properties", ".yml", ".yaml", ".json", ".toml"};
@@ -68,10 +68,11 @@ std::size_t find_dash(std::string_view text, const std::function<bool(std::size_
 struct SourceNode {
   SelectedDocument selected{};  // the document is null for a place
   const ConfigPrefixes* prefixes = nullptr;
-  std::string directory{};   // of the config below its folder: "" or "db/"
+  std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
   bool moved_up = false;
-  std::vector<SourceNode> late_imports{}, early_imports{};  // imported after and before the profiles are known; the first wins
+  std::vector<SourceNode> late_imports{},
+      early_imports{};  // imported after and before the profiles are known; the first wins
 };
 
 // Calls `visit` in the order of precedence: what a document imports wins over it.
@@ -107,7 +108,7 @@ std::string_view profile_group_name(std::string_view key) {
   return key.starts_with('[') && key.ends_with(']') ? key.substr(1, key.size() - 2) : key;
 }
 
-// The configs that one location of spring.config.import names, below the folder of an application.
+// The configs that one location of spring.config.import names, below the directory of an application.
 Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view location, const SourceNode& from) {
   constexpr std::string_view kOptional = "optional:";
   const bool is_optional = location.starts_with(kOptional);
@@ -150,7 +151,8 @@ class SourceSelector {
     SourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
-        selection.searched_configs.push_back({.address = node.selected.address, .document_end_index = selection.documents.size()});
+        selection.searched_configs.push_back(
+            {.address = node.selected.address, .document_end_index = selection.documents.size()});
       } else if (is_active(node)) {
         selection.documents.push_back(node.selected);
       }
@@ -181,8 +183,8 @@ class SourceSelector {
 
   bool is_active(const SourceNode& node) {
     const FlatDocument* const document = node.selected.document;
-    return document != nullptr && (profiles_known_ || document->profile_expressions.empty()) && charge_document(*document) &&
-           matches_profiles(*document, profiles_);
+    return document != nullptr && (profiles_known_ || document->profile_expressions.empty()) &&
+           charge_document(*document) && matches_profiles(*document, profiles_);
   }
 
   static Error source_error(const SourceNode& node, Error error) {
@@ -289,16 +291,20 @@ class SourceSelector {
     const FlatDocument& document = *node.selected.document;
     TRYV(charge(kStepsPerNode));
     TRYV(charge_document(document));
-    if (auto valid = check_profile_expressions(document); !valid) return fail(source_error(node, std::move(valid).error()));
-    if (std::ranges::any_of(document.profile_expressions, [](const std::string& expression) { return expression.contains("${"); }))
+    if (auto valid = check_profile_expressions(document); !valid)
+      return fail(source_error(node, std::move(valid).error()));
+    if (std::ranges::any_of(document.profile_expressions,
+                            [](const std::string& expression) { return expression.contains("${"); }))
       return fail(source_error(node, errors::ProfileExpressionHasPlaceholder{}));
-    const bool includes = std::ranges::any_of(document.import_directives,
-                                              [](const FlatKeyValue& entry) { return strip_index(entry.key) == kIncludeKey; });
+    const bool includes = std::ranges::any_of(
+        document.import_directives, [](const FlatKeyValue& entry) { return strip_index(entry.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
-    return fail(source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
+    return fail(
+        source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
   }
 
-  // Adds the documents of the config `max_address_bytes`, and its place. Returns whether it exists. `hidden`: only adds the place.
+  // Adds the documents of the config `max_address_bytes`, and its place. Returns whether it exists. `hidden`: only adds
+  // the place.
   Result<bool> load_config(std::vector<SourceNode>& out, SourceNode marker, bool hidden) {
     if (++searches_ > kMaxSearchedConfigs) {
       return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
@@ -340,10 +346,10 @@ class SourceSelector {
           // The shared application may import its hidden config itself.
           if (prefixes != location.prefixes && found.contains(extension)) continue;
           SourceNode marker{.selected = {.address = fmt::format("{}{}{}{}{}", prefix, location.stem,
-                                                              profile.empty() ? "" : "-", profile, extension)},
-                           .prefixes = location.prefixes,
-                           .directory = location.stem.substr(0, location.stem.rfind('/') + 1),
-                           .for_profile = !profile.empty()};
+                                                                profile.empty() ? "" : "-", profile, extension)},
+                            .prefixes = location.prefixes,
+                            .directory = location.stem.substr(0, location.stem.rfind('/') + 1),
+                            .for_profile = !profile.empty()};
           TRY(const bool exists, load_config(out, std::move(marker), found.contains(extension)));
           if (exists) found.insert(extension);
         }
@@ -382,7 +388,8 @@ class SourceSelector {
         }
       }
       locations.insert(locations.begin(), named.begin(), named.end());
-      std::ranges::stable_partition(locations, [&](const auto& candidate) { return candidate.prefixes == &query_.shared_prefixes; });
+      std::ranges::stable_partition(
+          locations, [&](const auto& candidate) { return candidate.prefixes == &query_.shared_prefixes; });
     }
     return load(out, locations, false);
   }
@@ -408,7 +415,8 @@ class SourceSelector {
     for (SourceNode& child : node.early_imports) {
       std::vector<SourceNode> remaining;
       for (SourceNode& imported : child.late_imports)
-        (imported.for_profile && !std::exchange(imported.moved_up, true) ? taken : remaining).push_back(std::move(imported));
+        (imported.for_profile && !std::exchange(imported.moved_up, true) ? taken : remaining)
+            .push_back(std::move(imported));
       child.late_imports = std::move(remaining);
     }
     return taken;
@@ -460,7 +468,8 @@ bool is_main_config(std::string_view name) {
   return stem && is_main_stem(*stem);
 }
 
-std::vector<std::string> select_extra_config_names(std::span<const std::string> configs, std::span<const std::string> profiles) {
+std::vector<std::string> select_extra_config_names(std::span<const std::string> configs,
+                                                   std::span<const std::string> profiles) {
   const std::set<std::string_view> active(profiles.begin(), profiles.end());
   std::set<std::string> names, main_names;
   std::set<std::string_view> stems;
@@ -486,15 +495,17 @@ std::vector<std::string> select_extra_config_names(std::span<const std::string> 
 }
 
 std::string format_source_name(const SelectedDocument& selected) {
-  return selected.document_count == 1 ? selected.address : fmt::format("{} (document #{})", selected.address, selected.document_index);
+  return selected.document_count == 1 ? selected.address
+                                      : fmt::format("{} (document #{})", selected.address, selected.document_index);
 }
 
 Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup) {
   return *select_sources_interruptible([](std::size_t) { return true; }, query, lookup);
 }
 
-std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue, const SourceQuery& query,
-                                                            const DocumentLookup& lookup) {
+std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue,
+                                                                    const SourceQuery& query,
+                                                                    const DocumentLookup& lookup) {
   SourceSelector selector(query, lookup, should_continue);
   Result<SourceSelection> selection = selector.select();
   if (selector.is_aborted()) return std::nullopt;

@@ -39,7 +39,8 @@ TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
     const DocumentLookup find = [this](const std::string& key) {
       return configs.contains(key) ? &configs.at(key) : nullptr;
     };
-    return select_sources_interruptible([](std::size_t steps) { return steps < 100'000; }, {.application_prefixes = {{"shop/"}}}, find)
+    return select_sources_interruptible([](std::size_t steps) { return steps < 100'000; },
+                                        {.application_prefixes = {{"shop/"}}}, find)
         .has_value();
   };
   const auto repeated = [](std::string_view text, int count) {

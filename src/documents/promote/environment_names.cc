@@ -71,16 +71,19 @@ bool refers_to_environment(std::string_view key, std::string_view value, std::st
   if (environment.empty()) return false;
   if (is_in_word_list(value, kBooleanWords)) {
     const std::vector<std::string> words = split_key_words(key.substr(key.rfind('.') + 1));
-    return !words.empty() && (is_in_word_list(words.back(), kStageWords) ||
-                              (words.size() > 1 && is_in_word_list(words[words.size() - 2] + words.back(), kStageWords)));
+    return !words.empty() &&
+           (is_in_word_list(words.back(), kStageWords) ||
+            (words.size() > 1 && is_in_word_list(words[words.size() - 2] + words.back(), kStageWords)));
   }
   return !is_expression(value) && !value.starts_with("/dev/") && !find_environment_word(value, environment).empty();
 }
 
-std::string strip_environment_names(std::string_view name, std::string_view source_environment, std::string_view target_environment) {
+std::string strip_environment_names(std::string_view name, std::string_view source_environment,
+                                    std::string_view target_environment) {
   // Of "prod" and "prod-eu", the longer one counts.
-  const std::string_view found = std::ranges::max(find_environment_word(name, source_environment), find_environment_word(name, target_environment), {},
-                                                  [](std::string_view match) { return match.size(); });
+  const std::string_view found =
+      std::ranges::max(find_environment_word(name, source_environment), find_environment_word(name, target_environment),
+                       {}, [](std::string_view match) { return match.size(); });
   if (found.empty()) return std::string(name);
   if (found.size() == name.size()) return "(environment)";
   std::string_view before(name.begin(), found.begin()), after = name.substr(before.size() + found.size());
@@ -94,7 +97,8 @@ std::string strip_environment_names(std::string_view name, std::string_view sour
 }
 
 std::optional<std::string> translate_environment_names(std::string_view source_value, std::string_view target_value,
-                                                std::string_view source_environment, std::string_view target_environment) {
+                                                       std::string_view source_environment,
+                                                       std::string_view target_environment) {
   if (source_value == target_value || !is_expression(source_value)) return std::string(source_value);
   const std::vector<std::string_view> names = find_environment_names(source_value, source_environment);
   if (names.empty()) return std::string(source_value);
@@ -106,7 +110,8 @@ std::optional<std::string> translate_environment_names(std::string_view source_v
     ++counts[name].second;
   std::map<std::string, std::set<std::string_view>> target_names;
   for (const std::string_view name : find_environment_names(target_value, target_environment))
-    if (!counts.contains(name) || counts[name].first == 0) target_names[strip_environment_names(name, source_environment, target_environment)].insert(name);
+    if (!counts.contains(name) || counts[name].first == 0)
+      target_names[strip_environment_names(name, source_environment, target_environment)].insert(name);
   const bool is_one_line = source_value.find('\n') >= source_value.size() - 1;
   std::string text;
   const char* copied = source_value.data();
@@ -116,7 +121,8 @@ std::optional<std::string> translate_environment_names(std::string_view source_v
     const auto others = target_names.find(strip_environment_names(name, source_environment, target_environment));
     if (target_count == 0 && others != target_names.end() && others->second.size() == 1) {
       text.append(std::exchange(copied, name.data() + name.size()), name.begin()).append(*others->second.begin());
-    } else if (!target_names.empty() || (target_count == 0 && is_one_line && looks_like_identifier(name, source_value))) {
+    } else if (!target_names.empty() ||
+               (target_count == 0 && is_one_line && looks_like_identifier(name, source_value))) {
       return std::nullopt;
     }
   }

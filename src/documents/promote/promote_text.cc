@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "documents/diff/key_diff.h"
+#include "documents/diff/key_matching.h"
 #include "documents/edit/copy_keys.h"
-#include "documents/promote/environment_names.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/diff/key_matching.h"
-#include "documents/promote/promote_unstructured.h"
 #include "documents/keys/value_kind.h"
+#include "documents/promote/environment_names.h"
+#include "documents/promote/promote_unstructured.h"
 
 namespace cc {
 namespace {
@@ -59,7 +59,8 @@ std::optional<std::string> find_joined_value(const ValuesByKey& values, const st
 // Decides which keys of two documents are environment-specific. The arguments must outlive it.
 class EnvironmentKeyClassifier {
  public:
-  EnvironmentKeyClassifier(const ValuesByKey& source_values, const ValuesByKey& target_values, const PromotionRules& rules)
+  EnvironmentKeyClassifier(const ValuesByKey& source_values, const ValuesByKey& target_values,
+                           const PromotionRules& rules)
       : source_values_(source_values), target_values_(target_values), rules_(rules) {
     std::set<std::string> names, taken_rules;
     for (const ValuesByKey* values : {&source_values, &target_values}) {
@@ -69,7 +70,8 @@ class EnvironmentKeyClassifier {
           if (might_be_specific(*values, key, value)) names.insert(group_name(*values, key));
         } else if (keeps_rule(rule, key, value)) {
           names.insert(group_name(*values, key));
-          if (rules.is_force_promoted(rule, value) || rules.is_force_promoted(key, value)) taken_rules.insert(group_name(*values, key));
+          if (rules.is_force_promoted(rule, value) || rules.is_force_promoted(key, value))
+            taken_rules.insert(group_name(*values, key));
           if (rules.is_value_hidden && rules.is_value_hidden(value)) locked_rules_.insert(group_name(*values, key));
         }
       }
@@ -89,7 +91,8 @@ class EnvironmentKeyClassifier {
   // "db.example.com".
   bool is_specific(const std::string& source_key, const std::string& target_key) const {
     if (!enclosing_rule_key(source_key.empty() ? target_key : source_key).empty()) return true;
-    const ValuesByKey source_parts = find_key_or_items(source_values_, source_key), target_parts = find_key_or_items(target_values_, target_key);
+    const ValuesByKey source_parts = find_key_or_items(source_values_, source_key),
+                      target_parts = find_key_or_items(target_values_, target_key);
     for (const auto& [key, value] : target_parts)
       if (is_specific_value(target_values_, key, value, source_key.empty() ? target_key : source_key)) return true;
     return std::ranges::any_of(source_parts, [&](const auto& part) {
@@ -104,7 +107,8 @@ class EnvironmentKeyClassifier {
   // and in the target. Empty if these are other lists, or if the items do not correspond to each other.
   std::vector<std::pair<std::string, std::string>> specific_arguments(const std::string& source_key,
                                                                       const std::string& target_key) const {
-    const auto source_parts = parse_arguments(source_values_, source_key), target_parts = parse_arguments(target_values_, target_key);
+    const auto source_parts = parse_arguments(source_values_, source_key),
+               target_parts = parse_arguments(target_values_, target_key);
     std::vector<std::pair<std::string, std::string>> pairs;
     std::set<std::string> names;
     for (const Arguments* side : {&source_parts, &target_parts})
@@ -112,7 +116,8 @@ class EnvironmentKeyClassifier {
         names.insert(name);
     for (const std::string& name : names) {
       const auto source_it = source_parts.find(name), other = target_parts.find(name);
-      const std::string key = source_it == source_parts.end() ? "" : source_it->second, from = other == target_parts.end() ? "" : other->second;
+      const std::string key = source_it == source_parts.end() ? "" : source_it->second,
+                        from = other == target_parts.end() ? "" : other->second;
       if (!is_specific(key, from)) continue;
       if (key.empty() || from.empty()) return {};
       pairs.emplace_back(key, from);
@@ -144,10 +149,14 @@ class EnvironmentKeyClassifier {
   }
 
   // `display_key`: the name of the key in a preview, where list items have the indexes of the source.
-  bool is_specific_value(const ValuesByKey& values, std::string_view key, std::string_view value, std::string_view display_key) const {
+  bool is_specific_value(const ValuesByKey& values, std::string_view key, std::string_view value,
+                         std::string_view display_key) const {
     std::string name = resolve_classification_key(values, std::string(key));
-    if (!rules_.environment_specific_keys.match_verdict(name).has_value() && rules_.environment_specific_keys.match_verdict(key).has_value()) name = key;
-    return rules_.is_environment_specific(name, value) || rules_.keep_keys.matches_key_or_list(display_key) || rules_.environment_specific_keys.matches_key_or_list(key);
+    if (!rules_.environment_specific_keys.match_verdict(name).has_value() &&
+        rules_.environment_specific_keys.match_verdict(key).has_value())
+      name = key;
+    return rules_.is_environment_specific(name, value) || rules_.keep_keys.matches_key_or_list(display_key) ||
+           rules_.environment_specific_keys.matches_key_or_list(key);
   }
 
   bool might_be_specific(const ValuesByKey& values, std::string_view key, std::string_view value) const {
@@ -160,10 +169,12 @@ class EnvironmentKeyClassifier {
 
   // An address in a rule says who is affected, so it is no reason to keep the rule.
   bool keeps_rule(std::string_view rule, std::string_view key, std::string_view value) const {
-    return rules_.keep_keys.matches_key_or_list(rule) || rules_.keep_keys.matches_key_or_list(key) || rules_.environment_specific_keys.matches_key_or_list(rule) ||
+    return rules_.keep_keys.matches_key_or_list(rule) || rules_.keep_keys.matches_key_or_list(key) ||
+           rules_.environment_specific_keys.matches_key_or_list(rule) ||
            rules_.environment_specific_keys.matches_key_or_list(key) ||
-           (rules_.is_environment_specific(key, value) && (rules_.is_secret || (rules_.is_value_hidden && rules_.is_value_hidden(value)) ||
-                                         classify_value(key, value) == ValueKind::secret));
+           (rules_.is_environment_specific(key, value) &&
+            (rules_.is_secret || (rules_.is_value_hidden && rules_.is_value_hidden(value)) ||
+             classify_value(key, value) == ValueKind::secret));
   }
 
   const ValuesByKey &source_values_, &target_values_;
@@ -174,11 +185,12 @@ class EnvironmentKeyClassifier {
 
 // Whether the patterns select the key, or another part of its rule in one of the documents.
 std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns& patterns, const FlatKeyValues& first,
-                                                       const FlatKeyValues& second) {
+                                                               const FlatKeyValues& second) {
   std::set<std::string, std::less<>> rules;
   for (const FlatKeyValues* keys : {&first, &second})
     for (const FlatKeyValue& entry : *keys)
-      if (const std::string_view rule = enclosing_rule_key(entry.key); !rule.empty() && patterns.matches_key_or_list(entry.key))
+      if (const std::string_view rule = enclosing_rule_key(entry.key);
+          !rule.empty() && patterns.matches_key_or_list(entry.key))
         rules.emplace(rule);
   return [&patterns, rules = std::move(rules)](std::string_view key) {
     return patterns.matches_key_or_list(key) || rules.contains(enclosing_rule_key(key));
@@ -187,7 +199,7 @@ std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns
 
 // The name of a document may contain that of its environment.
 KeyMatching pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
-                       const Deadline& deadline) {
+                           const Deadline& deadline) {
   const auto is_ignored = [&](const FlatKeyValue& entry) {
     return entry.key != "metadata.name" && rules.refers_to_either_environment(entry.key, entry.value);
   };
@@ -196,7 +208,8 @@ KeyMatching pair_documents(const FlatDocuments& target, const FlatDocuments& sou
 
 // Whether the document is only for the profile of the source environment, so that nothing in the target reads it.
 bool is_only_for_source(const FlatDocument& document, const PromotionRules& rules) {
-  return matches_profiles(document, {&rules.source_environment, 1}) && !matches_profiles(document, {&rules.target_environment, 1}) && !matches_profiles(document, {});
+  return matches_profiles(document, {&rules.source_environment, 1}) &&
+         !matches_profiles(document, {&rules.target_environment, 1}) && !matches_profiles(document, {});
 }
 
 // A flag of flagd that has only some of its variants is invalid.
@@ -208,11 +221,12 @@ bool is_variant_of_removed_flag(const std::string& key, const ValuesByKey& sourc
 // The keys of names such as "orders-staging", without indexes. They identify all items of their list, although some are
 // environment-specific.
 std::set<std::string> find_environment_name_members(const FlatKeyValues& source, const FlatKeyValues& target,
-                                                  const PromotionRules& rules) {
+                                                    const PromotionRules& rules) {
   std::set<std::string> members;
   for (const FlatKeyValues* keys : {&source, &target}) {
     for (const FlatKeyValue& entry : *keys)
-      if (is_item_identifier_key(entry.key) && !rules.is_environment_specific(entry.key, entry.value) && rules.refers_to_either_environment("", entry.value))
+      if (is_item_identifier_key(entry.key) && !rules.is_environment_specific(entry.key, entry.value) &&
+          rules.refers_to_either_environment("", entry.value))
         members.insert(strip_list_indexes(entry.key));
   }
   return members;
@@ -237,7 +251,8 @@ class TextPromoter {
     for (std::size_t i = 0; i < source_documents.size(); ++i) {
       const auto counterpart = documents.counterpart_document(KeyMatching::after, i);
       select_document_patterns(i);
-      add_document(i, {source_documents[i]}, counterpart.value_or(0), {counterpart ? target_documents[*counterpart] : FlatDocument()});
+      add_document(i, {source_documents[i]}, counterpart.value_or(0),
+                   {counterpart ? target_documents[*counterpart] : FlatDocument()});
     }
     for (std::size_t i = 0; i < target_documents.size(); ++i) {
       select_document_patterns(i);
@@ -255,12 +270,17 @@ class TextPromoter {
  private:
   void select_document_patterns(std::size_t document) {
     const std::string suffix = format_document_suffix(document);
-    rules_.keep_keys = config_rules_.keep_keys_by_document.contains(suffix) ? config_rules_.keep_keys_by_document.at(suffix) : config_rules_.keep_keys;
-    rules_.overwrite_keys = config_rules_.overwrite_keys_by_document.contains(suffix) ? config_rules_.overwrite_keys_by_document.at(suffix) : config_rules_.overwrite_keys;
+    rules_.keep_keys = config_rules_.keep_keys_by_document.contains(suffix)
+                           ? config_rules_.keep_keys_by_document.at(suffix)
+                           : config_rules_.keep_keys;
+    rules_.overwrite_keys = config_rules_.overwrite_keys_by_document.contains(suffix)
+                                ? config_rules_.overwrite_keys_by_document.at(suffix)
+                                : config_rules_.overwrite_keys;
   }
 
   // `source_documents` and `target_documents` have one document each.
-  void add_document(std::size_t document, const FlatDocuments& source_documents, std::size_t counterpart, const FlatDocuments& target_documents) {
+  void add_document(std::size_t document, const FlatDocuments& source_documents, std::size_t counterpart,
+                    const FlatDocuments& target_documents) {
     const FlatKeyValues &source = source_documents.front().keys, &target = target_documents.front().keys;
     const ValuesByKey source_values = index_by_key(source), target_values = index_by_key(target);
     const auto selects = make_rule_aware_selector(rules_.selected_keys, source, target);
@@ -280,7 +300,8 @@ class TextPromoter {
         for (const std::string_view key : {std::string_view(entry.key), enclosing_rule_key(entry.key)})
           if (!key.empty() && rules_.keep_keys.matches_key_or_list(key)) out_.matched_keep_keys.emplace_back(key);
     }
-    const bool is_unused = is_only_for_source(target.empty() ? source_documents.front() : target_documents.front(), rules_);
+    const bool is_unused =
+        is_only_for_source(target.empty() ? source_documents.front() : target_documents.front(), rules_);
     std::set<std::string, std::less<>> handled;  // keys of the target
     std::set<std::string> decided;               // keys of the source about which the user decides
     std::set<std::string> unchanged;             // keys of the source that get the value of the target
@@ -291,27 +312,35 @@ class TextPromoter {
       if (!is_chosen(key)) continue;
       const std::string value = find_joined_value(source_values, key).value_or("");
       const std::string_view rule = enclosing_rule_key(key);
-      if (apply_override(document, key, source_values, target_values) || (rule.empty() && rules_.is_force_promoted(key, value))) {
+      if (apply_override(document, key, source_values, target_values) ||
+          (rule.empty() && rules_.is_force_promoted(key, value))) {
         decided.insert(key);
         continue;
       }
       if (!specific.is_specific(key, target_key.value_or(""))) continue;
       const auto keep = [&](const std::string& name, const std::optional<std::string>& from) {
-        copied_.push_back({.target_document_index = document, .target_key = name, .source_document_index = from ? counterpart : 0, .source_key = from});
+        copied_.push_back({.target_document_index = document,
+                           .target_key = name,
+                           .source_document_index = from ? counterpart : 0,
+                           .source_key = from});
         out_.kept_keys.push_back(name + format_document_suffix(document));
         unchanged.insert(name);
       };
-      const bool is_named = rules_.keep_keys.matches_key_or_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_list(rule));
+      const bool is_named =
+          rules_.keep_keys.matches_key_or_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_list(rule));
       const auto arguments = specific.specific_arguments(key, target_key.value_or(""));
       const auto anchor = aliased_keys_.find({document, key});
-      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret && !rules_.environment_specific_keys.matches_key_or_list(key)) {
+      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret &&
+          !rules_.environment_specific_keys.matches_key_or_list(key)) {
         for (const auto& [argument, from] : arguments)
           if (!rules_.is_force_promoted(argument, source_values.at(argument))) keep(argument, from);
       } else if (target_key || is_named || (!rule.empty() && target_rules.contains(rule))) {
         keep(key, target_key);
       } else if (!is_placeholder_value(value) && (anchor == aliased_keys_.end() || !decided.contains(anchor->second))) {
-        const bool is_secret = classify_value(resolve_classification_key(source_values, key), value) == ValueKind::secret;
-        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value))) continue;
+        const bool is_secret =
+            classify_value(resolve_classification_key(source_values, key), value) == ValueKind::secret;
+        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value)))
+          continue;
         out_.add_missing_key(key + format_document_suffix(document), is_secret ? std::string(kElidedValue) : value);
         decided.insert(key);
       }
@@ -319,14 +348,21 @@ class TextPromoter {
     for (const std::string& from : keys_to_copy(target, is_candidate)) {
       const std::string key = matching.counterpart_key(KeyMatching::before, 0, from).value_or("");
       const auto is_handled = [&](std::size_t end) { return handled.contains(from.substr(0, end)); };
-      if (key.empty() || find_joined_value(source_values, key) || std::ranges::any_of(find_list_index_offsets(from), is_handled)) continue;
+      if (key.empty() || find_joined_value(source_values, key) ||
+          std::ranges::any_of(find_list_index_offsets(from), is_handled))
+        continue;
       if (!is_chosen(key) || !specific.is_specific("", from)) continue;
       if (is_variant_of_removed_flag(key, source_values) && !rules_.keep_keys.matches_key_or_list(key)) continue;
       const auto value = rules_.overrides.find(key + format_document_suffix(document));
-      if (value == rules_.overrides.end() && enclosing_rule_key(key).empty() && rules_.is_force_promoted(key, "")) continue;
+      if (value == rules_.overrides.end() && enclosing_rule_key(key).empty() && rules_.is_force_promoted(key, ""))
+        continue;
       if (value == rules_.overrides.end() || value->second)
-        copied_.push_back({.target_document_index = document, .target_key = key, .source_document_index = counterpart, .source_key = from});
-      if (!apply_override(document, key, source_values, target_values)) out_.kept_keys.push_back(key + format_document_suffix(document));
+        copied_.push_back({.target_document_index = document,
+                           .target_key = key,
+                           .source_document_index = counterpart,
+                           .source_key = from});
+      if (!apply_override(document, key, source_values, target_values))
+        out_.kept_keys.push_back(key + format_document_suffix(document));
     }
     for (const FlatKeyValue& entry : source) {
       const auto is_done = [&](std::size_t end) {
@@ -341,12 +377,14 @@ class TextPromoter {
       const std::string suffix = format_document_suffix(document);
       if (out_.overridden_keys.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
-      if (is_chosen(key) && find_joined_value(source_values, key)) apply_override(document, key, source_values, target_values);
+      if (is_chosen(key) && find_joined_value(source_values, key))
+        apply_override(document, key, source_values, target_values);
     }
   }
 
   // For a value that is promoted. `other`: its counterpart in the document `counterpart` of the target, or null.
-  void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart, const FlatKeyValue* other) {
+  void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart,
+                       const FlatKeyValue* other) {
     auto value = rules_.translate_value(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
     if (value == entry.value) return;
     std::string name = entry.key + format_document_suffix(document);
@@ -354,7 +392,10 @@ class TextPromoter {
     if (!value) {
       out_.add_missing_key(std::move(name), entry.value);
     } else if (other != nullptr && value == other->value) {
-      copied_.push_back({.target_document_index = document, .target_key = entry.key, .source_document_index = counterpart, .source_key = other->key});
+      copied_.push_back({.target_document_index = document,
+                         .target_key = entry.key,
+                         .source_document_index = counterpart,
+                         .source_key = other->key});
       out_.kept_keys.push_back(std::move(name));
     } else {
       values_.push_back({.document = document, .key = entry.key, .value = *std::move(value)});
@@ -362,13 +403,15 @@ class TextPromoter {
   }
 
   // Uses the value that the user gave for this key. Returns false if there is none.
-  bool apply_override(std::size_t document, const std::string& key, const ValuesByKey& source_values, const ValuesByKey& target_values) {
+  bool apply_override(std::size_t document, const std::string& key, const ValuesByKey& source_values,
+                      const ValuesByKey& target_values) {
     const std::string name = key + format_document_suffix(document);
     const auto override_it = rules_.overrides.find(name);
     if (override_it == rules_.overrides.end()) return false;
     out_.overridden_keys.insert(name);
     if (!override_it->second) {
-      if (find_joined_value(source_values, key)) copied_.push_back({.target_document_index = document, .target_key = key, .source_key = {}});
+      if (find_joined_value(source_values, key))
+        copied_.push_back({.target_document_index = document, .target_key = key, .source_key = {}});
       return true;
     }
     std::string value = *override_it->second;
@@ -385,10 +428,10 @@ class TextPromoter {
     if (!rules_.selected_keys.empty()) return {};
     for (const auto& [key, value, type] : document.keys) {
       if (!rules_.is_environment_specific(key, value) || rules_.is_force_promoted(key, "")) continue;
-      return fail(errors::EnvironmentKeyInMissingDocument{.key = key,
-                                                          .profile = document.profile_expressions.empty()
-                                                                         ? ErrorValue(errors::WithoutProfile{})
-                                                                         : ErrorValue(document.profile_expressions.front())});
+      return fail(errors::EnvironmentKeyInMissingDocument{
+          .key = key,
+          .profile = document.profile_expressions.empty() ? ErrorValue(errors::WithoutProfile{})
+                                                          : ErrorValue(document.profile_expressions.front())});
     }
     return {};
   }
@@ -405,14 +448,15 @@ class TextPromoter {
 
 // Copies the selected keys of `merged` into the text of the target.
 Result<std::string> copy_selected_keys(Format format, std::string_view merged, std::string_view target,
-                                     const PromotionRules& rules, const Deadline& deadline) {
+                                       const PromotionRules& rules, const Deadline& deadline) {
   TRY(const FlatDocuments source_documents, flatten_config(format, merged));
   TRY(const FlatDocuments target_documents, flatten_config(format, target));
   const KeyMatching documents = pair_documents(target_documents, source_documents, rules, deadline);
   std::vector<KeyCopySpec> copied;
   for (std::size_t i = 0; i < source_documents.size(); ++i) {
     const auto counterpart = documents.counterpart_document(KeyMatching::after, i);
-    const FlatDocuments source_document{source_documents[i]}, old{counterpart ? target_documents[*counterpart] : FlatDocument()};
+    const FlatDocuments source_document{source_documents[i]},
+        old{counterpart ? target_documents[*counterpart] : FlatDocument()};
     const auto selects = make_rule_aware_selector(rules.selected_keys, source_documents[i].keys, old.front().keys);
     const auto is_chosen = [&](const FlatKeyValue& entry) { return selects(entry.key); };
     const KeyMatching matching(old, source_document, is_chosen, deadline, rules.name_normalizer());
@@ -420,12 +464,16 @@ Result<std::string> copy_selected_keys(Format format, std::string_view merged, s
       const auto other = matching.counterpart_key(KeyMatching::after, 0, key);
       if (!counterpart && (i > 0 || !target_documents.empty())) return fail(errors::TargetLacksDocument{.key = key});
       if (!other) return fail(errors::TargetLacksListItem{.key = key});
-      copied.push_back({.target_document_index = counterpart.value_or(0), .target_key = *other, .source_document_index = i, .source_key = key});
+      copied.push_back({.target_document_index = counterpart.value_or(0),
+                        .target_key = *other,
+                        .source_document_index = i,
+                        .source_key = key});
     }
     const ValuesByKey source_values = index_by_key(source_documents[i].keys);
     for (const std::string& key : keys_to_copy(old.front().keys, is_chosen)) {
       const auto other = matching.counterpart_key(KeyMatching::before, 0, key);
-      if (other && !find_joined_value(source_values, *other)) copied.push_back({.target_document_index = counterpart.value_or(0), .target_key = key, .source_key = {}});
+      if (other && !find_joined_value(source_values, *other))
+        copied.push_back({.target_document_index = counterpart.value_or(0), .target_key = key, .source_key = {}});
     }
   }
   if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
@@ -442,14 +490,17 @@ bool PromotionRules::is_environment_specific(std::string_view key, std::string_v
 
 bool PromotionRules::differs_by_environment(std::string_view key, std::string_view source_value,
                                             std::optional<std::string_view> target_value) const {
-  if (environment_specific_keys.match_verdict(key) || is_legacy_profile_key(key) || source_value == target_value) return false;
+  if (environment_specific_keys.match_verdict(key) || is_legacy_profile_key(key) || source_value == target_value)
+    return false;
   if (!target_value && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
   if (target_value && have_different_network_addresses(source_value, *target_value)) {
     // If the addresses only name the environment, the rest of the text is promoted.
-    const auto renamed = translate_environment_names(source_value, *target_value, source_environment, target_environment);
+    const auto renamed =
+        translate_environment_names(source_value, *target_value, source_environment, target_environment);
     return !renamed || have_different_network_addresses(*renamed, *target_value);
   }
-  return refers_to_environment(key, source_value, source_environment) && (!target_value || refers_to_environment(key, *target_value, target_environment));
+  return refers_to_environment(key, source_value, source_environment) &&
+         (!target_value || refers_to_environment(key, *target_value, target_environment));
 }
 
 bool PromotionRules::refers_to_either_environment(std::string_view key, std::string_view value) const {
@@ -461,17 +512,19 @@ bool PromotionRules::is_force_promoted(std::string_view key, std::string_view va
 }
 
 std::optional<std::string> PromotionRules::translate_value(std::string_view key, std::string_view source_value,
-                                                            std::string_view target_value) const {
+                                                           std::string_view target_value) const {
   // The expression of a profile says where a document applies.
-  if (is_legacy_profile_key(key) || key.starts_with("spring.config.activate.") || environment_specific_keys.match_verdict(key) ||
-      is_force_promoted(key, source_value) || !enclosing_rule_key(key).empty())
+  if (is_legacy_profile_key(key) || key.starts_with("spring.config.activate.") ||
+      environment_specific_keys.match_verdict(key) || is_force_promoted(key, source_value) ||
+      !enclosing_rule_key(key).empty())
     return std::string(source_value);
   return translate_environment_names(source_value, target_value, source_environment, target_environment);
 }
 
 KeyMatching::NameNormalizer PromotionRules::name_normalizer() const {
   return [this](const FlatKeyValue& name) {
-    const bool is_specific = classify_value(name.key, name.value) != ValueKind::ordinary && is_environment_specific(name.key, name.value);
+    const bool is_specific =
+        classify_value(name.key, name.value) != ValueKind::ordinary && is_environment_specific(name.key, name.value);
     return is_specific ? std::string() : strip_environment_names(name.value, source_environment, target_environment);
   };
 }
@@ -482,8 +535,8 @@ void TextPromotionResult::add_missing_key(std::string key, std::string source_va
 }
 
 Result<TextPromotionResult> promote_text(Format format, std::string_view name, std::string_view source,
-                                  std::optional<std::string_view> target, const PromotionRules& rules,
-                                  const Deadline& deadline) {
+                                         std::optional<std::string_view> target, const PromotionRules& rules,
+                                         const Deadline& deadline) {
   if (!can_flatten(format)) {
     if (!rules.selected_keys.empty()) return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
     TextPromotionResult promoted = promote_unstructured(format, name, source, target, rules, deadline);

@@ -26,7 +26,7 @@ PromotionRules rules(std::vector<std::string> stays = {"*.url", "*password"},
 }
 
 TextPromotionResult promoted(Format format, std::string_view source, std::optional<std::string_view> target,
-                      const PromotionRules& by = rules()) {
+                             const PromotionRules& by = rules()) {
   auto result = promote_text(format, "application.yaml", source, target, by);
   if (!result) return {.content = "error: " + result.error().message, .kept_keys = {}, .missing_keys = {}};
   return *std::move(result);
@@ -34,13 +34,13 @@ TextPromotionResult promoted(Format format, std::string_view source, std::option
 
 TEST(PromoteText, KeepsEnvironmentSpecificKeysOfTheTarget) {
   const TextPromotionResult text = promoted(Format::yaml,
-                                     "# staging\n"
-                                     "db:\n"
-                                     "  pool: 20  # raised\n"
-                                     "  url: jdbc:staging\n",
-                                     "db.url: jdbc:prod\n"
-                                     "db.password: secret\n"
-                                     "db.pool: 10\n");
+                                            "# staging\n"
+                                            "db:\n"
+                                            "  pool: 20  # raised\n"
+                                            "  url: jdbc:staging\n",
+                                            "db.url: jdbc:prod\n"
+                                            "db.password: secret\n"
+                                            "db.pool: 10\n");
   EXPECT_EQ(text.content,
             "# staging\n"
             "db:\n"
@@ -63,28 +63,29 @@ TEST(PromoteText, ReportsMissingEnvironmentSpecificKeys) {
 }
 
 TEST(PromoteText, ChangesOnlySelectedKeys) {
-  const TextPromotionResult text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n", "# prod\na: 9\nold: 1\nz: 1\n",
-                                     rules({"*.url"}, {"a", "c.*", "old"}));
+  const TextPromotionResult text = promoted(Format::yaml, "a: 1\nb: 2\nc: {d: 3}\nx.url: s\n",
+                                            "# prod\na: 9\nold: 1\nz: 1\n", rules({"*.url"}, {"a", "c.*", "old"}));
   EXPECT_EQ(text.content, "# prod\na: 1\nc:\n  d: 3\nz: 1\n");
   EXPECT_THAT(text.missing_keys, IsEmpty()) << "x.url is not promoted";
   EXPECT_EQ(promoted(Format::json, R"({"a": 1, "b": 2})", std::nullopt, rules({}, {"a"})).content, "{\n  \"a\": 1\n}");
-  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys, ElementsAre("x.url"));
+  EXPECT_THAT(promoted(Format::yaml, "x.url: s\n", "a: 1\n", rules({"*.url"}, {"x.*"})).missing_keys,
+              ElementsAre("x.url"));
 }
 
 TEST(PromoteText, MatchesItemsOfListsByName) {
   const TextPromotionResult text = promoted(Format::yaml,
-                                     "routes:\n"
-                                     "- id: new\n"
-                                     "  url: s0\n"
-                                     "- id: a\n"
-                                     "  url: s1\n"
-                                     "  weight: 2\n",
-                                     "routes:\n"
-                                     "- id: b\n"
-                                     "  url: p2\n"
-                                     "- id: a\n"
-                                     "  url: p1\n"
-                                     "  weight: 1\n");
+                                            "routes:\n"
+                                            "- id: new\n"
+                                            "  url: s0\n"
+                                            "- id: a\n"
+                                            "  url: s1\n"
+                                            "  weight: 2\n",
+                                            "routes:\n"
+                                            "- id: b\n"
+                                            "  url: p2\n"
+                                            "- id: a\n"
+                                            "  url: p1\n"
+                                            "  weight: 1\n");
   EXPECT_EQ(text.content,
             "routes:\n"
             "- id: new\n"
@@ -166,7 +167,9 @@ TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
     for (const int n : {1, 2})
-      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1), {.source_environment = "staging", .target_environment = "prod"}).content,
+      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1),
+                         {.source_environment = "staging", .target_environment = "prod"})
+                    .content,
                 text("prod", n));
   }
   EXPECT_EQ(to_prod("e: env in (staging, prod) > 2\n", "e: env in (staging, prod) > 1\n"),
@@ -300,7 +303,9 @@ TEST(PromoteText, KeepsOnlyTheItemThatHasThisIndexInTheSource) {
 }
 
 TEST(PromoteText, AsksOnceForAnAddressThatAliasesRepeat) {
-  const auto source_key = [](std::string_view host) { return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host); };
+  const auto source_key = [](std::string_view host) {
+    return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host);
+  };
   EXPECT_THAT(promoted(Format::yaml, source_key("s"), std::nullopt, {}).missing_keys, ElementsAre("a.host"));
   EXPECT_EQ(to_prod(source_key("s"), "", {.overrides = {{"a.host", "p"}}}), source_key("p"));
   EXPECT_EQ(to_prod(source_key("s"), source_key("p")), source_key("p"));

@@ -11,8 +11,8 @@
 
 #include <fmt/format.h>
 
-#include "documents/keys/flat_keys.h"
 #include "documents/diff/key_matching.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
 
@@ -24,7 +24,7 @@ struct ValueRun {
   TextValue combined;  // from the first to the last
   std::string key;
   bool is_specific = false;
-  bool is_identifier = false;            // whether it helps to pair its element
+  bool is_identifier = false;         // whether it helps to pair its element
   const ValueRun* partner = nullptr;  // in the other text
 };
 using ValueRuns = std::vector<ValueRun>;
@@ -37,7 +37,8 @@ ValueRuns find_value_runs(Format format, std::string_view content, const Promoti
   ValueRuns runs;
   for (TextValue& value : extract_text_values(format, content)) {
     std::string key = value.scope + value.name;
-    const bool is_specific = rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_list(key);
+    const bool is_specific =
+        rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_list(key);
     if (!runs.empty() && is_specific && runs.back().is_specific && runs.back().key == key &&
         runs.back().combined.indexed_scope == value.indexed_scope &&
         runs.back().combined.entry_text.data() + runs.back().combined.entry_text.size() == value.entry_text.data()) {
@@ -118,10 +119,12 @@ class UnstructuredPromoter {
         if (repeated_.contains(run.key)) key += fmt::format("[{}]", counts[key]++);
         // A key that each text has once identifies its element by itself. Another does if its values differ.
         const auto& [target_values, source_values] = values.at(run.key);
-        const bool is_name = is_item_identifier_key(key), is_unique = !is_name && target_values.size() == 1 && source_values.size() == 1;
+        const bool is_name = is_item_identifier_key(key),
+                   is_unique = !is_name && target_values.size() == 1 && source_values.size() == 1;
         const auto varies = [](const auto& texts) { return !texts.empty() && *texts.begin() != *texts.rbegin(); };
-        run.is_identifier = is_unique || ((is_name || varies(target_values) || varies(source_values)) && !run.is_specific &&
-                                       !rules_.refers_to_either_environment(key, run.combined.value));
+        run.is_identifier =
+            is_unique || ((is_name || varies(target_values) || varies(source_values)) && !run.is_specific &&
+                          !rules_.refers_to_either_environment(key, run.combined.value));
         keys.push_back({std::move(key), std::string(is_unique ? "" : run.combined.value)});
         run_by_key_[&keys.back()] = &run;
         if (rules_.keep_keys.matches_key_or_list(run.key)) out_.matched_keep_keys.push_back(run.key);
@@ -134,7 +137,8 @@ class UnstructuredPromoter {
   void link(ValueRun& source_run, ValueRun& other) {
     if (source_run.is_specific != other.is_specific && repeated_.contains(source_run.key)) return;
     source_run.is_specific = other.is_specific =
-        source_run.is_specific || other.is_specific || rules_.differs_by_environment(source_run.key, source_run.combined.value, other.combined.value);
+        source_run.is_specific || other.is_specific ||
+        rules_.differs_by_environment(source_run.key, source_run.combined.value, other.combined.value);
     source_run.partner = &other;
     other.partner = &source_run;
   }
@@ -161,7 +165,8 @@ class UnstructuredPromoter {
       if (!run.is_specific && !repeated_.contains(run.key)) described.insert(run.combined.indexed_scope);
     std::set<std::string> unclear;
     for (const ValueRun& run : target_runs_)
-      if (run.is_specific && run.partner == nullptr && !described.contains(run.combined.indexed_scope)) unclear.insert(run.key);
+      if (run.is_specific && run.partner == nullptr && !described.contains(run.combined.indexed_scope))
+        unclear.insert(run.key);
     std::map<std::string, std::vector<ValueRun*>> by_key;
     for (ValueRun& run : source_runs_)
       if (run.is_specific) by_key[run.key].push_back(&run);
@@ -209,7 +214,9 @@ class UnstructuredPromoter {
       if (run.partner != nullptr || !run.is_specific) continue;
       const auto parent = matching.counterpart_key(KeyMatching::before, 0, run.combined.indexed_scope);
       const auto anchor = parent ? anchors.find(*parent) : anchors.end();
-      if (anchor == anchors.end() || replaced_.contains(run.key) || rules_.is_force_promoted(run.key, run.combined.value)) continue;
+      if (anchor == anchors.end() || replaced_.contains(run.key) ||
+          rules_.is_force_promoted(run.key, run.combined.value))
+        continue;
       const std::string_view before = anchor->second->combined.entry_text, entry = run.combined.entry_text;
       const bool needs_newline = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
       edits_.push_back({before.substr(before.size()), (needs_newline ? "\n" : "") + std::string(entry)});
@@ -231,8 +238,8 @@ class UnstructuredPromoter {
 }  // namespace
 
 TextPromotionResult promote_unstructured(Format format, std::string_view name, std::string_view source,
-                             std::optional<std::string_view> target, const PromotionRules& rules,
-                             const Deadline& deadline) {
+                                         std::optional<std::string_view> target, const PromotionRules& rules,
+                                         const Deadline& deadline) {
   const std::string key(name);
   TextPromotionResult result{.content = std::string(source)};
   if (rules.keep_keys.matches(name)) result.matched_keep_keys.push_back(key);

@@ -63,7 +63,8 @@ std::uint8_t parse_type_name(std::string_view name) {
 // Processes a schema in a loop without recursion, because references can form chains of any length.
 class Compiler {
  public:
-  Compiler(const json::value& root, bool ignore_ref_siblings) : references_(root, ignore_ref_siblings), ignore_ref_siblings_(ignore_ref_siblings) {
+  Compiler(const json::value& root, bool ignore_ref_siblings)
+      : references_(root, ignore_ref_siblings), ignore_ref_siblings_(ignore_ref_siblings) {
     intern_schema(references_.locate(root, root), "");
   }
 
@@ -76,8 +77,8 @@ class Compiler {
       }
       if (auto done = fill(next); !done) {
         if (next.pointer.empty()) return fail(std::move(done).error());
-        return fail(
-            std::move(done).error().with_context(errors::AtSchemaPointer{.pointer = escape_unprintable(next.pointer, 200)}));
+        return fail(std::move(done).error().with_context(
+            errors::AtSchemaPointer{.pointer = escape_unprintable(next.pointer, 200)}));
       }
     }
     if (!std::ranges::all_of(out_, [&](const Subschema& entry) { return terminates(entry, 0); })) {
@@ -112,7 +113,7 @@ class Compiler {
 
   const Subschema* child(const json::value& value, std::string_view keyword, std::string_view name = {}) {
     return intern_schema(references_.locate(value, *current_->schema.resource),
-                     fmt::format("{}/{}{}{}", current_->pointer, keyword, name.empty() ? "" : "/", name));
+                         fmt::format("{}/{}{}{}", current_->pointer, keyword, name.empty() ? "" : "/", name));
   }
 
   Result<> read(std::string_view keyword, const Subschema*& out) {
@@ -134,7 +135,8 @@ class Compiler {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
     const double number = value->is_number() ? value->to_number<double>() : -1;
-    if (number < 0 || number > 1e15 || std::trunc(number) != number) return invalid_keyword_error(keyword, errors::KeywordTakesCount{});
+    if (number < 0 || number > 1e15 || std::trunc(number) != number)
+      return invalid_keyword_error(keyword, errors::KeywordTakesCount{});
     out = static_cast<std::uint64_t>(number);
     return {};
   }
@@ -260,7 +262,8 @@ class Compiler {
     TRYV(read_exclusive("exclusiveMinimum", out.minimum, out.exclusive_minimum));
     TRYV(read_exclusive("exclusiveMaximum", out.maximum, out.exclusive_maximum));
     TRYV(read("multipleOf", out.multiple_of));
-    if (out.multiple_of && *out.multiple_of <= 0) return invalid_keyword_error("multipleOf", errors::KeywordTakesPositive{});
+    if (out.multiple_of && *out.multiple_of <= 0)
+      return invalid_keyword_error("multipleOf", errors::KeywordTakesPositive{});
     return {};
   }
 
@@ -312,8 +315,8 @@ class Compiler {
     return {};
   }
 
-  // Whether the application of a schema to one value terminates. `depth`: number of schemas that have been applied to the
-  // same value.
+  // Whether the application of a schema to one value terminates. `depth`: number of schemas that have been applied to
+  // the same value.
   bool terminates(const Subschema& schema, unsigned depth) {
     if (depth > kMaxChainLength) return false;
     const auto [known, is_new] = heights_.try_emplace(&schema, kMaxChainLength + 1);
@@ -326,10 +329,10 @@ class Compiler {
       return true;
     };
     const auto add_all = [&](const auto& schemas) { return std::ranges::all_of(schemas, add); };
-    const bool done = add(schema.ref) && add_all(schema.all_of) && add_all(schema.any_of) && add_all(schema.one_of) &&
-                      add(schema.not_schema) && add(schema.if_schema) && add(schema.then_schema) &&
-                      add(schema.else_schema) &&
-                      std::ranges::all_of(schema.dependent_schemas, [&](const auto& entry) { return add(entry.second); });
+    const bool done =
+        add(schema.ref) && add_all(schema.all_of) && add_all(schema.any_of) && add_all(schema.one_of) &&
+        add(schema.not_schema) && add(schema.if_schema) && add(schema.then_schema) && add(schema.else_schema) &&
+        std::ranges::all_of(schema.dependent_schemas, [&](const auto& entry) { return add(entry.second); });
     if (done) heights_[&schema] = height;
     return done;
   }
@@ -340,8 +343,8 @@ class Compiler {
   std::vector<PendingSchema> pending_;
   std::unordered_map<const json::value*, Subschema*> known_;
   std::size_t patterns_ = 0;
-  const PendingSchema* current_ = nullptr;              // the current schema
-  const json::object* object_ = nullptr;  // its keywords
+  const PendingSchema* current_ = nullptr;  // the current schema
+  const json::object* object_ = nullptr;    // its keywords
   std::unordered_map<const Subschema*, unsigned> heights_;
 };
 

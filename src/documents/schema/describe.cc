@@ -28,7 +28,8 @@ std::uint8_t compute_type_mask(const TreeNode& node) {
 ValueExcerpt make_excerpt(const TreeNode& node) {
   constexpr std::size_t kMaxBytes = 80;
   return {.kind = node.kind,
-          .text = node.kind == TreeNodeKind::string ? escape_unprintable(node.text, kMaxBytes, "\"\\") : node.text.substr(0, kMaxBytes)};
+          .text = node.kind == TreeNodeKind::string ? escape_unprintable(node.text, kMaxBytes, "\"\\")
+                                                    : node.text.substr(0, kMaxBytes)};
 }
 
 LocalizedMessage describe_path(std::string_view path) {

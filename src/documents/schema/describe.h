@@ -1,4 +1,4 @@
-// Descriptions of values and of the requirements of schemas, for messages. Internal to this folder.
+// Descriptions of values and of the requirements of schemas, for messages. Internal to this directory.
 #pragma once
 
 #include <cstdint>

@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::uint64_t kStepsPerDeadlineCheck = 100'000;
 constexpr std::uint64_t kBytesPerStep = 32;  // text that is matched or compared
-constexpr unsigned kMaxCallDepth = 400;          // maximum depth of nested calls
+constexpr unsigned kMaxCallDepth = 400;      // maximum depth of nested calls
 
 // Limits the suggestions for unknown keys. Comparing so many pairs of characters takes a fifth of a second.
 constexpr std::uint64_t kMaxCharComparisons = 100'000'000;
@@ -121,14 +121,16 @@ class Evaluator : ViolationCollector {
     if (call_depth_ == kMaxCallDepth) return too_deep_ = true;
     ++call_depth_;
     const bool valid = is_untyped_ && instance.node->kind == TreeNodeKind::string && !instance.is_type_resolved
-                          ? check_possible_types(schema, instance)
-                          : check_typed(schema, instance);
+                           ? check_possible_types(schema, instance)
+                           : check_typed(schema, instance);
     --call_depth_;
     return valid;
   }
 
   bool check_typed(const Subschema& schema, const InstanceNode& instance) {
-    if (schema.rejects_all) return !is_collecting() ? false : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
+    if (schema.rejects_all)
+      return !is_collecting() ? false
+                              : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
     const TreeNode& node = *instance.node;
     if (node.kind == TreeNodeKind::string && is_opaque_value(node.text)) {
       ++unknown_;
@@ -136,12 +138,12 @@ class Evaluator : ViolationCollector {
     }
     if (!has_type(schema, instance)) return false;  // further violations would have the same cause
     return check_all([&] { return check_values(schema, instance); }, [&] { return check_number(schema, instance); },
-               [&] { return check_text(schema, instance); },
-               [&] { return node.kind != TreeNodeKind::list || check_list(schema, instance); },
-               [&] { return node.kind != TreeNodeKind::map || check_map(schema, instance); },
-               [&] { return schema.ref == nullptr || check(*schema.ref, instance); },
-               [&] { return check_all_of(schema, instance); },
-               [&] { return only_values_ || check_combined(schema, instance); });
+                     [&] { return check_text(schema, instance); },
+                     [&] { return node.kind != TreeNodeKind::list || check_list(schema, instance); },
+                     [&] { return node.kind != TreeNodeKind::map || check_map(schema, instance); },
+                     [&] { return schema.ref == nullptr || check(*schema.ref, instance); },
+                     [&] { return check_all_of(schema, instance); },
+                     [&] { return only_values_ || check_combined(schema, instance); });
   }
 
   // In properties files every value is a text. If the schema requires another type, the value is valid if the text can
@@ -156,11 +158,13 @@ class Evaluator : ViolationCollector {
       charge_text(instance.node->text);
       PendingViolations violations;  // needed even if no violations are collected: they decide whether to continue
       PendingViolations* const before = std::exchange(sink_, &violations);
-      const bool valid = check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
+      const bool valid =
+          check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
       sink_ = before;
       if (valid) return true;
-      const bool is_mismatch = std::ranges::any_of(
-          violations, [&](const PendingViolation& entry) { return entry.is_value_mismatch && entry.depth == path_segments_.size(); });
+      const bool is_mismatch = std::ranges::any_of(violations, [&](const PendingViolation& entry) {
+        return entry.is_value_mismatch && entry.depth == path_segments_.size();
+      });
       // "must be at least 1" is more specific than "must be an integer".
       if (!best || (!is_mismatch && typed.kind != TreeNodeKind::list)) best = std::move(violations);
       if (!is_mismatch) break;
@@ -196,9 +200,15 @@ class Evaluator : ViolationCollector {
     if (!number) return true;
     return check_all(
         [&] { return check_limit<errors::ViolationMinimum>(instance, *number, schema.minimum, std::greater_equal()); },
-        [&] { return check_limit<errors::ViolationExclusiveMinimum>(instance, *number, schema.exclusive_minimum, std::greater()); },
+        [&] {
+          return check_limit<errors::ViolationExclusiveMinimum>(instance, *number, schema.exclusive_minimum,
+                                                                std::greater());
+        },
         [&] { return check_limit<errors::ViolationMaximum>(instance, *number, schema.maximum, std::less_equal()); },
-        [&] { return check_limit<errors::ViolationExclusiveMaximum>(instance, *number, schema.exclusive_maximum, std::less()); },
+        [&] {
+          return check_limit<errors::ViolationExclusiveMaximum>(instance, *number, schema.exclusive_maximum,
+                                                                std::less());
+        },
         [&] { return check_limit<errors::ViolationMultipleOf>(instance, *number, schema.multiple_of, is_multiple); });
   }
 
@@ -247,7 +257,8 @@ class Evaluator : ViolationCollector {
         },
         [&] {
           if (!schema.pattern || schema.pattern->matches(node.text)) return true;
-          return is_collecting() && report_invalid_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
+          return is_collecting() &&
+                 report_invalid_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
         });
   }
 
@@ -261,18 +272,18 @@ class Evaluator : ViolationCollector {
         continue;
       }
       path_segments_.push_back(fmt::format("[{}]", i));
-      if (!check(*subschema,
-                 {.node = items[i].second.get(), .key_position = std::max(items[i].second->position, instance.key_position)}))
+      if (!check(*subschema, {.node = items[i].second.get(),
+                              .key_position = std::max(items[i].second->position, instance.key_position)}))
         valid = false;
       path_segments_.pop_back();
     }
     return check_all([&] { return valid; },
-               [&] {
-                 return check_size<errors::ViolationMinItems, errors::ViolationMaxItems>(
-                     instance, items.size(), only_values_ ? std::nullopt : schema.min_items, schema.max_items);
-               },
-               [&] { return !schema.unique_items || check_unique(instance); },
-               [&] { return only_values_ || schema.contains == nullptr || check_contains(schema, instance); });
+                     [&] {
+                       return check_size<errors::ViolationMinItems, errors::ViolationMaxItems>(
+                           instance, items.size(), only_values_ ? std::nullopt : schema.min_items, schema.max_items);
+                     },
+                     [&] { return !schema.unique_items || check_unique(instance); },
+                     [&] { return only_values_ || schema.contains == nullptr || check_contains(schema, instance); });
   }
 
   bool check_unique(const InstanceNode& instance) {
@@ -285,7 +296,7 @@ class Evaluator : ViolationCollector {
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
       return is_collecting() && report(std::max(items[i].second->position, instance.key_position),
-                             make_error_factory<errors::ViolationUniqueItems>(i, first->second));
+                                       make_error_factory<errors::ViolationUniqueItems>(i, first->second));
     }
     return true;
   }
@@ -301,9 +312,10 @@ class Evaluator : ViolationCollector {
     const std::uint64_t min = schema.min_contains.value_or(1);
     if (possible >= min && count <= schema.max_contains.value_or(count)) return true;
     if (possible < min) count = possible;
-    return is_collecting() && report(instance.key_position, count < min ? make_error_factory<errors::ViolationMinContains>(min, count)
-                                                             : make_error_factory<errors::ViolationMaxContains>(
-                                                                   schema.max_contains.value_or(0), count));
+    return is_collecting() &&
+           report(instance.key_position, count < min ? make_error_factory<errors::ViolationMinContains>(min, count)
+                                                     : make_error_factory<errors::ViolationMaxContains>(
+                                                           schema.max_contains.value_or(0), count));
   }
 
   bool check_map(const Subschema& schema, const InstanceNode& instance) {
@@ -317,12 +329,12 @@ class Evaluator : ViolationCollector {
       if (!check_member(schema, *name, {.node = value.get(), .key_position = position})) valid = false;
     }
     return check_all([&] { return valid; },
-               [&] {
-                 return check_size<errors::ViolationMinKeys, errors::ViolationMaxKeys>(
-                     instance, instance.node->children.size(), only_values_ ? std::nullopt : schema.min_properties,
-                     schema.max_properties);
-               },
-               [&] { return only_values_ || check_required(schema, instance); });
+                     [&] {
+                       return check_size<errors::ViolationMinKeys, errors::ViolationMaxKeys>(
+                           instance, instance.node->children.size(),
+                           only_values_ ? std::nullopt : schema.min_properties, schema.max_properties);
+                     },
+                     [&] { return only_values_ || check_required(schema, instance); });
   }
 
   bool check_member(const Subschema& schema, std::string_view name, const InstanceNode& value) {
@@ -349,10 +361,12 @@ class Evaluator : ViolationCollector {
     }
     if (schema.property_names != nullptr) {
       const TreeNode text{.kind = TreeNodeKind::string, .text = std::string(name), .position = value.key_position};
-      if (!satisfies(*schema.property_names, {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
+      if (!satisfies(*schema.property_names,
+                     {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
-        valid = is_collecting() && report(value.key_position, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
-                                                        : make_error_factory<errors::ViolationKeyName>());
+        valid =
+            is_collecting() && report(value.key_position, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
+                                                                  : make_error_factory<errors::ViolationKeyName>());
       }
     }
     path_segments_.pop_back();
@@ -430,9 +444,9 @@ class Evaluator : ViolationCollector {
 
   bool check_combined(const Subschema& schema, const InstanceNode& instance) {
     return check_all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
-               [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
-               [&] { return schema.not_schema == nullptr || check_not(*schema.not_schema, instance); },
-               [&] { return schema.if_schema == nullptr || check_branch(schema, instance); });
+                     [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
+                     [&] { return schema.not_schema == nullptr || check_not(*schema.not_schema, instance); },
+                     [&] { return schema.if_schema == nullptr || check_branch(schema, instance); });
   }
 
   // If the condition depends on an unknown value, neither branch applies.
@@ -466,7 +480,8 @@ class Evaluator : ViolationCollector {
   bool check_not(const Subschema& schema, const InstanceNode& instance) {
     if (try_evaluate(schema, instance) != true) return true;
     if (!is_collecting()) return false;
-    if (schema.enum_values.empty()) return report(error_position(instance), make_error_factory<errors::ViolationExcluded>());
+    if (schema.enum_values.empty())
+      return report(error_position(instance), make_error_factory<errors::ViolationExcluded>());
     return report(error_position(instance), [&schema](const ErrorValue& subject) -> Error {
       return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_enum_values(schema.enum_values)};
     });
@@ -483,12 +498,12 @@ class Evaluator : ViolationCollector {
 }  // namespace
 
 std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values,
-                                EvaluationBudget& budget) {
+                                       EvaluationBudget& budget) {
   static const TreeNodePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::map});
   Evaluator evaluator(tree, include_values, budget);
   const TreeNodePtr root = tree.documents.empty()       ? kEmptyMap
-                        : tree.documents.size() == 1 ? tree.documents.front()
-                                                     : merge_trees(tree.documents);
+                           : tree.documents.size() == 1 ? tree.documents.front()
+                                                        : merge_trees(tree.documents);
   evaluator.check_document(schema.front(), *root, false);
   if (tree.documents.size() > 1) {
     for (const TreeNodePtr& document : tree.documents)

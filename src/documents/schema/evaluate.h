@@ -1,4 +1,4 @@
-// Validates a document against a schema. Internal to this folder.
+// Validates a document against a schema. Internal to this directory.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace cc::schema {
 
 struct Violation {
   std::uint64_t position = 0;  // see TreeNode
-  Error error;              // "server.port must be an integer, not "eighty""
+  Error error;                 // "server.port must be an integer, not "eighty""
 };
 
 // Several documents in one file complement each other: each value is checked, and required keys can be in any of them.
@@ -22,7 +22,8 @@ struct Violation {
 // Texts with `${…}` and encrypted texts satisfy every schema, because their values are unknown here.
 //
 // If the budget is used up, the result is a single violation with this reason.
-std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values, EvaluationBudget& budget);
+std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values,
+                                       EvaluationBudget& budget);
 
 inline constexpr std::uint64_t kMaxEvaluationSteps = 10'000'000;  // takes about half a second
 

@@ -40,7 +40,8 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
     }
     if (!ignored.empty()) {
       problems.push_back(lint::with_message({.code = kIgnoredKeywordsCode, .offset = first},
-                                         errors::KeywordsIgnoredNextToRef{.keywords = ignored}, errors::FixWrapRef{}));
+                                            errors::KeywordsIgnoredNextToRef{.keywords = ignored},
+                                            errors::FixWrapRef{}));
     }
   }
   for (const auto& [key, value] : node.children)
@@ -53,7 +54,8 @@ std::vector<lint::Problem> find_ignored_keywords(std::string_view schema) {
   std::vector<lint::Problem> problems;
   const DocumentTree tree = parse_document_tree(Format::json, schema);
   // Only these drafts have such a name, and a schema without $schema is of the latest draft.
-  if (tree.documents.empty() || !node_string_member(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
+  if (tree.documents.empty() ||
+      !node_string_member(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
     return problems;
   find_ignored(*tree.documents.front(), problems);
   std::ranges::sort(problems, {}, &lint::Problem::offset);

@@ -42,9 +42,10 @@ TEST(IgnoredKeywords, AreThoseBesideRefUpToDraft7) {
   constexpr std::string_view kPort = R"({"minimum": 1, "$ref": "#/definitions/port", "maximum": 1023})";
   for (const std::string_view draft :
        {"http://json-schema.org/draft-04/schema#", "http://json-schema.org/draft-06/schema#", kDraft7.data()}) {
-    EXPECT_THAT(ignored(port_schema(draft, kPort)),
-                ElementsAre("3:25 " + english_message(errors::KeywordsIgnoredNextToRef{.keywords = "minimum, maximum"}) +
-                            ". " + english_message(errors::FixWrapRef{})));
+    EXPECT_THAT(
+        ignored(port_schema(draft, kPort)),
+        ElementsAre("3:25 " + english_message(errors::KeywordsIgnoredNextToRef{.keywords = "minimum, maximum"}) + ". " +
+                    english_message(errors::FixWrapRef{})));
   }
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2019-09/schema", kPort)), IsEmpty());
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2020-12/schema", kPort)), IsEmpty());

@@ -7,7 +7,7 @@
 namespace cc::schema {
 
 void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
-                      const std::function<bool(const DocumentTree&)>& visit) {
+                             const std::function<bool(const DocumentTree&)>& visit) {
   const lint::Parsers yaml_parsers = lint::filter_parsers(format, parsers);
   if (format != Format::yaml || yaml_parsers.empty()) {
     visit(parse_document_tree(format, content));

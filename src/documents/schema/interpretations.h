@@ -1,4 +1,4 @@
-// The values of a config as the parsers of its application read them. Internal to this folder.
+// The values of a config as the parsers of its application read them. Internal to this directory.
 #pragma once
 
 #include <functional>
@@ -9,10 +9,10 @@
 
 namespace cc::schema {
 
-// Calls `visit` with the tree of each of `parsers`, until it returns false. Skips readers that are known to get the same
-// tree. Only unquoted scalars of YAML differ; without a reader of YAML, they are read as by Spring Boot.
-// requires: `content` passes validate_syntax()
+// Calls `visit` with the tree of each of `parsers`, until it returns false. Skips readers that are known to get the
+// same tree. Only unquoted scalars of YAML differ; without a reader of YAML, they are read as by Spring Boot. requires:
+// `content` passes validate_syntax()
 void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
-                      const std::function<bool(const DocumentTree&)>& visit);
+                             const std::function<bool(const DocumentTree&)>& visit);
 
 }  // namespace cc::schema

@@ -1,4 +1,4 @@
-// Merges several YAML documents in one file. Internal to this folder.
+// Merges several YAML documents in one file. Internal to this directory.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// The types that a text can have in a properties file, where every value is a text. Internal to this folder.
+// The types that a text can have in a properties file, where every value is a text. Internal to this directory.
 #pragma once
 
 #include <vector>

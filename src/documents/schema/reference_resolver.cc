@@ -38,7 +38,8 @@ std::string unescape_pointer_token(std::string_view token) {
 
 }  // namespace
 
-ReferenceResolver::ReferenceResolver(const json::value& root, bool ignore_ref_siblings) : ignore_ref_siblings_(ignore_ref_siblings) {
+ReferenceResolver::ReferenceResolver(const json::value& root, bool ignore_ref_siblings)
+    : ignore_ref_siblings_(ignore_ref_siblings) {
   resources_by_uri_[""] = &root;
   uris_by_resource_[&root] = "";
   index_schema(root, root);
@@ -76,7 +77,8 @@ SchemaLocation ReferenceResolver::locate(const json::value& value, const json::v
 SchemaLocation ReferenceResolver::follow_json_pointer(SchemaLocation start, std::string_view pointer) const {
   for (const std::string_view token : split(pointer.substr(1), '/')) {
     const json::value* next = nullptr;
-    if (const json::object* const object = start.value->if_object()) next = object->if_contains(unescape_pointer_token(token));
+    if (const json::object* const object = start.value->if_object())
+      next = object->if_contains(unescape_pointer_token(token));
     if (const json::array* const array = start.value->if_array()) {
       const auto index = parse_uint(token, "an index");
       if (index && *index < array->size()) next = &(*array)[*index];

@@ -1,4 +1,5 @@
-// Resolves `$ref` within a document of JSON Schema, with `$id`, `$anchor` and JSON pointers. Internal to this folder.
+// Resolves `$ref` within a document of JSON Schema, with `$id`, `$anchor` and JSON pointers. Internal to this
+// directory.
 #pragma once
 
 #include <map>

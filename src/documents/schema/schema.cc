@@ -56,12 +56,12 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
   const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   problems.reserve(violations.size());
   for (Violation& violation : violations) {
-    problems.push_back(
-        {.severity = lint::Severity::error,
-         .code = kViolationCode,
-         .offset = node_offset(format, content, violation.position) - bom_size,
-         .message = std::move(violation.error.message),
-         .localized_message = LocalizedMessage{.reason = violation.error.reason, .values = std::move(violation.error.values)}});
+    problems.push_back({.severity = lint::Severity::error,
+                        .code = kViolationCode,
+                        .offset = node_offset(format, content, violation.position) - bom_size,
+                        .message = std::move(violation.error.message),
+                        .localized_message = LocalizedMessage{.reason = violation.error.reason,
+                                                              .values = std::move(violation.error.values)}});
   }
   lint::fill_line_info(content.substr(bom_size), problems);
   for (lint::Problem& problem : problems) {
@@ -73,7 +73,7 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
 
 // The problems that `check` finds for the first reader that has any.
 std::vector<lint::Problem> check_interpretations(Format format, std::string_view content, const lint::Parsers& parsers,
-                                                const auto& check) {
+                                                 const auto& check) {
   std::vector<lint::Problem> problems;
   for_each_interpretation(format, content, parsers, [&](const DocumentTree& tree) {
     problems = check(tree);
@@ -101,17 +101,18 @@ Result<Schema> Schema::parse(std::string_view text) {
 }
 
 std::vector<lint::Problem> Schema::validate(Format format, std::string_view content, bool include_values,
-                                         const lint::Parsers& parsers) const {
+                                            const lint::Parsers& parsers) const {
   if (!supports_schema(format)) return {};
   EvaluationBudget budget;
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
-    return violations_to_problems(find_violations(*subschemas_, tree, include_values, budget), format, content, include_values);
+    return violations_to_problems(find_violations(*subschemas_, tree, include_values, budget), format, content,
+                                  include_values);
   });
 }
 
 std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view> schema_texts, Format format,
-                                             std::string_view content, bool include_values, EvaluationBudget& budget,
-                                             const lint::Parsers& parsers) {
+                                                std::string_view content, bool include_values, EvaluationBudget& budget,
+                                                const lint::Parsers& parsers) {
   if (schema_texts.empty() || !supports_schema(format)) return {};
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
     std::vector<lint::Problem> problems;
@@ -120,8 +121,9 @@ std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view
       if (!parsed) continue;
       budget.steps_used += compile_cost(text, *parsed->subschemas_);
       if (tree.documents.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
-      merge_problems(problems, violations_to_problems(find_violations(*parsed->subschemas_, tree, include_values, budget), format,
-                                                    content, include_values));
+      merge_problems(problems,
+                     violations_to_problems(find_violations(*parsed->subschemas_, tree, include_values, budget), format,
+                                            content, include_values));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
       if (budget.steps_used > kMaxEvaluationSteps || problems.size() >= kMaxTotalProblems) break;
     }

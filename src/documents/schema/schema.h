@@ -16,8 +16,8 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
-#include "documents/lint/problem.h"
 #include "documents/lint/parser.h"
+#include "documents/lint/problem.h"
 #include "model/types.h"
 
 namespace cc::schema {
@@ -49,12 +49,12 @@ class Schema {
   // YAML must be valid as each of `parsers` reads it; without a reader of YAML, as Spring Boot does.
   // Takes at most half a second. requires: `content` passes validate_syntax()
   std::vector<lint::Problem> validate(Format format, std::string_view content, bool include_values = true,
-                                   const lint::Parsers& parsers = {}) const;
+                                      const lint::Parsers& parsers = {}) const;
 
   // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
   static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, Format format,
-                                              std::string_view content, bool include_values, EvaluationBudget& budget,
-                                              const lint::Parsers& parsers = {});
+                                                 std::string_view content, bool include_values,
+                                                 EvaluationBudget& budget, const lint::Parsers& parsers = {});
 
  private:
   explicit Schema(std::deque<Subschema> subschemas);

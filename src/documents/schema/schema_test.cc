@@ -87,12 +87,14 @@ TEST(Schema, DoesNotApplyToTextAndXml) {
 }
 
 TEST(Schema, ReportsMissingKeysInAnEmptyDocument) {
-  EXPECT_THAT(problem_messages(kServer, ""), ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server"})));
+  EXPECT_THAT(problem_messages(kServer, ""),
+              ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "server"})));
   EXPECT_THAT(problem_messages(R"({"type": "object"})", ""), IsEmpty());
 }
 
 TEST(Schema, ConvertsPropertiesToTheRequiredType) {
-  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties), IsEmpty());
+  EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts=a,b\nserver.tls=on\n", Format::properties),
+              IsEmpty());
   EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts[0]=a\n", Format::properties), IsEmpty());
   EXPECT_THAT(problem_messages(kServer, "server.port=0\n", Format::properties),
               ElementsAre(violation_at(1, 1, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0")));
@@ -118,7 +120,8 @@ TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
 TEST(Schema, IgnoresPlaceholders) {
   EXPECT_THAT(problem_messages(kServer, "server:\n  port: ${PORT:8080}\n"), IsEmpty());
   EXPECT_THAT(problem_messages(kServer, "server.port=${PORT}\n", Format::properties), IsEmpty());
-  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(R"({"not": {"properties": {"a": {"const": 1}}, "required": ["a"]}})", "a: ${A}\n"),
+              IsEmpty());
   EXPECT_THAT(problem_messages(R"({"properties": {"key": {"minLength": 200}}})", "key: SEALED(AAAA)\n"), IsEmpty());
 }
 
@@ -156,9 +159,10 @@ TEST(Schema, ReadsYamlAsEachReaderOfTheApplication) {
     lint::Parsers parsers;
     for (const std::string_view name : names)
       parsers.push_back(*lint::resolve_parser(name));
-    return problem_messages(R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
+    return problem_messages(
+        R"({"properties": {"on": {"type": "string"}, "mode": {"const": 644}, "tls": {"type": "boolean"}},
                         "additionalProperties": false})",
-                    content, Format::yaml, true, parsers);
+        content, Format::yaml, true, parsers);
   };
   EXPECT_THAT(read_by({"js-yaml"}, "on: off\nmode: 0644\ntls: true\n"), IsEmpty());
   EXPECT_THAT(read_by({"js-yaml"}, "on: 2026-12-24\n"), IsEmpty());
@@ -199,9 +203,9 @@ TEST(Schema, ReportsTheErrorsOfTheClosestAlternative) {
       ElementsAre(violation_at(
           2, 8, errors::ViolationWrongValue{.subject = "store.url", .expected = errors::DescribedString{}}, "5")));
   constexpr std::string_view kOneOfSchema = R"({"oneOf": [{"required": ["a"]}, {"required": ["b"]}]})";
-  EXPECT_THAT(
-      problem_messages(kOneOfSchema, "a: 1\nb: 2\n"),
-      ElementsAre("1:1: " + english_message(errors::ViolationOneOf{.subject = errors::ViolatingDocument{}, .count = 2})));
+  EXPECT_THAT(problem_messages(kOneOfSchema, "a: 1\nb: 2\n"),
+              ElementsAre("1:1: " +
+                          english_message(errors::ViolationOneOf{.subject = errors::ViolatingDocument{}, .count = 2})));
 }
 
 TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
@@ -226,13 +230,13 @@ TEST(Schema, RejectsInvalidSchemas) {
               HasReason("schema_keyword_invalid", {{"context", errors::AtSchemaPointer{.pointer = "/properties/a"}},
                                                    {"keyword", "type"},
                                                    {"expected", errors::KeywordTakesTypes{}}}));
-  EXPECT_EQ(error(R"({"required": true})"),
-            english_message(errors::SchemaKeywordInvalid{.keyword = "required", .expected = errors::KeywordTakesNames{}}));
+  EXPECT_EQ(error(R"({"required": true})"), english_message(errors::SchemaKeywordInvalid{
+                                                .keyword = "required", .expected = errors::KeywordTakesNames{}}));
   EXPECT_EQ(error("[]"), english_message(errors::SchemaNotObject{}));
   EXPECT_THAT(error(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"), HasReason("schema_draft_unknown"));
   EXPECT_EQ(error(R"({"unevaluatedProperties": false})"),
             english_message(errors::SchemaKeywordNotSupported{.keyword = "unevaluatedProperties",
-                                                          .instead = "additionalProperties"}));
+                                                              .instead = "additionalProperties"}));
   EXPECT_THAT(error(R"x({"pattern": "^(?!x)"})x"), HasReason("schema_pattern_invalid"));
 }
 

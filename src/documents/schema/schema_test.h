@@ -14,8 +14,8 @@ namespace cc::schema {
 
 // "line:column: message" of each problem.
 inline std::vector<std::string> problem_messages(std::string_view schema, std::string_view content,
-                                         Format format = Format::yaml, bool include_values = true,
-                                         const lint::Parsers& parsers = {}) {
+                                                 Format format = Format::yaml, bool include_values = true,
+                                                 const lint::Parsers& parsers = {}) {
   const auto parsed = Schema::parse(schema);
   EXPECT_TRUE(parsed) << parsed.error().message;
   std::vector<std::string> out;

@@ -1,4 +1,4 @@
-// A compiled schema within a document of JSON Schema. Internal to this folder.
+// A compiled schema within a document of JSON Schema. Internal to this directory.
 #pragma once
 
 #include <cstddef>
@@ -29,9 +29,9 @@ struct Subschema {
   using Ptr = const Subschema*;
   using SizeLimit = std::optional<std::uint64_t>;
 
-  bool rejects_all = false;                                       // the schema `false`
-  std::uint8_t type_mask = 0;                                   // allowed types; 0: any
-  bool has_enum = false;                                  // the value must be one of `enum_values`
+  bool rejects_all = false;                                      // the schema `false`
+  std::uint8_t type_mask = 0;                                    // allowed types; 0: any
+  bool has_enum = false;                                         // the value must be one of `enum_values`
   std::vector<std::pair<std::string, std::string>> enum_values;  // canonical(), and the text in the schema
 
   std::optional<double> minimum, exclusive_minimum, maximum, exclusive_maximum, multiple_of;
@@ -40,7 +40,7 @@ struct Subschema {
   bool unique_items = false;
 
   std::vector<Ptr> prefix_items;  // prefixItems
-  Ptr items = nullptr;           // those after `prefix_items`
+  Ptr items = nullptr;            // those after `prefix_items`
   Ptr contains = nullptr;
 
   std::map<std::string, Ptr, std::less<>> properties;

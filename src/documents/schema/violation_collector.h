@@ -1,4 +1,4 @@
-// The violations that evaluate() finds, with the path to the current value. Internal to this folder.
+// The violations that evaluate() finds, with the path to the current value. Internal to this directory.
 #pragma once
 
 #include <algorithm>
@@ -44,17 +44,19 @@ struct PendingViolation {
   std::uint64_t position = 0;
   std::string path;
   ErrorFactory make_error;
-  std::size_t depth = 0;                  // levels below the root of the document
-  std::optional<ValueExcerpt> actual{};        // only if messages may quote values
-  std::uint8_t allowed_types = 0;                 // allowed types; 0: the type is not the problem
-  bool is_value_mismatch = false;            // another type or value would be valid
-  std::vector<std::size_t> alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
+  std::size_t depth = 0;                 // levels below the root of the document
+  std::optional<ValueExcerpt> actual{};  // only if messages may quote values
+  std::uint8_t allowed_types = 0;        // allowed types; 0: the type is not the problem
+  bool is_value_mismatch = false;        // another type or value would be valid
+  std::vector<std::size_t>
+      alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
 };
 using PendingViolations = std::vector<PendingViolation>;
 
 inline Violation to_violation(const PendingViolation& violation) {
   Error error = violation.make_error(describe_path(violation.path));
-  if (violation.actual) error = std::move(error).with_advice(errors::ViolatingValue{.value = describe_excerpt(*violation.actual)});
+  if (violation.actual)
+    error = std::move(error).with_advice(errors::ViolatingValue{.value = describe_excerpt(*violation.actual)});
   for (const std::size_t count : violation.alternative_counts)
     error = std::move(error).with_advice(errors::InNearestAlternative{.count = count});
   return {.position = violation.position, .error = std::move(error)};
@@ -95,7 +97,10 @@ class ViolationCollector {
   // Adds a violation. Always returns false, the result of the failed check. requires: is_collecting()
   // `member`: the subject is this member of the current value.
   bool report(std::uint64_t position, ErrorFactory make_error, std::string_view member = {}) {
-    sink_->push_back({.position = position, .path = format_path(member), .make_error = std::move(make_error), .depth = path_segments_.size()});
+    sink_->push_back({.position = position,
+                      .path = format_path(member),
+                      .make_error = std::move(make_error),
+                      .depth = path_segments_.size()});
     charge_steps(kStepsPerViolation + sink_->back().path.size() / kViolationBytesPerStep);
     return false;
   }
@@ -129,7 +134,8 @@ class ViolationCollector {
   // If all alternatives fail, reports the violations of those that the value probably belongs to.
   void report_alternatives(std::vector<PendingViolations> failures, const InstanceNode& instance) {
     const auto is_other_type = [&](const PendingViolations& violations) {
-      return !violations.empty() && violations.front().allowed_types != 0 && violations.front().depth == path_segments_.size();
+      return !violations.empty() && violations.front().allowed_types != 0 &&
+             violations.front().depth == path_segments_.size();
     };
     std::uint8_t types = 0;
     for (const PendingViolations& violations : failures) {
@@ -153,7 +159,7 @@ class ViolationCollector {
   std::vector<std::string> path_segments_;
   PendingViolations violations_;
   PendingViolations* sink_ = &violations_;  // null: violations are not collected
-  std::uint64_t& steps_used_;     // of the budget
+  std::uint64_t& steps_used_;               // of the budget
 };
 
 }  // namespace cc::schema

@@ -47,8 +47,8 @@ bool matches_reference_pattern(std::string_view value) {
 
 // A path, a variable, a hash, or a text that stands in for the value.
 bool refers_to_secret(std::string_view value) {
-  const std::string_view hash = value.substr(value.find(':') + 1);  // also after the user, as in htpasswd
-  if (value.starts_with('/')) return !is_plaintext_secret("", value);   // Base64 can begin like a path
+  const std::string_view hash = value.substr(value.find(':') + 1);     // also after the user, as in htpasswd
+  if (value.starts_with('/')) return !is_plaintext_secret("", value);  // Base64 can begin like a path
   return value.find_first_not_of("*xX.") == std::string_view::npos || value.contains("****") ||
          is_in_word_list(value, "none null") || matches_reference_pattern(value) ||
          (hash.starts_with("$2") && hash.find('$', 1) == 3) ||
@@ -91,7 +91,8 @@ bool is_kubernetes_secret_name(std::string_view key, std::string_view value) {
   if (value.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-._") != std::string_view::npos ||
       key.starts_with("data.") || key.starts_with("stringData."))
     return false;
-  if (value.contains('.') && is_in_word_list(value.substr(value.rfind('.') + 1), kReferencedFileExtensions)) return true;
+  if (value.contains('.') && is_in_word_list(value.substr(value.rfind('.') + 1), kReferencedFileExtensions))
+    return true;
   if (key.ends_with(']')) return key.substr(0, key.rfind('[')).ends_with("secrets");
   if (key.ends_with("tls.secret") || key.ends_with("Certs.secret")) return true;
   if (key.ends_with(".key")) key.remove_suffix(4);
@@ -137,7 +138,8 @@ void find_in_flat_keys(Format format, std::string_view content, std::vector<Text
       const std::string &key = document.keys[i].key, &value = document.keys[i].value;
       // With a tag, such as `!secret db`, the value is the argument of a function.
       if (document.keys[i].type != FlatValueType::text && value.starts_with('!')) continue;
-      if (!is_exposed_secret(resolve_classification_key(values, key), value) || is_secret_entry_name(values, key)) continue;
+      if (!is_exposed_secret(resolve_classification_key(values, key), value) || is_secret_entry_name(values, key))
+        continue;
       // A map can have tokens as its keys.
       const bool shows_secret = is_plaintext_secret("", key.substr(key.rfind('.') + 1));
       found.push_back({.line = document.line_numbers[i], .text = {}, .key = shows_secret ? "" : key});
@@ -153,7 +155,8 @@ void find_in_text(Format format, std::string_view content, std::vector<TextMatch
   for (const std::string_view line : split(content, '\n')) {
     if (found.size() == kMaxPlaintextSecrets) return;
     TextMatch match{.line = ++number, .text = {}, .key = {}};
-    bool is_secret = has_private_key(line) || (line.contains("://") && line.contains('@') && is_plaintext_secret("", line));
+    bool is_secret =
+        has_private_key(line) || (line.contains("://") && line.contains('@') && is_plaintext_secret("", line));
     is_in_pem = (is_in_pem || line.contains("-----BEGIN ")) && !line.contains("-----END ");
     for (; value != values.end() && value->raw_value.data() <= line.data() + line.size(); ++value) {
       if (is_in_pem || !match.key.empty() || !is_exposed_secret(value->scope + value->name, value->value)) continue;

@@ -68,7 +68,8 @@ TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensi
     if (!part.empty() && !is_index) required_substrings_.emplace_back(part);
   }
   // First, because a value is rarer than its key.
-  if (is_assignment_query()) required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
+  if (is_assignment_query())
+    required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
 }
 
 std::size_t TextSearch::separator_offset() const {
@@ -82,7 +83,8 @@ bool TextSearch::might_match(std::string_view content) const {
 
 std::size_t TextSearch::find(std::string_view text, std::string_view query) const {
   if (case_sensitive_) return text.find(query);
-  const auto found = std::ranges::search(text, query, [](char c, char lowercase) { return to_ascii_lower(c) == lowercase; });
+  const auto found =
+      std::ranges::search(text, query, [](char c, char lowercase) { return to_ascii_lower(c) == lowercase; });
   if (found.empty() && !query.empty()) return std::string_view::npos;
   return static_cast<std::size_t>(found.begin() - text.begin());
 }
@@ -128,7 +130,8 @@ std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_v
   std::vector<TextMatch> found;
   const std::string_view query = query_;
   if (!is_assignment_query() || !might_match(content)) return found;
-  const std::string_view key = trim(query.substr(0, separator_offset())), value = trim(query.substr(separator_offset() + 1));
+  const std::string_view key = trim(query.substr(0, separator_offset())),
+                         value = trim(query.substr(separator_offset() + 1));
   // Parsing is slow, so the lines of the keys are looked at first.
   const auto has_value = [&](const TextMatch& match) {
     return find(line_at(content, match.line), value) != std::string_view::npos;
@@ -151,7 +154,8 @@ void annotate_with_keys(std::vector<TextMatch>& matches, Format format, std::str
   std::map<std::size_t, int> keys_per_line;
   for_each_key(format, content, [&](const KeyPosition& key) {
     const auto match = std::ranges::find(matches, key.line, &TextMatch::line);
-    if (match != matches.end()) match->key = keys_per_line[key.line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
+    if (match != matches.end())
+      match->key = keys_per_line[key.line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
   });
 }
 

@@ -18,7 +18,8 @@ using testing::StartsWith;
 std::vector<std::string> positions(Format format, std::string_view content) {
   EXPECT_TRUE(validate_syntax(format, content)) << content;
   std::vector<std::string> out;
-  for_each_key(format, content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}", key.line, key.path)); });
+  for_each_key(format, content,
+               [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}", key.line, key.path)); });
   return out;
 }
 
@@ -36,8 +37,8 @@ TEST(KeyPlaces, FindLinesInYaml) {
               ElementsAre("1:server", "2:server.port", "3:server.hosts", "4:server.hosts[0]", "5:server.hosts[1]",
                           "5:server.hosts[1].name", "6:spring.port"));
   EXPECT_THAT(positions(Format::yaml,
-                     "\xEF\xBB\xBF"
-                     "a: {b: 1, [x, y]: 2, 80: 3}\n---\na: &x [1]\nc: *x\n"),
+                        "\xEF\xBB\xBF"
+                        "a: {b: 1, [x, y]: 2, 80: 3}\n---\na: &x [1]\nc: *x\n"),
               ElementsAre("1:a", "1:a.b", "1:a[]", "1:a[80]", "3:a", "3:a[0]", "4:c"));
 }
 

@@ -71,7 +71,8 @@ Error YamlErrorCollector::make_line_error(int line, const ErrorValue& problem) c
 void YamlErrorCollector::add_at_path(std::string_view path, const ErrorValue& problem) {
   failed_paths_.emplace(path);
   for (std::string_view at = path;; at = at.substr(0, at.rfind('.'))) {
-    if (const auto known = line_by_path_.find(at); known != line_by_path_.end()) return add_at_line(known->second, problem);
+    if (const auto known = line_by_path_.find(at); known != line_by_path_.end())
+      return add_at_line(known->second, problem);
     if (!at.contains('.')) break;
   }
   add_at_line(1, problem);
@@ -86,17 +87,19 @@ Result<> YamlErrorCollector::to_result() const {
   return result;
 }
 
-Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options, const ReadCallback& read_root) {
+Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollector& errors,
+                                        const YamlRootOptions& options, const ReadCallback& read_root) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   // Checked first, because yaml-cpp does not terminate for some invalid input.
   SecondDocumentFinder second;
   if (const auto checked = visit_yaml(text, second); !checked) {
-    return errors.file_name_.empty() ? checked
-                                : fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
+    return errors.file_name_.empty()
+               ? checked
+               : fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
   }
   if (const auto start = second.start())
-    return fail(
-        errors.make_line_error(static_cast<int>(offset_to_position(text, *start).line), errors::YamlFileSecondDocument{}));
+    return fail(errors.make_line_error(static_cast<int>(offset_to_position(text, *start).line),
+                                       errors::YamlFileSecondDocument{}));
   try {
     const YAML::Node top = YAML::Load(std::string(text));
     YAML::Node mapping = top.IsMap() ? top : YAML::Node(YAML::NodeType::Map);
@@ -112,7 +115,8 @@ Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollecto
   return {};
 }
 
-void YamlFieldReader::read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback) {
+void YamlFieldReader::read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path,
+                                   const ReadCallback& callback) {
   YamlFieldReader fields(errors, mapping, std::move(path));
   callback(fields);
 }
@@ -282,21 +286,23 @@ void YamlFieldReader::read_as_flag_value(std::string_view name, std::string& out
   text ? void(out = *text) : add_error(name, errors::FieldItemsNotSingle{});
 }
 
-void YamlFieldReader::read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out) {
+void YamlFieldReader::read_settings(std::string_view name, const std::string& setting_name,
+                                    std::map<std::string, std::string>& out) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (node.IsMap()) return flatten(node, setting_name, out, true);
   read_as_flag_value(name, out[setting_name]);
 }
 
-void YamlFieldReader::flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
-                         bool allow_lists) {
+void YamlFieldReader::flatten(const YAML::Node& mapping, const std::string& prefix,
+                              std::map<std::string, std::string>& out, bool allow_lists) {
   for (const auto& entry : mapping) {
     const std::string name = prefix.empty() ? entry.first.Scalar() : prefix + "." + entry.first.Scalar();
     if (entry.second.IsMap()) {
       flatten(entry.second, name, out, allow_lists);
     } else if (const auto text = format_inline(entry.second); text && (allow_lists || entry.second.IsScalar())) {
-      if (!out.emplace(name, *text).second) errors_.add_at_line(node_line(entry.first), errors::FieldKeyTwice{.key = name});
+      if (!out.emplace(name, *text).second)
+        errors_.add_at_line(node_line(entry.first), errors::FieldKeyTwice{.key = name});
     } else {
       errors_.add_at_line(node_line(entry.first), errors::FieldKeyNotSingle{.key = name});
     }
@@ -314,7 +320,8 @@ bool YamlFieldReader::read_section(std::string_view name, const ReadCallback& ca
   return true;
 }
 
-void YamlFieldReader::read_map(std::string_view name, const std::function<void(const std::string& key, YamlFieldReader&)>& on_item) {
+void YamlFieldReader::read_map(std::string_view name,
+                               const std::function<void(const std::string& key, YamlFieldReader&)>& on_item) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (!node.IsMap()) return add_error(name, errors::FieldNotNamed{});
@@ -332,7 +339,7 @@ void YamlFieldReader::read_map(std::string_view name, const std::function<void(c
 }
 
 void YamlFieldReader::read_list(std::string_view name, const ReadCallback& on_item,
-                      const std::function<Result<>(const std::string&)>& on_scalar) {
+                                const std::function<Result<>(const std::string&)>& on_scalar) {
   const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (!node.IsSequence()) return add_error(name, errors::FieldNotList{});

@@ -50,7 +50,7 @@ class YamlErrorCollector {
 // What a file may be instead of a mapping.
 struct YamlRootOptions {
   bool allow_empty = false;
-  std::string_view list_key = {};        // if not empty, a list is read as the value of this key
+  std::string_view list_key = {};             // if not empty, a list is read as the value of this key
   std::optional<ErrorValue> type_error = {};  // the error for anything else, if there is a better one than the default
 };
 
@@ -62,7 +62,8 @@ class YamlFieldReader {
 
   // Calls `read_root` for the mapping at the top, whose errors are added to `errors`. Returns invalid_argument only if
   // the text is not a single YAML document with a mapping.
-  static Result<> read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options, const ReadCallback& read_root);
+  static Result<> read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options,
+                                const ReadCallback& read_root);
 
   ~YamlFieldReader();
   YamlFieldReader(const YamlFieldReader&) = delete;
@@ -83,7 +84,8 @@ class YamlFieldReader {
   void read_required(std::string_view name, std::string& out, std::string_view example);
   // A value on one line, as a flag would have it: a list with commas, a list of mappings in flow style.
   void read_as_flag_value(std::string_view name, std::string& out);
-  // Settings of nodes, each on one line. A value is stored as `setting_name`. The members of a mapping get dotted names.
+  // Settings of nodes, each on one line. A value is stored as `setting_name`. The members of a mapping get dotted
+  // names.
   void read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out);
   // Any type that can be parsed from text.
   template <class T>
@@ -105,7 +107,7 @@ class YamlFieldReader {
   void read_map(std::string_view name, const std::function<void(const std::string& key, YamlFieldReader&)>& on_item);
   // With `on_scalar`, an item can also be a single value.
   void read_list(std::string_view name, const ReadCallback& on_item,
-            const std::function<Result<>(const std::string&)>& on_scalar = {});
+                 const std::function<Result<>(const std::string&)>& on_scalar = {});
 
   struct Key {
     std::string name;
@@ -119,7 +121,8 @@ class YamlFieldReader {
 
  private:
   YamlFieldReader(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path);
-  static void read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback);
+  static void read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path,
+                           const ReadCallback& callback);
 
   YAML::Node find_member(std::string_view name);  // undefined when there is none
   bool read_scalar(std::string_view name, std::string& text);

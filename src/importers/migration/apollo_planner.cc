@@ -12,8 +12,8 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "importers/migration/errors.h"
-#include "importers/migration/source_environment.h"
 #include "importers/migration/planner.h"
+#include "importers/migration/source_environment.h"
 #include "importers/source_client.h"
 #include "model/name_validation.h"
 
@@ -101,7 +101,8 @@ class ApolloPlanBuilder {
     for (const json::value& entry : array_or_empty(system, "environments")) {
       const std::string name = string_field(entry, "env"), addresses = string_field(entry, "metaServerAddress");
       PlannedEnvironment& environment = plan_.environments[name];
-      environment = {.target = target_environment_name(name), .config_service_url = addresses.substr(0, addresses.find(','))};
+      environment = {.target = target_environment_name(name),
+                     .config_service_url = addresses.substr(0, addresses.find(','))};
       if (const Result<> read = add_environment(name); !read) {
         environment.target.clear();
         plan_.not_migrated.emplace_back(errors::PlanLeftEnvironment{.name = name, .cause = read.error()});
@@ -150,7 +151,8 @@ class ApolloPlanBuilder {
       const ClientAuthInfo& access = source.auth_by_application[application.id];
       planned.anonymous_read |= !access.needs_credential;
       if (!access.secrets_by_key_id.empty())
-        planned.comments.emplace_back(errors::PlanAccessKeys{.count = access.secrets_by_key_id.size(), .environment = name});
+        planned.comments.emplace_back(
+            errors::PlanAccessKeys{.count = access.secrets_by_key_id.size(), .environment = name});
     }
     return {};
   }
@@ -168,7 +170,8 @@ class ApolloPlanBuilder {
         disabled_users_.insert(string_field(entry, "userId"));
       }
     }
-    if (!disabled_users_.empty()) plan_.not_migrated.emplace_back(errors::PlanLeftDisabledUsers{.names = disabled_users_});
+    if (!disabled_users_.empty())
+      plan_.not_migrated.emplace_back(errors::PlanLeftDisabledUsers{.names = disabled_users_});
     return {};
   }
 
@@ -195,7 +198,8 @@ class ApolloPlanBuilder {
       for (const std::string& user : users)
         plan_.users[user].use_existing = uses_ldap_;
     }
-    std::string name = make_unique_name(preferred_name, [&](const std::string& candidate) { return !plan_.teams.contains(candidate); });
+    std::string name = make_unique_name(preferred_name,
+                                        [&](const std::string& candidate) { return !plan_.teams.contains(candidate); });
     plan_.teams.emplace(name, team);
     return name;
   }
@@ -211,15 +215,15 @@ class ApolloPlanBuilder {
           department_teams.size() == 1 && validate_new_name(info.department_id, "team") ? info.department_id : info.id,
           owners);
     plan_.applications[info.id].team = team;
-    plan_.applications[info.id].description =
-        join_description({info.name == info.id ? "" : info.name, info.department,
-                            info.owner.empty() ? "" : "owner: " + info.owner});
+    plan_.applications[info.id].description = join_description(
+        {info.name == info.id ? "" : info.name, info.department, info.owner.empty() ? "" : "owner: " + info.owner});
 
     std::vector<NamespaceRoles> private_namespaces;
     std::map<std::string, std::vector<NamespaceRoles>> shared;
     for (const NamespaceRoles& entry : application.namespaces)
       (entry.ns.is_public ? shared[entry.ns.name] : private_namespaces).push_back(entry);
-    add_editors(info.id, {.application = info.id}, compute_user_roles(info.id, private_namespaces, application.masters));
+    add_editors(info.id, {.application = info.id},
+                compute_user_roles(info.id, private_namespaces, application.masters));
     for (const auto& [name, occurrences] : shared) {
       // Only the roles for a team apply to one shared config, so one with editors needs a team of its own.
       const RolesByUser editors = compute_user_roles(name, occurrences, application.masters);
@@ -234,7 +238,7 @@ class ApolloPlanBuilder {
 
   // The role that each user has for all of these namespaces in an environment.
   RolesByUser compute_user_roles(const std::string& subject, const std::vector<NamespaceRoles>& namespaces,
-                         const UserNames& masters) {
+                                 const UserNames& masters) {
     std::map<std::string, std::size_t> counts;                                // by environment
     std::map<std::pair<std::string, std::string>, std::multiset<Role>> held;  // by user and environment
     for (const NamespaceRoles& entry : namespaces) {
@@ -273,7 +277,7 @@ class ApolloPlanBuilder {
   const SourceOptions& options_;
   MigrationPlan plan_;
   std::vector<PortalApplication> applications_;
-  std::map<std::string, std::size_t> indexes_;                      // in applications_, by ID
+  std::map<std::string, std::size_t> indexes_;                           // in applications_, by ID
   std::map<std::string, std::map<UserNames, std::string>> owner_teams_;  // teams, by department and administrators
   UserNames disabled_users_;
   bool uses_ldap_ = false;

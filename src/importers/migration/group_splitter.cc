@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "importers/migration/plan.h"
 #include "documents/import/third_party_export.h"
-#include "model/name_validation.h"
+#include "importers/migration/plan.h"
 #include "model/name_mappings.h"
+#include "model/name_validation.h"
 
 namespace cc::importers {
 namespace {
@@ -116,11 +116,12 @@ void assign_applications(std::vector<Assignment>& assignments, const GroupSplitH
     groups.insert(entry.config->group);
   for (Assignment& entry : assignments) {
     const NacosConfigInfo& config = *entry.config;
-    entry.application = make_unique_name(entry.service.empty() ? config.group : entry.service, [&](const std::string& name) {
-      if (name == hints.shared_application || (name != config.group && groups.contains(name))) return false;
-      const NacosConfigInfo& first = *first_by_application.emplace(name, &config).first->second;
-      return first.group == config.group && first.grants == config.grants;
-    });
+    entry.application =
+        make_unique_name(entry.service.empty() ? config.group : entry.service, [&](const std::string& name) {
+          if (name == hints.shared_application || (name != config.group && groups.contains(name))) return false;
+          const NacosConfigInfo& first = *first_by_application.emplace(name, &config).first->second;
+          return first.group == config.group && first.grants == config.grants;
+        });
   }
 }
 
@@ -138,7 +139,7 @@ std::string mapping_pattern(const Assignment& assignment, const GroupSplitHints&
 }  // namespace
 
 std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs,
-                                                 const GroupSplitHints& hints) {
+                                                                  const GroupSplitHints& hints) {
   std::map<std::string, std::vector<Assignment>> groups;
   for (const NacosConfigInfo& entry : configs)
     groups[entry.group].push_back({.config = &entry});

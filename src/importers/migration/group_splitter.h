@@ -35,6 +35,7 @@ struct GroupSplitHints {
 // Returns mappings of groups: {"DEFAULT_GROUP/order*": "order"}. The appName decides, then a permission for some
 // dataIds, then in DEFAULT_GROUP the name. Configs with different rights never get the same application, no two get the
 // same address, and none gets the shared application.
-std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs, const GroupSplitHints& hints);
+std::map<std::string, std::string> split_groups_into_applications(const std::vector<NacosConfigInfo>& configs,
+                                                                  const GroupSplitHints& hints);
 
 }  // namespace cc::importers

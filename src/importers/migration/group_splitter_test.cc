@@ -10,12 +10,12 @@ const std::string kAll = "DEFAULT_GROUP";
 
 TEST(GroupDivision, EachServiceOfTheDefaultGroupGetsAPatternForAllItsProfiles) {
   EXPECT_EQ(split_groups_into_applications({{kAll, "order.yml"},
-                           {kAll, "order-prod.yml"},
-                           {kAll, "order-rules.json"},
-                           {kAll, "order-worker-eu.yml"},
-                           {kAll, "cipher-aes-order.properties"},
-                           {kAll, "notice"}},
-                          {.profiles = {"eu"}}),
+                                            {kAll, "order-prod.yml"},
+                                            {kAll, "order-rules.json"},
+                                            {kAll, "order-worker-eu.yml"},
+                                            {kAll, "cipher-aes-order.properties"},
+                                            {kAll, "notice"}},
+                                           {.profiles = {"eu"}}),
             (Targets{{kAll + "/order*", "order"},
                      {kAll + "/order-worker*", "order-worker"},
                      {kAll + "/cipher-aes-order*", "order"}}));
@@ -27,7 +27,8 @@ TEST(GroupDivision, APatternTakesNoConfigThatOnlyBeginsAlike) {
 }
 
 TEST(GroupDivision, TheAppNameDecidesAlsoForOtherProfiles) {
-  EXPECT_EQ(split_groups_into_applications({{kAll, "gw.yml", "gateway"}, {kAll, "gw-dev.yml"}, {kAll, "routes", "gateway"}}, {}),
+  EXPECT_EQ(split_groups_into_applications(
+                {{kAll, "gw.yml", "gateway"}, {kAll, "gw-dev.yml"}, {kAll, "routes", "gateway"}}, {}),
             (Targets{{kAll + "/gw*", "gateway"}, {kAll + "/routes", "gateway"}}));
 }
 

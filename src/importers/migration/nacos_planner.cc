@@ -19,7 +19,7 @@ namespace {
 
 constexpr auto kNacosAdminRole = "ROLE_ADMIN";
 constexpr std::size_t kMaxRolesPerTeam = 90;  // leaves room below the limit of 100
-constexpr auto kAnyName = "\n";           // only a wildcard matches it
+constexpr auto kAnyName = "\n";               // only a wildcard matches it
 
 // Nacos makes a regular expression of a permission, with ".*" for each '*'. So `order.*` also covers order-prod.yml.
 bool permission_covers(std::string_view permission, std::string_view resource) {
@@ -86,15 +86,18 @@ class NacosPlanBuilder {
   // Each gets an environment of its own. `public` chooses last, because a new cluster maps it to dev.
   void add_environments(const std::set<std::string>& existing) {
     std::vector<NacosNamespace> namespaces = list_all_namespaces();
-    if (const auto it = std::ranges::find(namespaces, kNacosPublicNamespace, &NacosNamespace::id); it != namespaces.end())
+    if (const auto it = std::ranges::find(namespaces, kNacosPublicNamespace, &NacosNamespace::id);
+        it != namespaces.end())
       std::rotate(it, it + 1, namespaces.end());
     std::set<std::string> taken;
     for (const NacosNamespace& ns : namespaces) {
-      const std::string name = make_unique_name(validate_new_name(ns.name, "environment") ? ns.name : ns.id,
-                                         [&](const std::string& candidate) { return !plan_.environments.contains(candidate); });
+      const std::string name =
+          make_unique_name(validate_new_name(ns.name, "environment") ? ns.name : ns.id,
+                           [&](const std::string& candidate) { return !plan_.environments.contains(candidate); });
       const std::string current = existing_mappings_.resolve(MappingKind::nacos_namespace, ns.id);
-      const std::string target = make_unique_name(existing.contains(current) && !taken.contains(current) ? current : name,
-                                       [&](const std::string& candidate) { return taken.insert(candidate).second; });
+      const std::string target =
+          make_unique_name(existing.contains(current) && !taken.contains(current) ? current : name,
+                           [&](const std::string& candidate) { return taken.insert(candidate).second; });
       plan_.environments[name] = {.target = target, .description = ns.description, .nacos_namespace = ns.id};
       if (target != current && existing.contains(current))
         plan_.environments[name].comments.emplace_back(errors::PlanMappingChanges{.environment = current});
@@ -111,10 +114,13 @@ class NacosPlanBuilder {
     }
     permissions_ = std::move(accounts->permissions);
     permissions_.push_back({.role = kNacosAdminRole, .resource = "*", .action = "rw"});
-    std::erase_if(permissions_, [&](const NacosPermission& permission) { return !accounts->members_by_role.contains(permission.role); });
+    std::erase_if(permissions_, [&](const NacosPermission& permission) {
+      return !accounts->members_by_role.contains(permission.role);
+    });
     for (const NacosPermission& permission : permissions_) {
       if (permission.resource.find_first_of("()[]{}|?+^$\\") != std::string::npos)
-        plan_.not_migrated.emplace_back(errors::PlanLeftExpression{.resource = permission.resource, .role = permission.role});
+        plan_.not_migrated.emplace_back(
+            errors::PlanLeftExpression{.resource = permission.resource, .role = permission.role});
     }
     for (const auto& [user, hash] : accounts->password_hashes) {
       const std::string name = target_user_name(user, *accounts);
@@ -164,7 +170,8 @@ class NacosPlanBuilder {
         }
         NacosConfigInfo& config = configs_[entry.source_name()];
         if (config.group.empty())
-          config = {.group = entry.group, .data_id = entry.data_id, .grants = compute_grants(entry.group, entry.data_id)};
+          config = {
+              .group = entry.group, .data_id = entry.data_id, .grants = compute_grants(entry.group, entry.data_id)};
         if (config.app_name.empty()) config.app_name = entry.app_name;
       }
     }
@@ -181,7 +188,8 @@ class NacosPlanBuilder {
     }
     std::vector<NacosConfigInfo> unmapped;
     for (const auto& [source, entry] : configs_) {
-      if (existing_mappings_.resolve_nacos_application(entry.group, entry.data_id) == entry.group) unmapped.push_back(entry);
+      if (existing_mappings_.resolve_nacos_application(entry.group, entry.data_id) == entry.group)
+        unmapped.push_back(entry);
     }
     for (const auto& [name, application] : split_groups_into_applications(unmapped, hints))
       plan_.mappings.emplace(name, PlannedMapping{.application = application});
@@ -232,7 +240,8 @@ class NacosPlanBuilder {
         partial.insert(nacos_grant.role);
         continue;
       }
-      add_grant(nacos_grant, application, std::ranges::any_of(configs, is_encrypted_in_nacos, &NacosConfigInfo::data_id));
+      add_grant(nacos_grant, application,
+                std::ranges::any_of(configs, is_encrypted_in_nacos, &NacosConfigInfo::data_id));
       if (nacos_grant.can_write) writers.insert(nacos_grant.role);
     }
     if (writers.size() == 1 && application != plan_.shared_application)
@@ -257,8 +266,8 @@ class NacosPlanBuilder {
   NacosClient server_;
   const NameMappings& existing_mappings_;
   MigrationPlan plan_;
-  std::map<std::string, std::string> environment_names_;      // of the environments in the plan, by the ID of the namespace
-  std::map<std::string, NacosConfigInfo> configs_;  // by GROUP/dataId
+  std::map<std::string, std::string> environment_names_;  // of the environments in the plan, by the ID of the namespace
+  std::map<std::string, NacosConfigInfo> configs_;        // by GROUP/dataId
   std::vector<NacosPermission> permissions_;
   std::set<std::string> write_only_roles_;  // roles
   bool allows_anonymous_ = false;
@@ -267,7 +276,7 @@ class NacosPlanBuilder {
 }  // namespace
 
 Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
-                                    const std::set<std::string>& environments) {
+                                           const std::set<std::string>& environments) {
   TRY(NacosClient server, NacosClient::connect(options));
   return NacosPlanBuilder(std::move(server), options, mappings).build(environments);
 }

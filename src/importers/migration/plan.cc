@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
-#include "importers/migration/errors.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/settings/yaml_field_reader.h"
+#include "importers/migration/errors.h"
 #include "model/name_validation.h"
 
 namespace cc::importers {
@@ -33,7 +33,8 @@ class PlanWriter {
     write_section("teams", errors::PlanAboutTeams{}, plan.teams);
     write_section("users", errors::PlanAboutUsers{}, plan.users);
     out_ += '\n';
-    write_comment("", errors::PlanAboutExclude{.example = plan.kind == SourceKind::apollo ? "archive+*" : "OLD_GROUP/*"});
+    write_comment("",
+                  errors::PlanAboutExclude{.example = plan.kind == SourceKind::apollo ? "archive+*" : "OLD_GROUP/*"});
     out_ += fmt::format("exclude: {}\n\n", flow_list(plan.exclude));
     write_comment("", errors::PlanAboutLeftBehind{});
     for (const ErrorValue& item : plan.not_migrated)
@@ -80,7 +81,9 @@ class PlanWriter {
     }
   }
 
-  void write_entry(const PlannedMapping& mapping) { out_ += fmt::format(" {}\n", format_yaml_string(mapping.application)); }
+  void write_entry(const PlannedMapping& mapping) {
+    out_ += fmt::format(" {}\n", format_yaml_string(mapping.application));
+  }
   void write_entry(const PlannedEnvironment& environment) {
     out_ += fmt::format("\n{}to: {}\n", kEntryIndent, format_yaml_string(environment.target));
     write_value(kEntryIndent, "description", environment.description);
@@ -108,7 +111,8 @@ class PlanWriter {
     write_list("shared_configs", team.shared_configs);
     if (!team.roles.empty()) out_ += fmt::format("{}roles:\n", kEntryIndent);
     for (const auto& [role, scope] : team.roles) {
-      out_ += fmt::format("{}  - {{role: {}, environment: {}", kEntryIndent, to_string(role), flow_scalar(scope.environment));
+      out_ += fmt::format("{}  - {{role: {}, environment: {}", kEntryIndent, to_string(role),
+                          flow_scalar(scope.environment));
       if (!scope.application.empty()) out_ += ", application: " + flow_scalar(scope.application);
       if (!scope.team.empty()) out_ += ", team: " + flow_scalar(scope.team);
       out_ += "}\n";
@@ -130,7 +134,8 @@ class PlanReader {
     if (!product.empty() && product != plan_.product_name()) root.add_error("from", errors::PlanProductUnknown{});
     root.read("shared_application", plan_.shared_application);
     root.read("exclude", plan_.exclude);
-    root.read_map("environments", [&](const std::string& name, YamlFieldReader& fields) { read_environment(name, fields); });
+    root.read_map("environments",
+                  [&](const std::string& name, YamlFieldReader& fields) { read_environment(name, fields); });
     if (targets_.empty()) root.add_error("environments", errors::PlanMovesNothing{});
     root.read_map("users", [&](const std::string& name, YamlFieldReader& fields) {
       fields.read("name", plan_.users[name].display_name);
@@ -143,19 +148,21 @@ class PlanReader {
         plan_.teams.try_emplace(item.name);
       }
     });
-    root.read_map("applications", [&](const std::string& name, YamlFieldReader& fields) { read_application(name, fields); });
+    root.read_map("applications",
+                  [&](const std::string& name, YamlFieldReader& fields) { read_application(name, fields); });
     if (plan_.kind == SourceKind::nacos) {
       root.read_required("server", plan_.server_url, "http://nacos:8848");
       validate_url(plan_.server_url, root, "server");
       root.read("user", plan_.user);
       root.read_section("mappings", [&](YamlFieldReader& fields) { read_mappings(fields); });
     }
-    root.read_map("teams", [&](const std::string& name, YamlFieldReader& fields) { read_team(plan_.teams[name], fields); });
+    root.read_map("teams",
+                  [&](const std::string& name, YamlFieldReader& fields) { read_team(plan_.teams[name], fields); });
   }
 
  private:
-  static void validate_reference(const auto& entries, const char* section, const std::string& name, YamlFieldReader& fields,
-                         const char* key) {
+  static void validate_reference(const auto& entries, const char* section, const std::string& name,
+                                 YamlFieldReader& fields, const char* key) {
     if (!name.empty() && !entries.contains(name))
       fields.add_error(key, errors::PlanNameUnknown{.name = name, .section = section});
   }
@@ -185,7 +192,8 @@ class PlanReader {
     if (environment.target.empty()) return;
     validate_url(environment.config_service_url, fields, "config_service");
     validate_url(environment.admin_service_url, fields, "admin_service");
-    if (const auto valid = validate_new_name(environment.target, "environment"); !valid) fields.add_error("to", valid.error());
+    if (const auto valid = validate_new_name(environment.target, "environment"); !valid)
+      fields.add_error("to", valid.error());
     if (const auto [other, is_new] = targets_.emplace(environment.target, name); !is_new)
       fields.add_error("to", errors::PlanValueTwice{.other = other->second});
   }
@@ -271,7 +279,8 @@ std::string serialize_plan(const MigrationPlan& plan, const std::function<std::s
 Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file) {
   MigrationPlan plan;
   YamlErrorCollector yaml_errors(file);
-  TRYV(YamlFieldReader::read_document(text, yaml_errors, {}, [&](YamlFieldReader& root) { PlanReader(plan).read(root); }));
+  TRYV(YamlFieldReader::read_document(text, yaml_errors, {},
+                                      [&](YamlFieldReader& root) { PlanReader(plan).read(root); }));
   if (yaml_errors.has_error_at("from") && plan.environments.empty()) return fail(errors::NotAPlan{.file = file});
   TRYV(yaml_errors.to_result());
   return plan;

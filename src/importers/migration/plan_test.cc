@@ -34,7 +34,7 @@ applications: {shop: {team: missing}}
 teams: {sales: {roles: [{role: admin}]}}
 exclud: []
 )",
-                              "move.yaml");
+                               "move.yaml");
   ASSERT_FALSE(read);
   for (int line = 2; line <= 6; ++line)
     EXPECT_TRUE(read.error().message.contains("move.yaml line " + std::to_string(line))) << read.error().message;

@@ -11,12 +11,12 @@
 
 namespace cc::importers {
 
-// With SourceOptions::user, the URL is the portal, which has all environments, users and roles. Otherwise it is the config
-// service of one environment, or its admin service if `config_service_url` is not empty.
+// With SourceOptions::user, the URL is the portal, which has all environments, users and roles. Otherwise it is the
+// config service of one environment, or its admin service if `config_service_url` is not empty.
 Result<MigrationPlan> plan_apollo_migration(const SourceOptions& options, const std::string& config_service_url);
 
 // `mappings` and `environments`: those of the cluster.
 Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
-                                    const std::set<std::string>& environments);
+                                           const std::set<std::string>& environments);
 
 }  // namespace cc::importers

@@ -10,7 +10,8 @@ namespace {
 
 Result<SourceEnvironment> list_apollo(const std::string& environment_name, const SourceOptions& options) {
   TRY(ApolloClient server, ApolloClient::connect(options));
-  SourceEnvironment result{.source_id = environment_name == kUnnamedEnvironment ? "apollo" : "apollo:" + environment_name};
+  SourceEnvironment result{.source_id =
+                               environment_name == kUnnamedEnvironment ? "apollo" : "apollo:" + environment_name};
   TRY(result.apollo_applications, server.list_applications());
   result.configs = to_source_configs(result.apollo_applications, options.target.shared_application);
   bool is_any_open = false;
@@ -19,30 +20,33 @@ Result<SourceEnvironment> list_apollo(const std::string& environment_name, const
     is_any_open = is_any_open || !result.auth_by_application[entry.id].needs_credential;
   }
   result.auth_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
-  result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](std::span<SourceConfig> configs,
-                                                                          const HistoryFilter& needs_history) {
+  result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](
+                             std::span<SourceConfig> configs, const HistoryFilter& needs_history) {
     return shared->fetch_configs(configs, needs_history);
   };
   return result;
 }
 
-Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOptions& options, const NameMappings& mappings) {
+Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOptions& options,
+                                     const NameMappings& mappings) {
   const std::string& id = options.environment;
   TRY(NacosClient server, NacosClient::connect(options));
   TRY(const std::vector<NacosConfigId> names, server.list_configs(id));
   SourceEnvironment result{.source_id = "nacos:" + id};
   for (const NacosConfigId& entry : names) {
     const ConfigAddress address = mappings.resolve_nacos_address(id, entry.group, entry.data_id);
-    result.configs.push_back(
-        {.source_name = entry.source_name(), .application = address.application, .cluster = address.cluster, .name = address.name});
+    result.configs.push_back({.source_name = entry.source_name(),
+                              .application = address.application,
+                              .cluster = address.cluster,
+                              .name = address.name});
   }
   if (!names.empty()) {
     TRY(const bool is_open, server.allows_anonymous_read(names.front()));
     for (const auto& [application, planned] : plan.applications)
       result.auth_by_application[application].needs_credential = !is_open;
   }
-  result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](std::span<SourceConfig> configs,
-                                                                             const HistoryFilter& needs_history) {
+  result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](
+                             std::span<SourceConfig> configs, const HistoryFilter& needs_history) {
     return shared->fetch_configs(id, configs, needs_history);
   };
   return result;
@@ -50,7 +54,8 @@ Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOpti
 
 }  // namespace
 
-SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name, SourceOptions credentials) {
+SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,
+                                  SourceOptions credentials) {
   const PlannedEnvironment& environment = plan.environments.at(environment_name);
   const std::string& apollo_url =
       environment.admin_service_url.empty() ? environment.config_service_url : environment.admin_service_url;
@@ -61,8 +66,8 @@ SourceOptions make_source_options(const MigrationPlan& plan, const std::string& 
   return credentials;
 }
 
-Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name, const SourceOptions& credentials,
-                                        const NameMappings& mappings) {
+Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name,
+                                                  const SourceOptions& credentials, const NameMappings& mappings) {
   const SourceOptions options = make_source_options(plan, environment_name, credentials);
   return plan.kind == SourceKind::apollo ? list_apollo(environment_name, options) : list_nacos(plan, options, mappings);
 }

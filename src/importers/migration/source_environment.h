@@ -17,8 +17,8 @@
 namespace cc::importers {
 
 struct SourceEnvironment {
-  std::string source_id{};                          // model/migration.h
-  std::vector<SourceConfig> configs{};                 // without contents
+  std::string source_id{};                                      // model/migration.h
+  std::vector<SourceConfig> configs{};                          // without contents
   std::map<std::string, ClientAuthInfo> auth_by_application{};  // by application here
   std::vector<ApolloApplication> apollo_applications{};
   // Completes copies of `configs`.
@@ -26,9 +26,10 @@ struct SourceEnvironment {
 };
 
 // `credentials`, with the address and the target of this environment of the plan.
-SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name, SourceOptions credentials);
+SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,
+                                  SourceOptions credentials);
 
-Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name, const SourceOptions& credentials,
-                                        const NameMappings& mappings);
+Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name,
+                                                  const SourceOptions& credentials, const NameMappings& mappings);
 
 }  // namespace cc::importers

@@ -68,10 +68,10 @@ Result<ApolloRelease> read_release(SourceClient& admin, const ApolloNamespace& n
   ApolloRelease release{.values = std::make_shared<const json::object>(std::move(keys))};
   for (std::size_t page = 0;; ++page) {
     TRY(const json::value instances,
-        fetch_optional_json(admin,
-                    fmt::format("/instances/by-namespace?appId={}&clusterName={}&namespaceName={}&page={}&size={}",
-                                percent_encode(ns.application), percent_encode(cluster), percent_encode(ns.name),
-                                page, kAdminPageSize)));
+        fetch_optional_json(
+            admin, fmt::format("/instances/by-namespace?appId={}&clusterName={}&namespaceName={}&page={}&size={}",
+                               percent_encode(ns.application), percent_encode(cluster), percent_encode(ns.name), page,
+                               kAdminPageSize)));
     for (const json::value& entry : array_or_empty(instances, "content")) {
       if (string_field(entry, "ip") == kProbeClientIp) continue;
       release.instances.insert({.application = string_field(entry, "appId"),
@@ -79,7 +79,8 @@ Result<ApolloRelease> read_release(SourceClient& admin, const ApolloNamespace& n
                                 .data_center = string_field(entry, "dataCenter"),
                                 .ip = string_field(entry, "ip")});
     }
-    if ((page + 1) * kAdminPageSize >= parse_uint(string_field(instances, "total"), "total").value_or(0)) return release;
+    if ((page + 1) * kAdminPageSize >= parse_uint(string_field(instances, "total"), "total").value_or(0))
+      return release;
   }
 }
 
@@ -102,8 +103,8 @@ Result<> read_namespace(SourceClient& admin, ApolloNamespace& ns) {
   TRY(const json::value rules, fetch_optional_json(admin, fmt::format("{}/{}/rules", branches, percent_encode(name))));
   for (const json::value& entry : array_or_empty(rules, "ruleItems")) {
     ns.gray_rules.push_back({.application = string_field(entry, "clientAppId"),
-                           .ips = string_set_field(entry, "clientIpList"),
-                           .labels = string_set_field(entry, "clientLabelList")});
+                             .ips = string_set_field(entry, "clientIpList"),
+                             .labels = string_set_field(entry, "clientLabelList")});
   }
   return {};
 }
@@ -120,9 +121,9 @@ Result<> list_application(SourceClient& admin, ApolloApplication& application, b
   for (const json::value& entry : array_or_empty(keys)) {
     const bool enabled = string_field(entry, "enabled") == "true";
     application.access_keys.push_back({.id = string_field(entry, "id"),
-                                .secret = string_field(entry, "secret"),
+                                       .secret = string_field(entry, "secret"),
 
-                                .is_enforced = enabled && string_field(entry, "mode") != "1"});
+                                       .is_enforced = enabled && string_field(entry, "mode") != "1"});
   }
   TRY(const json::value clusters, admin.get_json(base + "/clusters", kAdminAdvice));
   for (const json::value& entry : array_or_empty(clusters)) {
@@ -160,7 +161,8 @@ std::string swap_case(std::string name) {
 
 bool is_application_in_scope(const VerificationScope& scope, const std::string& application) {
   const auto matches = [&](const std::string& entry) { return equals_ignore_case(entry, application); };
-  if (!scope.source_options.applications.empty()) return std::ranges::any_of(scope.source_options.applications, matches);
+  if (!scope.source_options.applications.empty())
+    return std::ranges::any_of(scope.source_options.applications, matches);
   return scope.source_options.target.application.empty() || matches(scope.source_options.target.application);
 }
 
@@ -169,7 +171,8 @@ Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope) {
   ApolloCatalog catalog;
   std::vector<ApolloApplication>& applications = catalog.applications;
   for (std::size_t page = 0; applications.size() == page * kAdminPageSize; ++page) {
-    TRY(const json::value listed, admin.get_json(fmt::format("/apps?page={}&size={}", page, kAdminPageSize), kAdminAdvice));
+    TRY(const json::value listed,
+        admin.get_json(fmt::format("/apps?page={}&size={}", page, kAdminPageSize), kAdminAdvice));
     for (const json::value& entry : array_or_empty(listed))
       applications.push_back({.name = string_field(entry, "appId")});
   }
@@ -182,8 +185,9 @@ Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope) {
     for (ApolloNamespace& entry : application.namespaces)
       namespaces.push_back(&entry);
   }
-  TRYV(read_in_parallel(admin, namespaces.size(),
-                        [&](SourceClient& worker, std::size_t index) { return read_namespace(worker, *namespaces[index]); }));
+  TRYV(read_in_parallel(admin, namespaces.size(), [&](SourceClient& worker, std::size_t index) {
+    return read_namespace(worker, *namespaces[index]);
+  }));
   return catalog;
 }
 

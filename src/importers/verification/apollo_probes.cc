@@ -33,7 +33,8 @@ bool is_text_namespace(const std::string& name) {
 }
 
 std::string to_namespace_name(const ConfigAddress& address) {
-  return address.name.substr(0, address.name.size() - (address.name.ends_with(kPropertiesSuffix) ? kPropertiesSuffix.size() : 0));
+  return address.name.substr(
+      0, address.name.size() - (address.name.ends_with(kPropertiesSuffix) ? kPropertiesSuffix.size() : 0));
 }
 
 // Apollo's rules for the releases that a client gets. They share no code with those of our server.
@@ -94,7 +95,8 @@ class ApolloReleaseResolver {
       const auto found = namespaces_.find({fold_case(application), fold_case(cluster), to_ascii_lower(name)});
       if (found == namespaces_.end()) continue;
       const ApolloNamespace& ns = *found->second;
-      const ApolloRelease& release = std::ranges::any_of(ns.gray_rules, selects_client) ? ns.gray_release : ns.main_release;
+      const ApolloRelease& release =
+          std::ranges::any_of(ns.gray_rules, selects_client) ? ns.gray_release : ns.main_release;
       if (!release.values) continue;
       out.push_back({&ns, &release});
       return;
@@ -106,7 +108,8 @@ class ApolloReleaseResolver {
   std::map<std::tuple<std::string, std::string, std::string>, const ApolloNamespace*> namespaces_;
 };
 
-std::function<ObservedContent()> make_expected_content(const std::vector<ApolloReleaseResolver::ReleaseMatch>& releases, ResponseFormat format) {
+std::function<ObservedContent()> make_expected_content(const std::vector<ApolloReleaseResolver::ReleaseMatch>& releases,
+                                                       ResponseFormat format) {
   std::vector<std::shared_ptr<const boost::json::object>> layers;
   layers.reserve(releases.size());
   for (const ApolloReleaseResolver::ReleaseMatch& entry : releases)
@@ -117,7 +120,8 @@ std::function<ObservedContent()> make_expected_content(const std::vector<ApolloR
       for (const auto& [key, value] : *layer)
         keys[key] = value;
     }
-    if (format == ResponseFormat::text) return {.exists = keys.contains("content"), .text = importers::string_field(keys, "content")};
+    if (format == ResponseFormat::text)
+      return {.exists = keys.contains("content"), .text = importers::string_field(keys, "content")};
     return format == ResponseFormat::properties ? content_from_properties(keys) : content_from_keys(keys);
   };
 }
@@ -163,7 +167,8 @@ class ApolloProbePlanner {
     for (const ApolloApplication& application : catalog_.applications) {
       for (const ApolloNamespace& ns : application.namespaces) {
         NamespaceVariants& own = reads_[{application.name, ns.name}];
-        NamespaceVariants& variants = application.public_namespaces.contains(ns.name) ? public_namespaces_[ns.name] : own;
+        NamespaceVariants& variants =
+            application.public_namespaces.contains(ns.name) ? public_namespaces_[ns.name] : own;
         if (ns.main_release.values || ns.gray_release.values) variants.clusters.insert(ns.cluster);
         for (const ApolloGrayRule& rule : ns.gray_rules) {
           reads_.try_emplace({rule.application, ns.name});
@@ -173,8 +178,8 @@ class ApolloProbePlanner {
     }
   }
 
-  void add_gray_clients(const std::string& cluster, const std::string& name, const StringSet& ips, const StringSet& labels,
-                 NamespaceVariants& variants) {
+  void add_gray_clients(const std::string& cluster, const std::string& name, const StringSet& ips,
+                        const StringSet& labels, NamespaceVariants& variants) {
     gray_namespaces_.insert(name);
     for (const std::string& entry : ips)
       variants.gray_clients.insert({.application = {}, .cluster = cluster, .ip = entry == "*" ? kExampleIp : entry});
@@ -229,7 +234,8 @@ class ApolloProbePlanner {
         if (add_reader(application.name, entry.first)) break;
       }
     }
-    const auto released = std::ranges::find_if(public_namespaces_, [](const auto& entry) { return !entry.second.clusters.empty(); });
+    const auto released =
+        std::ranges::find_if(public_namespaces_, [](const auto& entry) { return !entry.second.clusters.empty(); });
     if (released == public_namespaces_.end()) return;
     for (const ApolloApplication& application : catalog_.applications)
       add_reader(application.name, released->first);
@@ -240,7 +246,8 @@ class ApolloProbePlanner {
       for (const ApolloInstance& client : release->instances) {
         // Instances that differ only in their address, and get the same releases, are one question.
         const auto found = resolver_.resolve(client, ns.name);
-        if (!is_recorded(client, found) && release == &ns.gray_release) continue;  // it has a label, which the rule names
+        if (!is_recorded(client, found) && release == &ns.gray_release)
+          continue;  // it has a label, which the rule names
         if (!instances_.emplace(client.application, client.cluster, client.data_center, found).second) continue;
         const ProbeVariant variant = classify_variant(client, found);
         add_probe(client, ns.name, variant);
@@ -253,7 +260,8 @@ class ApolloProbePlanner {
     return std::ranges::all_of(found, [&](const auto& entry) { return entry.release->instances.contains(client); });
   }
 
-  static ProbeVariant classify_variant(const ApolloInstance& client, const std::vector<ApolloReleaseResolver::ReleaseMatch>& found) {
+  static ProbeVariant classify_variant(const ApolloInstance& client,
+                                       const std::vector<ApolloReleaseResolver::ReleaseMatch>& found) {
     const auto differs = [](const std::string& a, const std::string& b) { return a != b && equals_ignore_case(a, b); };
     for (const auto& [ns, release] : found) {
       if (release == &ns->gray_release) return ProbeVariant::gray;
@@ -261,7 +269,8 @@ class ApolloProbePlanner {
           differs(client.data_center, ns->cluster))
         return ProbeVariant::letter_case;
     }
-    return client.data_center.empty() || client.data_center == client.cluster ? ProbeVariant::plain : ProbeVariant::data_center;
+    return client.data_center.empty() || client.data_center == client.cluster ? ProbeVariant::plain
+                                                                              : ProbeVariant::data_center;
   }
 
   void add_cluster_probes(const std::string& reader, const std::string& name, NamespaceVariants variants) {
@@ -294,27 +303,31 @@ class ApolloProbePlanner {
   void add_file_probes(const ApolloInstance& client, const std::string& name, ProbeVariant variant) {
     add_probe(client, name, variant, "/configfiles", ResponseFormat::properties);
     add_probe(client, name, variant, "/configfiles/json", ResponseFormat::json_keys);
-    add_probe(client, name, variant, kRawRoute, is_text_namespace(name) ? ResponseFormat::text : ResponseFormat::properties);
+    add_probe(client, name, variant, kRawRoute,
+              is_text_namespace(name) ? ResponseFormat::text : ResponseFormat::properties);
   }
 
   bool is_selected(const std::string& application, const std::string& cluster, const std::string& name) const {
     const std::string config = name + std::string(is_text_namespace(name) ? "" : kPropertiesSuffix);
     const std::string& only_cluster = scope_.source_options.target.cluster;
-    return (is_application_in_scope(scope_, application) || application == scope_.source_options.target.shared_application) &&
+    return (is_application_in_scope(scope_, application) ||
+            application == scope_.source_options.target.shared_application) &&
            (only_cluster.empty() || cluster == only_cluster) &&
-           scope_.name_filter(fmt::format("{}+{}+{}", application, cluster, scope_.source_options.url.empty() ? config : name),
-                          config);
+           scope_.name_filter(
+               fmt::format("{}+{}+{}", application, cluster, scope_.source_options.url.empty() ? config : name),
+               config);
   }
 
-  void add_probe(const ApolloInstance& client, const std::string& name, ProbeVariant variant, std::string_view route = "/configs",
-           ResponseFormat format = ResponseFormat::apollo_namespace) {
+  void add_probe(const ApolloInstance& client, const std::string& name, ProbeVariant variant,
+                 std::string_view route = "/configs", ResponseFormat format = ResponseFormat::apollo_namespace) {
     const ApolloApplication* const application = resolver_.find_application(client.application);
     const std::string& reader = application != nullptr ? application->name : client.application;
     if (!is_application_in_scope(scope_, reader)) return;
     const auto found = resolver_.resolve(client, name);
     // An excluded public namespace of another application is still asked for: its readers lose it.
     const bool has_own = !found.empty() && found.back().ns->application == reader;
-    if (!is_selected(reader, client.cluster, name) || (has_own && !is_selected(reader, found.back().ns->cluster, name))) {
+    if (!is_selected(reader, client.cluster, name) ||
+        (has_own && !is_selected(reader, found.back().ns->cluster, name))) {
       plan_.limitations[Limitation::excluded].insert(fmt::format("{}+{}", reader, name));
       return;
     }
@@ -330,10 +343,11 @@ class ApolloProbePlanner {
         .variant = variant,
         .format = format,
         .source_path = path + build_query(client, client.ip.empty() ? kProbeClientIp : client.ip),
-        .target_path = fmt::format("/apollo/{}{}{}", percent_encode(scope_.source_options.target.environment), path, query),
+        .target_path =
+            fmt::format("/apollo/{}{}{}", percent_encode(scope_.source_options.target.environment), path, query),
         .credential = get_credential(reader),
-        .is_secret_in_target =
-            secret_namespaces_.contains({reader, name}) || secret_namespaces_.contains({scope_.source_options.target.shared_application, name})};
+        .is_secret_in_target = secret_namespaces_.contains({reader, name}) ||
+                               secret_namespaces_.contains({scope_.source_options.target.shared_application, name})};
     if (format != ResponseFormat::apollo_namespace) probe.name += fmt::format(" ({})", route.substr(1));
     // An older Apollo has no raw files, and would answer 404.
     const bool route_is_optional = route == kRawRoute && !found.empty();
@@ -348,7 +362,8 @@ class ApolloProbePlanner {
     plan_.probes.push_back(std::move(probe));
   }
 
-  static std::shared_ptr<const Credential> make_signing_credential(const std::string& reader, const ApolloAccessKey& key) {
+  static std::shared_ptr<const Credential> make_signing_credential(const std::string& reader,
+                                                                   const ApolloAccessKey& key) {
     return std::make_shared<const Credential>(
         Credential{.name = fmt::format("{} #{}", reader, key.id), .apollo_secret = key.secret});
   }
@@ -386,12 +401,14 @@ class ApolloProbePlanner {
   const VerificationScope& scope_;
   const ApolloCatalog& catalog_;
   ApolloReleaseResolver resolver_;
-  std::map<std::pair<std::string, std::string>, NamespaceVariants> reads_;  // by the reading application and the namespace
-  std::map<std::string, NamespaceVariants> public_namespaces_;                         // by namespace
-  std::set<std::pair<std::string, std::string>> secret_namespaces_;         // applications and namespaces
-  StringSet gray_namespaces_;                                            // namespaces
+  std::map<std::pair<std::string, std::string>, NamespaceVariants>
+      reads_;                                                        // by the reading application and the namespace
+  std::map<std::string, NamespaceVariants> public_namespaces_;       // by namespace
+  std::set<std::pair<std::string, std::string>> secret_namespaces_;  // applications and namespaces
+  StringSet gray_namespaces_;                                        // namespaces
   StringSet targets_;
-  std::set<std::tuple<std::string, std::string, std::string, std::vector<ApolloReleaseResolver::ReleaseMatch>>> instances_;
+  std::set<std::tuple<std::string, std::string, std::string, std::vector<ApolloReleaseResolver::ReleaseMatch>>>
+      instances_;
   std::map<std::string, std::shared_ptr<const Credential>> credentials_;  // by application
   std::map<std::pair<std::string, bool>, Probe> access_probes_;  // by application, for an own and a public namespace
   ProbePlan plan_;

@@ -20,7 +20,7 @@ namespace json = boost::json;
 using importers::array_or_empty;
 using importers::string_field;
 
-// Ends the source of a config that joins the keys of a folder as properties.
+// Ends the source of a config that joins the keys of a directory as properties.
 constexpr std::string_view kMergedKeysSuffix = "…";
 
 class ConsulProbePlanner {
@@ -35,13 +35,17 @@ class ConsulProbePlanner {
       return {};
     }
     TRY(SourceClient server, SourceClient::create(scope_.source_options.url, scope_.source_options.ca_file));
-    if (!scope_.source_options.token.empty()) plan_.source_auth_headers = {{"X-Consul-Token", scope_.source_options.token}};
-    const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(scope_.source_options.strip_prefix, true));
+    if (!scope_.source_options.token.empty())
+      plan_.source_auth_headers = {{"X-Consul-Token", scope_.source_options.token}};
+    const std::string path =
+        fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(scope_.source_options.strip_prefix, true));
     TRY(const http::ClientResponse response, server.send("GET", path, {}, plan_.source_auth_headers));
-    if (response.status != 200 && response.status != 404) return fail(server.response_error(path, response, errors::ConsulAccessAdvice{}));
+    if (response.status != 200 && response.status != 404)
+      return fail(server.response_error(path, response, errors::ConsulAccessAdvice{}));
     add_entries(parse_json_or_null(response.body), "Key", "Value", "Flags");
     if (response.header("X-Consul-Results-Filtered-By-ACLs") == "true")
-      plan_.findings.push_back({.subject = scope_.source_options.strip_prefix + "*", .kind = Finding::Kind::incomplete_list});
+      plan_.findings.push_back(
+          {.subject = scope_.source_options.strip_prefix + "*", .kind = Finding::Kind::incomplete_list});
     TRY(const http::ClientResponse without_token, server.send("GET", path));
     const json::value readable = parse_json_or_null(without_token.body);
     for (const json::value& entry : array_or_empty(readable))
@@ -54,14 +58,14 @@ class ConsulProbePlanner {
     std::set<ConfigAddress> listed;
     for (const importers::SourceConfig& config : source.configs) {
       const ConfigAddress address{.environment = scope_.source_options.target.environment,
-                          .application = config.application,
-                          .cluster = config.cluster,
-                          .name = config.name};
+                                  .application = config.application,
+                                  .cluster = config.cluster,
+                                  .name = config.name};
       if (add_probe(config.source_name, address)) listed.insert(address);
       report_gray_releases(scope_, address, plan_);
     }
-    const bool is_selection =
-        has_exclusions || !scope_.source_options.applications.empty() || !scope_.source_options.target.application.empty();
+    const bool is_selection = has_exclusions || !scope_.source_options.applications.empty() ||
+                              !scope_.source_options.target.application.empty();
     for (const auto& entry : values_) {
       if (probed_keys_.contains(entry.first)) continue;
       if (is_selection) {
@@ -70,8 +74,7 @@ class ConsulProbePlanner {
         plan_.findings.push_back({.subject = entry.first, .kind = Finding::Kind::missing});
       }
     }
-    if (plan_.source_client)
-      add_anonymous_probes(scope_, plan_, [](const Probe& entry) { return !entry.credential; });
+    if (plan_.source_client) add_anonymous_probes(scope_, plan_, [](const Probe& entry) { return !entry.credential; });
     report_extra_configs(scope_, listed, plan_);
     plan_.limitations.try_emplace(Limitation::consul_keys_renamed);
     return std::move(plan_);
@@ -90,7 +93,7 @@ class ConsulProbePlanner {
 
   // The keys from which the import says that it has made a config.
   std::vector<std::string> source_keys(const std::string& source) const {
-    // A file of Spring is named without its folder.
+    // A file of Spring is named without its directory.
     for (const std::string& key : {source, scope_.source_options.strip_prefix + source, "config/" + source}) {
       if (values_.contains(key)) return {key};
     }
@@ -108,15 +111,17 @@ class ConsulProbePlanner {
     const std::vector<std::string> keys = source_keys(source);
     if (keys.empty()) return false;
     probed_keys_.insert(keys.begin(), keys.end());
-    const auto protected_key = std::ranges::find_if(keys, [&](const std::string& entry) { return !anonymous_keys_.contains(entry); });
-    Probe probe{.name = source,
-                      .application = address.application,
-                      .format = ResponseFormat::consul_entry,
-                      .source_path = "/v1/kv/" + percent_encode(protected_key == keys.end() ? keys.front() : *protected_key, true),
-                      .target_path = "/v1/kv/" + percent_encode(address.to_string(), true),
-                      .credential = protected_key == keys.end() ? anonymous_credential() : nullptr,
-                      .expected_content = [content = values_.at(keys.front())] { return content; },
-                      .is_secret_in_target = scope_.target_config(address).is_secret};
+    const auto protected_key =
+        std::ranges::find_if(keys, [&](const std::string& entry) { return !anonymous_keys_.contains(entry); });
+    Probe probe{
+        .name = source,
+        .application = address.application,
+        .format = ResponseFormat::consul_entry,
+        .source_path = "/v1/kv/" + percent_encode(protected_key == keys.end() ? keys.front() : *protected_key, true),
+        .target_path = "/v1/kv/" + percent_encode(address.to_string(), true),
+        .credential = protected_key == keys.end() ? anonymous_credential() : nullptr,
+        .expected_content = [content = values_.at(keys.front())] { return content; },
+        .is_secret_in_target = scope_.target_config(address).is_secret};
     if (!keys.front().ends_with(source)) {
       json::object properties;
       for (const std::string& entry : keys) {
@@ -134,14 +139,15 @@ class ConsulProbePlanner {
 
   const VerificationScope& scope_;
   std::map<std::string, ObservedContent> values_;  // by key
-  StringSet anonymous_keys_;                           // the keys that need no token
+  StringSet anonymous_keys_;                       // the keys that need no token
   StringSet probed_keys_;
   ProbePlan plan_;
 };
 
 }  // namespace
 
-Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source, bool has_exclusions) {
+Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source,
+                                     bool has_exclusions) {
   ConsulProbePlanner planner(scope);
   TRYV(planner.read_keys());
   return std::move(planner).build(source, has_exclusions);

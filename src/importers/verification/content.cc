@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "importers/source_client.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
+#include "importers/source_client.h"
 
 namespace cc::verification {
 namespace {
@@ -90,9 +90,9 @@ std::optional<ObservedContent> parse_nacos_v3_content(const json::value& body) {
   const json::value data = member_or_null(body, "data");
   if (!member_or_null(data, "content").is_string()) return std::nullopt;
   return ObservedContent{.exists = true,
-                 .text = string_field(data, "content"),
-                 .config_type = string_field(data, "contentType"),
-                 .encrypted_data_key = string_field(data, "encryptedDataKey")};
+                         .text = string_field(data, "content"),
+                         .config_type = string_field(data, "contentType"),
+                         .encrypted_data_key = string_field(data, "encryptedDataKey")};
 }
 
 std::optional<ObservedContent> parse_consul_content(const json::value& body) {
@@ -100,7 +100,9 @@ std::optional<ObservedContent> parse_consul_content(const json::value& body) {
   const json::value& entry = array_or_empty(body).front();
   std::optional<std::string> value = from_base64(string_field(entry, "Value"));
   if (!value) return std::nullopt;
-  return ObservedContent{.exists = true, .values_by_key = {{"Flags", json::value(string_field(entry, "Flags"))}}, .text = *std::move(value)};
+  return ObservedContent{.exists = true,
+                         .values_by_key = {{"Flags", json::value(string_field(entry, "Flags"))}},
+                         .text = *std::move(value)};
 }
 
 std::string_view json_type(const json::value& value) {
@@ -191,8 +193,10 @@ std::vector<Finding> compare_contents(const ObservedContent& expected, const Obs
   const auto add = [&](Finding::Kind kind, const std::string& key, std::string detail = {}) {
     out.push_back({.subject = {}, .kind = kind, .key = key, .detail = std::move(detail)});
   };
-  if (expected.text != actual.text) add(text_mismatch, "", std::to_string(first_different_line(expected.text, actual.text)));
-  if (!expected.config_type.empty() && expected.config_type != actual.config_type) add(type_mismatch, "", fmt::format("{} -> {}", expected.config_type, actual.config_type));
+  if (expected.text != actual.text)
+    add(text_mismatch, "", std::to_string(first_different_line(expected.text, actual.text)));
+  if (!expected.config_type.empty() && expected.config_type != actual.config_type)
+    add(type_mismatch, "", fmt::format("{} -> {}", expected.config_type, actual.config_type));
   if (expected.encrypted_data_key != actual.encrypted_data_key) add(data_key_mismatch, "");
   for (const auto& [key, old_value] : expected.values_by_key) {
     const auto found = actual.values_by_key.find(key);

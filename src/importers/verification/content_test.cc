@@ -30,20 +30,23 @@ ObservedContent make_spring_content(std::initializer_list<std::string_view> sour
 
 TEST(Verification, ComparesWhatSpringBootBindsAndNotTheSources) {
   EXPECT_THAT(compare_contents(make_spring_content({R"({"a":1,"l[0]":"x"})", R"({"a":2,"b":3,"l[0]":"y","l[1]":"z"})"}),
-                      make_spring_content({R"({"b":3,"l[0]":"x","a":1})"})),
+                               make_spring_content({R"({"b":3,"l[0]":"x","a":1})"})),
               IsEmpty());
 }
 
 TEST(Verification, FindsOtherValuesTypesAndKeys) {
-  EXPECT_THAT(compare_contents(make_spring_content({R"({"a":"1","b":false,"c":1})"}), make_spring_content({R"({"a":"2","b":"false","d":1})"})),
+  EXPECT_THAT(compare_contents(make_spring_content({R"({"a":"1","b":false,"c":1})"}),
+                               make_spring_content({R"({"a":"2","b":"false","d":1})"})),
               ElementsAre(IsFinding(value_mismatch, "a", ""), IsFinding(type_mismatch, "b", "boolean -> string"),
                           IsFinding(missing, "c", ""), IsFinding(extra, "d", "")));
 }
 
 TEST(Verification, FindsAnotherOrderExceptInAFileOfProperties) {
-  EXPECT_THAT(compare_contents(make_spring_content({R"({"a":1,"b":2,"c":3})"}), make_spring_content({R"({"a":1,"c":3,"b":2})"})),
+  EXPECT_THAT(compare_contents(make_spring_content({R"({"a":1,"b":2,"c":3})"}),
+                               make_spring_content({R"({"a":1,"c":3,"b":2})"})),
               ElementsAre(IsFinding(order_mismatch, "c", "")));
-  EXPECT_THAT(compare_contents(parse_body(ResponseFormat::properties, "a=1\nb=2\n"), parse_body(ResponseFormat::properties, "b=2\na=1\n")),
+  EXPECT_THAT(compare_contents(parse_body(ResponseFormat::properties, "a=1\nb=2\n"),
+                               parse_body(ResponseFormat::properties, "b=2\na=1\n")),
               IsEmpty());
 }
 
@@ -63,9 +66,10 @@ TEST(Verification, ErrorsAndUnknownResponsesHaveNoContent) {
 
 TEST(Verification, NeedsTheKeyOfNacosOnlyForATextThatIsStillEncrypted) {
   const auto key_for = [](const std::string& body) {
-    return parse_content(ResponseFormat::nacos_config, {.status = 200,
-                                           .headers = {{"Content-MD5", md5_hex("stored")}, {"Encrypted-Data-Key", "k"}},
-                                           .body = body})
+    return parse_content(ResponseFormat::nacos_config,
+                         {.status = 200,
+                          .headers = {{"Content-MD5", md5_hex("stored")}, {"Encrypted-Data-Key", "k"}},
+                          .body = body})
         .value()
         .encrypted_data_key;
   };

@@ -35,7 +35,8 @@ class NacosCatalogReader {
     TRYV(list_namespaces());
     TRY(const json::array items, read_pages(server_, list_path(catalog_.tenant)));
     for (const json::value& entry : items)
-      catalog_.configs[{string_field(entry, is_v3() ? "groupName" : "group"), string_field(entry, "dataId")}].is_listed = true;
+      catalog_.configs[{string_field(entry, is_v3() ? "groupName" : "group"), string_field(entry, "dataId")}]
+          .is_listed = true;
     // Pages that have shifted repeat a config, and leave out another one.
     if (catalog_.configs.size() != items.size()) return fail(errors::NacosChangedDuringImport{});
     // Only an administrator may list clients, and Nacos 1 cannot.
@@ -61,7 +62,7 @@ class NacosCatalogReader {
 
   std::string list_path(const std::string& tenant) const {
     return (is_v3() ? "/v3/admin/cs/config/list?dataId=&groupName=&namespaceId="
-                   : "/v1/cs/configs?dataId=&group=&tenant=") +
+                    : "/v1/cs/configs?dataId=&group=&tenant=") +
            percent_encode(tenant) + (tenant == "*" ? "&search=blur" : "&search=accurate");
   }
 
@@ -95,7 +96,8 @@ class NacosCatalogReader {
     }
     // A namespace that was never created is in no list. Only an administrator can search all namespaces.
     const Result<json::value> first = server_.get_json(list_path("*") + "&pageNo=1&pageSize=1");
-    if (!first || parse_uint(string_field(payload(*first), "totalCount"), "totalCount").value_or(0) <= listed_count) return {};
+    if (!first || parse_uint(string_field(payload(*first), "totalCount"), "totalCount").value_or(0) <= listed_count)
+      return {};
     TRY(const json::array entries, read_pages(server_, list_path("*")));
     for (const json::value& entry : entries)
       catalog_.other_namespaces.insert(tenant_to_namespace_id(string_field(entry, is_v3() ? "namespaceId" : "tenant")));
@@ -119,14 +121,15 @@ class NacosCatalogReader {
     std::vector<json::value> listeners(clients.size());
     const auto fetch_listeners = [&](SourceClient& worker, std::size_t index) -> Result<> {
       TRY(listeners[index], worker.get_json(fmt::format("{}/cs/listener?all=true&ip={}", is_v3() ? "/v3/admin" : "/v1",
-                                                    percent_encode(clients[index].first))));
+                                                        percent_encode(clients[index].first))));
       return {};
     };
     TRYV(read_in_parallel(server_, clients.size(), fetch_listeners));
     for (std::size_t index = 0; index < clients.size(); ++index) {
       // The second name is spelled so in Nacos.
       const json::object* const keys =
-          member_or_null(payload(listeners[index]), is_v3() ? "listenersStatus" : "lisentersGroupkeyStatus").if_object();
+          member_or_null(payload(listeners[index]), is_v3() ? "listenersStatus" : "lisentersGroupkeyStatus")
+              .if_object();
       if (keys == nullptr) continue;
       for (const auto& entry : *keys)
         TRYV(add_listener(entry.key(), clients[index].second));
@@ -154,14 +157,14 @@ class NacosCatalogReader {
   Result<> read_beta(SourceClient& server, const NacosConfigName& name, NacosConfig& config) const {
     TRY(const std::optional<json::value> response,
         server.try_get_json(is_v3() ? "/v3/admin/cs/config/beta?" + catalog_.v3_query(name)
-                                : "/v1/cs/configs?beta=true&" + catalog_.v1_query(name)));
+                                    : "/v1/cs/configs?beta=true&" + catalog_.v1_query(name)));
     if (!response) return {};
     // Nacos 1 and 2 report their errors with the status 200.
     if (const std::string code = string_field(*response, "code"); code != "0" && code != "200")
       return fail(Code::unavailable, escape_unprintable(string_field(*response, "message")));
     const json::value beta = member_or_null(*response, "data");
-    const std::string addresses =
-        is_v3() ? string_field(parse_json_or_null(string_field(beta, "grayRule")), "expr") : string_field(beta, "betaIps");
+    const std::string addresses = is_v3() ? string_field(parse_json_or_null(string_field(beta, "grayRule")), "expr")
+                                          : string_field(beta, "betaIps");
     for (const std::string_view entry : split(addresses, ',')) {
       if (!trim(entry).empty()) config.beta_ips.emplace(trim(entry));
     }
@@ -172,9 +175,9 @@ class NacosCatalogReader {
   Result<> read_tags(SourceClient& server, const NacosConfigName& name, NacosConfig& config) const {
     TRY(const json::array history,
         read_pages(server, is_v3() ? "/v3/admin/cs/history/list?" + catalog_.v3_query(name)
-                                  : "/v1/cs/history?search=accurate&" + catalog_.v1_query(name)));
+                                   : "/v1/cs/history?search=accurate&" + catalog_.v1_query(name)));
     StringSet seen{"beta"};
-    for (const json::value& entry : history) {  // the newest first
+    for (const json::value& entry : history) {  // the latest first
       if (string_field(entry, "publishType") != "gray") continue;
       std::string gray_name = string_field(entry, "grayName");
       if (is_v3()) {

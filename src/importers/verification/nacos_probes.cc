@@ -94,7 +94,9 @@ class NacosProbePlanner {
   }
 
  private:
-  ConfigAddress to_address(const NacosConfigName& name) const { return mappings_.resolve_nacos_address(namespace_id_, name.group, name.data_id); }
+  ConfigAddress to_address(const NacosConfigName& name) const {
+    return mappings_.resolve_nacos_address(namespace_id_, name.group, name.data_id);
+  }
   void add_finding(const std::string& subject, Finding::Kind kind) {
     plan_.findings.push_back({.subject = subject, .kind = kind});
   }
@@ -123,9 +125,9 @@ class NacosProbePlanner {
   bool select(const NacosConfigName& name, bool is_listed) {
     const importers::SourceOptions& options = scope_.source_options;
     const ConfigAddress address = to_address(name);
-    const bool is_selected = !options.applications.empty()
-                               ? std::ranges::count(options.applications, name.group) > 0
-                               : options.target.application.empty() || address.application == options.target.application;
+    const bool is_selected = !options.applications.empty() ? std::ranges::count(options.applications, name.group) > 0
+                                                           : options.target.application.empty() ||
+                                                                 address.application == options.target.application;
     if (is_selected && is_listed) listed_.insert(address);
     if (is_selected && scope_.name_filter(name.to_string(), address.name)) return true;
     plan_.limitations[Limitation::excluded].insert(name.to_string());
@@ -150,8 +152,9 @@ class NacosProbePlanner {
   Result<> expect_decrypted(SourceClient& admin, const NacosConfigName& name, Probe& probe) const {
     TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.v3_query(name)));
     const boost::json::value details = member_or_null(response, "data");
-    ObservedContent content{
-        .exists = true, .text = importers::string_field(details, "content"), .config_type = importers::string_field(details, "type")};
+    ObservedContent content{.exists = true,
+                            .text = importers::string_field(details, "content"),
+                            .config_type = importers::string_field(details, "type")};
     if (md5_hex(content.text) != importers::string_field(details, "md5"))
       probe.expected_content = [expected = std::move(content)] { return expected; };
     return {};
@@ -191,7 +194,7 @@ class NacosProbePlanner {
 
   // For each config, because a permission of Nacos can name any pattern.
   Result<> add_user_probes(const std::string& user, const std::string& password, std::size_t reads,
-                       const RequestSender& send_to_target) {
+                           const RequestSender& send_to_target) {
     TRY(const SourceClient logged_in, connect_as(user, password));
     const http::ClientRequest login{
         .method = "POST",
@@ -218,7 +221,8 @@ class NacosProbePlanner {
 
   void report_other_namespaces() {
     for (const std::string& other : catalog_.other_namespaces) {
-      const bool shares = mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.source_options.target.environment;
+      const bool shares =
+          mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.source_options.target.environment;
       if (shares && !scope_.skipped_namespaces.contains(other)) {
         add_finding(other, Finding::Kind::shared_environment);
       } else {
@@ -238,7 +242,8 @@ class NacosProbePlanner {
 
 }  // namespace
 
-Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id, const RequestSender& send_to_target) {
+Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id,
+                                    const RequestSender& send_to_target) {
   TRY(NameMappings mappings, scope.source_options.target.load_mappings());
   // Each config would differ for this one cause.
   if (mappings.resolve(MappingKind::nacos_namespace, namespace_id) != scope.source_options.target.environment)

@@ -43,7 +43,8 @@ Finding denial_finding(const Credential& credential) {
 
 class ProbeRunner {
  public:
-  ProbeRunner(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets, const ApolloSigner& sign)
+  ProbeRunner(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets,
+              const ApolloSigner& sign)
       : scope_(scope), plan_(plan), targets_(targets), sign_(sign) {
     if (plan.source_client) sources_ = clone_per_thread(*plan.source_client);
   }
@@ -59,7 +60,8 @@ class ProbeRunner {
     if (!is_conclusive(actual)) return ProbeResults{.findings = {failure_finding(target_failed, actual)}};
     if (is_access_denied(expected) && actual.status == 200)
       return ProbeResults{.findings = {{.subject = {}, .kind = access_widened, .detail = probe.credential->name}}};
-    if (!is_access_denied(expected) && is_access_denied(actual) && !scope_.target_access_keys.contains(probe.application))
+    if (!is_access_denied(expected) && is_access_denied(actual) &&
+        !scope_.target_access_keys.contains(probe.application))
       return ProbeResults{.findings = {denial_finding(*probe.credential)}};
     return ProbeResults{};
   }
@@ -74,7 +76,7 @@ class ProbeRunner {
       if (!expected) return ProbeResults{.findings = {failure_finding(Finding::Kind::source_failed, response)}};
     }
     ProbeResults out{.content_count = expected->exists ? 1u : 0u,
-                .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
+                     .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
     TRY(const http::ClientResponse response, read_from_target(probe, thread, out.findings));
     if (const std::optional<ObservedContent> actual = parse_content(probe.format, response)) {
       std::ranges::move(compare_contents(*expected, *actual), std::back_inserter(out.findings));
@@ -86,7 +88,8 @@ class ProbeRunner {
 
  private:
   // As the client. If it is refused, as the user, so that one run shows all differences.
-  Result<http::ClientResponse> read_from_target(const Probe& probe, std::size_t thread, std::vector<Finding>& findings) {
+  Result<http::ClientResponse> read_from_target(const Probe& probe, std::size_t thread,
+                                                std::vector<Finding>& findings) {
     const std::optional<Credential> credential = target_credential(probe);
     if (credential && !was_denied(probe)) {
       TRY(http::ClientResponse response, send_to_target(probe, &*credential, thread));
@@ -106,9 +109,9 @@ class ProbeRunner {
 
   std::optional<Credential> target_credential(const Probe& probe) const {
     const auto key = scope_.target_access_keys.find(probe.application);
-    if (key == scope_.target_access_keys.end()) return probe.credential ? std::optional(*probe.credential) : std::nullopt;
-    if (probe.target_path.starts_with("/apollo/"))
-      return Credential{.name = key->first, .apollo_secret = key->second};
+    if (key == scope_.target_access_keys.end())
+      return probe.credential ? std::optional(*probe.credential) : std::nullopt;
+    if (probe.target_path.starts_with("/apollo/")) return Credential{.name = key->first, .apollo_secret = key->second};
     return Credential{.name = key->first, .target_headers = {{"Authorization", "Bearer " + key->second}}};
   }
 
@@ -118,7 +121,8 @@ class ProbeRunner {
     Headers headers = probe.source_headers;
     append_headers(headers, credential != nullptr ? credential->source_headers : plan_.source_auth_headers);
     if (credential != nullptr && !credential->apollo_secret.empty())
-      append_headers(headers, sign_(probe.application, credential->apollo_secret, server.base_path() + probe.source_path));
+      append_headers(headers,
+                     sign_(probe.application, credential->apollo_secret, server.base_path() + probe.source_path));
     return retry_if_rate_limited([&] { return server.send("GET", probe.source_path, {}, headers); });
   }
 
@@ -137,7 +141,8 @@ class ProbeRunner {
   const ApolloSigner& sign_;
   std::vector<SourceClient> sources_;
   Mutex mutex_;
-  std::set<std::pair<std::string, bool>> denied_ GUARDED_BY(mutex_);  // applications, and whether it was for a secret config
+  std::set<std::pair<std::string, bool>> denied_
+      GUARDED_BY(mutex_);  // applications, and whether it was for a secret config
 };
 
 // If the plain read of a config differs, its variants differ for the same cause, and are left out.
@@ -166,8 +171,9 @@ ProbeResults merge_results(const std::vector<Probe>& probes, std::vector<ProbeRe
 
 }  // namespace
 
-Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets,
-                    const ApolloSigner& sign, const std::function<void()>& on_progress) {
+Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan,
+                                const std::vector<TargetConnection>& targets, const ApolloSigner& sign,
+                                const std::function<void()>& on_progress) {
   ProbeRunner runner(scope, plan, targets, sign);
   std::vector<ProbeResults> results(plan.probes.size());
   Mutex progress;  // serializes on_progress()

@@ -24,13 +24,14 @@ using ApolloSigner =
 
 struct ProbeResults {
   std::vector<Finding> findings{};  // in the order of the questions
-  std::size_t content_count = 0;         // questions for which the old server has content
-  std::size_t key_count = 0;             // in these contents
+  std::size_t content_count = 0;    // questions for which the old server has content
+  std::size_t key_count = 0;        // in these contents
 };
 
 // `targets`: kConnections of them. `on_progress` is called by one thread at a time. Fails only if a server cannot be
 // reached.
-Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan, const std::vector<TargetConnection>& targets,
-                    const ApolloSigner& sign, const std::function<void()>& on_progress);
+Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan& plan,
+                                const std::vector<TargetConnection>& targets, const ApolloSigner& sign,
+                                const std::function<void()>& on_progress);
 
 }  // namespace cc::verification

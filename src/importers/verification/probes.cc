@@ -30,11 +30,13 @@ bool is_access_denied(const http::ClientResponse& response) {
   return response.status == 401 || response.status == 403 || response.status == 302;
 }
 
-void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const std::function<bool(const Probe&)>& requires_auth) {
+void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
+                          const std::function<bool(const Probe&)>& requires_auth) {
   std::map<std::string, Probe> probes;  // by application
   for (const Probe& entry : plan.probes) {
     if (!requires_auth(entry)) continue;
-    if (!scope.target_access_keys.contains(entry.application)) plan.limitations[Limitation::credentials_untested].insert(entry.application);
+    if (!scope.target_access_keys.contains(entry.application))
+      plan.limitations[Limitation::credentials_untested].insert(entry.application);
     // A secret config is also refused in an open application.
     if (!entry.is_secret_in_target) probes.try_emplace(entry.application, entry);
   }
@@ -46,7 +48,8 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const
   }
 }
 
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses, ProbePlan& plan) {
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
+                          ProbePlan& plan) {
   std::set<std::pair<std::string, std::string>> clusters;
   for (const ConfigAddress& address : source_addresses)
     clusters.emplace(address.application, address.cluster);
@@ -55,7 +58,7 @@ void report_extra_configs(const VerificationScope& scope, const std::set<ConfigA
   for (const auto& [address, config] : scope.target_configs) {
     if (source_addresses.contains(address) || !scope.is_selected(address)) continue;
     const bool in_scope = is_whole_source || address.application == options.target.application ||
-                           std::ranges::count(options.applications, address.application) > 0;
+                          std::ranges::count(options.applications, address.application) > 0;
     if (clusters.contains({address.application, address.cluster}) || (config.is_imported && in_scope)) {
       plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::extra});
     } else if (in_scope) {

@@ -12,8 +12,8 @@
 
 #include "base/result.h"
 #include "base/zip.h"
-#include "importers/source_client.h"
 #include "importers/source.h"
+#include "importers/source_client.h"
 #include "importers/verification/content.h"
 #include "importers/verification/finding.h"
 #include "model/gray.h"
@@ -38,14 +38,14 @@ std::shared_ptr<const Credential> anonymous_credential();
 struct Probe {
   std::string name;           // for people: "shop/dev", "shop+default+application", "ORDERS/shop.yml"
   std::string application{};  // that the client reads here
-  std::string config_id{};       // equal for the variants of a read
+  std::string config_id{};    // equal for the variants of a read
   ProbeVariant variant = ProbeVariant::plain;
   ResponseFormat format = ResponseFormat::text;
   std::string source_path{}, target_path{};  // path and query
   Headers source_headers{}, target_headers{};
-  std::shared_ptr<const Credential> credential{};  // null: unknown, so the logins of the user who verifies
-  std::function<ObservedContent()> expected_content{};                // if set, the old server is not asked
-  bool checks_access_only = false;                        // compares only whether the request is refused
+  std::shared_ptr<const Credential> credential{};       // null: unknown, so the logins of the user who verifies
+  std::function<ObservedContent()> expected_content{};  // if set, the old server is not asked
+  bool checks_access_only = false;                      // compares only whether the request is refused
   bool is_secret_in_target = false;
 };
 
@@ -64,9 +64,10 @@ struct VerificationScope {
   std::function<bool(const std::string& source, const std::string& name)> name_filter;
   std::map<ConfigAddress, TargetConfig> target_configs{};
   std::map<std::string, std::string> source_secrets{};  // by Apollo's application, or by Nacos' user
-  std::map<std::string, std::string> target_access_keys{};     // by application: access keys that clients get with the move
-  StringSet skipped_namespaces{};                             // namespaces of Nacos
-  bool allow_instance_registration = false;                             // also sends the reads that add an instance to Apollo's lists
+  std::map<std::string, std::string>
+      target_access_keys{};                  // by application: access keys that clients get with the move
+  StringSet skipped_namespaces{};            // namespaces of Nacos
+  bool allow_instance_registration = false;  // also sends the reads that add an instance to Apollo's lists
 
   const std::string& client_url() const { return server_url.empty() ? source_options.url : server_url; }
   // Whether the config is in the target or shared with it, and is not excluded.
@@ -84,9 +85,11 @@ struct ProbePlan {
 
 Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope);
 // `namespace_id`: the namespace. `send_to_target` sends no credential.
-Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id, const RequestSender& send_to_target);
+Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id,
+                                    const RequestSender& send_to_target);
 // `source` has the new names of the keys.
-Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source, bool has_exclusions);
+Result<ProbePlan> plan_consul_probes(const VerificationScope& scope, const importers::ImportedConfigs& source,
+                                     bool has_exclusions);
 Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source);
 
 // --- for the functions above ---
@@ -94,9 +97,12 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
 // Also a redirect, which leads to a login page.
 bool is_access_denied(const http::ClientResponse& response);
 // For each application with a question that needs a credential at the old server, asks one without a credential.
-void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const std::function<bool(const Probe&)>& requires_auth);
-// Reports the configs here that are not `source_addresses`, if an import has brought them or their application has a listed one.
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses, ProbePlan& plan);
+void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan,
+                          const std::function<bool(const Probe&)>& requires_auth);
+// Reports the configs here that are not `source_addresses`, if an import has brought them or their application has a
+// listed one.
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses,
+                          ProbePlan& plan);
 // For a product that has no gray releases.
 void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
 // Whether a question for each of its labels and addresses covers all instances that it selects.

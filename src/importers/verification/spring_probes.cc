@@ -53,12 +53,16 @@ class SpringProbePlanner {
         collect_profiles(document, profiles_[config->application]);
     }
     for (const auto& [address, config] : scope.target_configs) {
-      if (!scope.is_selected(address) || (address.cluster != importers::kDefaultCluster && address.cluster != options_.label))
+      if (!scope.is_selected(address) ||
+          (address.cluster != importers::kDefaultCluster && address.cluster != options_.label))
         continue;
       add_config_profile(address.application, address.name);
       if (config.is_imported && address.application != shared_application()) imported_.insert(address.application);
-      target_configs_.push_back(
-          {.source_name = {}, .application = address.application, .cluster = address.cluster, .name = address.name, .content = {}});
+      target_configs_.push_back({.source_name = {},
+                                 .application = address.application,
+                                 .cluster = address.cluster,
+                                 .name = address.name,
+                                 .content = {}});
     }
   }
 
@@ -83,7 +87,7 @@ class SpringProbePlanner {
     if (profile && !profile->empty()) profiles_[application].emplace(*profile);
   }
 
-  // The old server may search a folder for all applications, or choose it by the profile: search-paths: '{profile}'.
+  // The old server may search a directory for all applications, or choose it by the profile: search-paths: '{profile}'.
   void add_directory_profiles(const SourceConfig& config) {
     const std::size_t slash = config.source_name.rfind('/');
     if (slash == std::string::npos || importers::parse_document_name(config.source_name).stem.empty()) return;
@@ -95,11 +99,12 @@ class SpringProbePlanner {
   StringSet applications() const {
     if (!options_.target.application.empty()) return {options_.target.application};
     if (!options_.applications.empty()) return {options_.applications.begin(), options_.applications.end()};
-    StringSet result{std::string(importers::kSpringSharedApplication)};  // stands for the applications without a file of their own
+    StringSet result{
+        std::string(importers::kSpringSharedApplication)};  // stands for the applications without a file of their own
     result.insert(imported_.begin(), imported_.end());
     for (const SourceConfig* const config : configs_) {
       if (config->application != shared_application()) result.insert(config->application);
-      // The old server may search this folder for documents.
+      // The old server may search this directory for documents.
       const std::string_view stem = importers::parse_document_name(config->name).stem;
       if (!stem.empty() && !importers::parse_spring_profile(config->name)) result.emplace(stem);
     }
@@ -129,7 +134,8 @@ class SpringProbePlanner {
     }
   }
 
-  void add_probe(ResponseFormat format, const std::string& application, const std::string& profile, const std::string& file) {
+  void add_probe(ResponseFormat format, const std::string& application, const std::string& profile,
+                 const std::string& file) {
     std::string name = fmt::format("{}/{}", application, profile);
     std::string target = fmt::format("/{}/{}", percent_encode(application), percent_encode(profile));
     if (!options_.label.empty()) target += "/" + importers::encode_spring_label(options_.label);
@@ -148,7 +154,7 @@ class SpringProbePlanner {
   const importers::SourceOptions& options_;
   std::vector<const SourceConfig*> configs_;
   std::map<std::string, StringSet> profiles_;  // by application
-  std::vector<SourceConfig> target_configs_;                 // without contents
+  std::vector<SourceConfig> target_configs_;   // without contents
   StringSet imported_;                         // applications, which the source may no longer have
   StringSet files_;
   std::vector<Probe> probes_;
@@ -167,7 +173,8 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
       allows_anonymous[probe.application] = !is_access_denied(response);
     }
     // No client has the name that stands for all applications.
-    if (allows_anonymous[probe.application] && probe.application != importers::kSpringSharedApplication) probe.credential = anonymous_credential();
+    if (allows_anonymous[probe.application] && probe.application != importers::kSpringSharedApplication)
+      probe.credential = anonymous_credential();
   }
   add_anonymous_probes(scope, plan, [&](const Probe& probe) { return !allows_anonymous[probe.application]; });
   plan.source_client = std::move(anonymous);
@@ -179,7 +186,8 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
       plan.limitations[Limitation::target_only].insert(address.application);
   }
   for (const auto& [address, config] : scope.target_configs) {
-    if (allows_anonymous.contains(address.application) || address.application == scope.source_options.target.shared_application)
+    if (allows_anonymous.contains(address.application) ||
+        address.application == scope.source_options.target.shared_application)
       report_gray_releases(scope, address, plan);
   }
   return plan;

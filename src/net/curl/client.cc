@@ -127,7 +127,8 @@ struct TransferState {
   }
   static curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* address) {
     const TransferOptions& options = static_cast<TransferState*>(data)->options;
-    if (options.is_address_allowed && !options.is_address_allowed(format_sockaddr(address->addr))) return CURL_SOCKET_BAD;
+    if (options.is_address_allowed && !options.is_address_allowed(format_sockaddr(address->addr)))
+      return CURL_SOCKET_BAD;
     return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   }
 };
@@ -297,9 +298,9 @@ TransferResult Client::transfer(const Request& request, const TransferOptions& o
 
 TransferResult Client::send_mail(const MailServer& server, const Mail& mail, const TransferOptions& options) {
   using StartTls = MailServer::StartTls;
-  const long tls = server.start_tls == StartTls::required  ? CURLUSESSL_ALL
+  const long tls = server.start_tls == StartTls::required        ? CURLUSESSL_ALL
                    : server.start_tls == StartTls::opportunistic ? CURLUSESSL_TRY
-                                                           : CURLUSESSL_NONE;
+                                                                 : CURLUSESSL_NONE;
   SlistPtr to(nullptr, &curl_slist_free_all);
   for (const std::string& recipient : mail.to)
     slist_append(to, recipient);

@@ -57,7 +57,7 @@ struct Mail {
 };
 
 enum class TrustPolicy {
-  file_or_system,  // only the CA file; without one, the CAs of the system and that of this host's installation
+  file_or_system,   // only the CA file; without one, the CAs of the system and that of this host's installation
   file_and_system,  // the CA file, if there is one, and the CAs of the system
 };
 enum class IpVersion { any, v4, v6 };
@@ -79,7 +79,16 @@ struct TransferOptions {
   bool force_new_connection = false;  // neither uses an open connection nor leaves one
 };
 
-enum class TransferFailure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted_certificate, timeout, too_large, other };
+enum class TransferFailure {
+  none,
+  invalid_url,
+  unknown_host,
+  unreadable_ca_file,
+  untrusted_certificate,
+  timeout,
+  too_large,
+  other
+};
 
 struct RejectedRecipient {
   std::string address{};
@@ -89,7 +98,7 @@ struct RejectedRecipient {
 struct TransferResult {
   Response response{};  // what has arrived, also after a failure; at most TransferOptions::max_body_bytes of the body
   TransferFailure failure = TransferFailure::none;
-  std::string error_message{};                      // in the words of libcurl
+  std::string error_message{};                           // in the words of libcurl
   std::vector<RejectedRecipient> rejected_recipients{};  // of a mail, which fails only if all are refused
 };
 

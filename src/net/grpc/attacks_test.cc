@@ -53,7 +53,8 @@ struct GrpcAttacks : ServerTest {
 TEST_F(GrpcAttacks, InvalidInput) {
   begin();
   EXPECT_EQ(last_words("nonsense, and more of it"), "6 a frame is too large");
-  EXPECT_THAT(last_words(encode_frame(FrameType::headers, kFlagEndHeaders, 1, "\xff\xff\xff\xff\xff\xff")), StartsWith("9 "));
+  EXPECT_THAT(last_words(encode_frame(FrameType::headers, kFlagEndHeaders, 1, "\xff\xff\xff\xff\xff\xff")),
+              StartsWith("9 "));
   EXPECT_THAT(last_words(encode_frame(FrameType::data, 0, 7, "x")), StartsWith("1 "));
   http::RawClient client(port());
   client.send("\x16\x03\x01 TLS where there is none");
@@ -141,8 +142,9 @@ TEST_F(GrpcAttacks, EndlessHeaders) {
   constexpr char kIndexedField = '\x90';  // accept-encoding: gzip, deflate
   const std::string start = headers(1, 0);
   EXPECT_THAT(last_words(start + times(17, encode_frame(FrameType::continuation, 0, 1))), StartsWith("11 "));
-  EXPECT_EQ(last_words(start + times(2, encode_frame(FrameType::continuation, 0, 1, std::string(16'384, kIndexedField)))),
-            "11 a header is too large");
+  EXPECT_EQ(
+      last_words(start + times(2, encode_frame(FrameType::continuation, 0, 1, std::string(16'384, kIndexedField)))),
+      "11 a header is too large");
   EXPECT_EQ(last_words(encode_frame(FrameType::headers, kFlagEndHeaders, 1, std::string(1'000, kIndexedField))),
             "11 a header is too large");
   EXPECT_THAT(last_words(start + kPing), StartsWith("1 "));
@@ -218,4 +220,4 @@ TEST_F(GrpcAttacks, ConnectionLimit) {
 }
 
 }  // namespace
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -23,7 +23,8 @@ using Progress = http::Transport::Status;
 
 constexpr std::chrono::seconds kLingerTimeout{2};
 constexpr std::size_t kPrefaceSize = 24;
-constexpr std::size_t kUnaccountedBufferBytes = 1024;  // bytes of a partial frame; larger ones count against the memory budget
+constexpr std::size_t kUnaccountedBufferBytes =
+    1024;  // bytes of a partial frame; larger ones count against the memory budget
 // bytes; larger ones count immediately, smaller ones only for slow clients
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::size_t kCallOverheadBytes = 512;
@@ -75,7 +76,8 @@ void Connection::start() {
 void Connection::wait_for_socket(Progress status) {
   const bool is_write = status == Progress::want_write;
   if (std::exchange(is_write ? write_pending_ : read_pending_, true)) return;
-  transport_.socket().async_wait(is_write ? http::Socket::wait_write : http::Socket::wait_read, SocketReadyHandler{this, is_write});
+  transport_.socket().async_wait(is_write ? http::Socket::wait_write : http::Socket::wait_read,
+                                 SocketReadyHandler{this, is_write});
 }
 
 // A wait on the socket is always pending while the connection is idle. So it is destroyed only here or in Answered,
@@ -245,7 +247,8 @@ void Connection::record_write_progress(std::size_t bytes_written) {
     bytes_since_blocked_ = 0;
   }
   http::MemoryBudget& budget = manager_.resource_usage().response_memory;
-  bool has_capacity = unsent_output_.empty() || unsent_reservation_.try_grow_to(budget, unsent_output_.capacity(), budget.max_bytes);
+  bool has_capacity =
+      unsent_output_.empty() || unsent_reservation_.try_grow_to(budget, unsent_output_.capacity(), budget.max_bytes);
   for (const auto& stream : http2_.streams()) {
     auto& call = static_cast<CallStream&>(*stream);
     if (call.unsent_bytes() == 0) {
@@ -299,7 +302,8 @@ void Connection::check_timeouts(SteadyTime now, std::int32_t frame_credit) {
   const ServerLimits& limits = manager_.limits();
   const bool is_late = write_blocked_since_ != SteadyTime::max() && now - write_blocked_since_ >= limits.write_timeout;
   const bool is_partial = !http2_.has_started() || !pending_input_.empty();
-  if ((is_partial && now - last_activity_at_ >= limits.receive_timeout) || (is_late && !unsent_output_.empty())) return abort();
+  if ((is_partial && now - last_activity_at_ >= limits.receive_timeout) || (is_late && !unsent_output_.empty()))
+    return abort();
   http2_.add_frame_credit(frame_credit);
   processing_ = true;
   try {
@@ -331,7 +335,8 @@ void Connection::check_frame_timeouts(SteadyTime now) {
 void Connection::check_call_timeouts(SteadyTime now) {
   for (const auto& stream : http2_.streams()) {
     const auto& call = static_cast<const CallStream&>(*stream);
-    if (call.message_started_at != SteadyTime::max() && !call.is_finished() && now - call.message_started_at >= manager_.limits().receive_timeout)
+    if (call.message_started_at != SteadyTime::max() && !call.is_finished() &&
+        now - call.message_started_at >= manager_.limits().receive_timeout)
       reject(*stream, StatusCode::deadline_exceeded, "timeout while receiving the message");
   }
 }
@@ -373,7 +378,8 @@ void Connection::on_request(Stream& stream, const RequestHead& head) {
   }
   call.message_started_at = manager_.now();
   http::MemoryBudget& budget = manager_.resource_usage().request_memory;
-  if (!call.receive_memory.try_grow_to(budget, kCallOverheadBytes, budget.max_bytes)) reject(stream, StatusCode::unavailable, kRequestMemoryExhausted);
+  if (!call.receive_memory.try_grow_to(budget, kCallOverheadBytes, budget.max_bytes))
+    reject(stream, StatusCode::unavailable, kRequestMemoryExhausted);
 }
 
 void Connection::on_data(Stream& stream, std::string_view data) {
@@ -392,9 +398,9 @@ void Connection::on_data(Stream& stream, std::string_view data) {
       case MessageReader::ReadStatus::compressed:
         return reject(stream, StatusCode::unimplemented, "messages must not be compressed");
       case MessageReader::ReadStatus::too_large:
-        return reject(
-            stream, StatusCode::resource_exhausted,
-            fmt::format("the message has {} bytes; {} are allowed", call.reader.declared_size(), manager_.limits().max_message_bytes));
+        return reject(stream, StatusCode::resource_exhausted,
+                      fmt::format("the message has {} bytes; {} are allowed", call.reader.declared_size(),
+                                  manager_.limits().max_message_bytes));
       case MessageReader::ReadStatus::malformed:
         return reject(stream, StatusCode::internal, "this is not a gRPC message");
     }
@@ -421,7 +427,9 @@ bool Connection::reserve_memory(CallStream& call) {
     call.admitted = true;
   }
   http::MemoryBudget& budget = manager_.resource_usage().request_memory;
-  if (size <= kUnaccountedBufferBytes || call.receive_memory.try_grow_to(budget, size, large ? budget.large_transfer_limit_bytes() : budget.max_bytes)) return true;
+  if (size <= kUnaccountedBufferBytes ||
+      call.receive_memory.try_grow_to(budget, size, large ? budget.large_transfer_limit_bytes() : budget.max_bytes))
+    return true;
   reject(call, StatusCode::unavailable, kRequestMemoryExhausted);
   return false;
 }
@@ -452,10 +460,12 @@ void Connection::dispatch(CallStream& call) {
   ActiveCall& active_call = active_calls_.emplace_front();
   active_call.stream_id = call.id();
   active_call.request_memory = std::move(call.receive_memory);
-  asio::co_spawn(manager_.io_context(), service_->handle_call(*call.path, call.reader.take_message()), CompletionHandler{this, active_calls_.begin()});
+  asio::co_spawn(manager_.io_context(), service_->handle_call(*call.path, call.reader.take_message()),
+                 CompletionHandler{this, active_calls_.begin()});
 }
 
-void Connection::CompletionHandler::operator()(const std::exception_ptr& exception, Result<std::string> response) const {
+void Connection::CompletionHandler::operator()(const std::exception_ptr& exception,
+                                               Result<std::string> response) const {
   Connection& self = *connection;
   const std::string fault = exception ? exception_message(exception) : "";
   if (!fault.empty()) kLog.error("exception in a call", {{"address", self.remote_address_}, {"reason", fault}});
@@ -476,7 +486,8 @@ void Connection::CompletionHandler::operator()(const std::exception_ptr& excepti
 
 void Connection::respond(CallStream& call, std::string message) {
   http::MemoryBudget& budget = manager_.resource_usage().response_memory;
-  if (message.size() > kSmallResponseBytes && !call.send_memory.try_grow_to(budget, message.size(), budget.large_transfer_limit_bytes()))
+  if (message.size() > kSmallResponseBytes &&
+      !call.send_memory.try_grow_to(budget, message.size(), budget.large_transfer_limit_bytes()))
     return reject(call, StatusCode::unavailable, kResponseMemoryExhausted);
   http2_.send_headers(call, response_headers());
   http2_.send_data(call, frame_message(message));
@@ -508,4 +519,4 @@ bool Connection::send(std::string message) {
   return true;
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

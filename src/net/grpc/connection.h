@@ -33,10 +33,12 @@ class Connection final : public Peer, private Http2Session::Handler {
   void close() override { drain(); }
   void log_proxy_warning(std::string_view evidence) override;
 
-  void drain();                               // sends GOAWAY; closes when the running calls have ended
-  void abort();                               // ends now
-  void check_timeouts(SteadyTime now, std::int32_t frame_credit);  // called by the sweep; closes the connection when a time limit is over
-  std::list<Connection>::iterator list_position;      // its position in the list that owns it
+  void drain();  // sends GOAWAY; closes when the running calls have ended
+  void abort();  // ends now
+  void check_timeouts(
+      SteadyTime now,
+      std::int32_t frame_credit);  // called by the sweep; closes the connection when a time limit is over
+  std::list<Connection>::iterator list_position;  // its position in the list that owns it
   bool has_bidi_stream() const { return bidi_stream_id_ != 0; }
   bool has_active_calls() const { return !active_calls_.empty(); }
   SteadyTime last_activity_at() const { return last_activity_at_; }
@@ -106,21 +108,21 @@ class Connection final : public Peer, private Http2Session::Handler {
   Http2Session http2_;
   std::string remote_address_;
   std::string pending_input_;  // received part of a frame
-  std::string unsent_output_;   // data that the socket has not accepted yet
+  std::string unsent_output_;  // data that the socket has not accepted yet
   http::MemoryReservation pending_reservation_, unsent_reservation_;
   std::unique_ptr<Service> service_;
   std::unique_ptr<http::ProxyHeaderReader> proxy_header_reader_;
   std::list<ActiveCall> active_calls_;
   const SteadyTime connected_at_;
-  SteadyTime last_activity_at_;                      // when the client last sent something
+  SteadyTime last_activity_at_;                         // when the client last sent something
   SteadyTime write_blocked_since_ = SteadyTime::max();  // since when the client has not received pending data
-  std::uint32_t bytes_since_blocked_ = 0;         // bytes since then
-  std::int32_t bidi_stream_id_ = 0;         // the bidirectional one
+  std::uint32_t bytes_since_blocked_ = 0;               // bytes since then
+  std::int32_t bidi_stream_id_ = 0;                     // the bidirectional one
   Phase phase_ = Phase::open;
-  bool from_trusted_proxy_;                         // remote_address_ belongs to a trusted proxy
+  bool from_trusted_proxy_;                            // remote_address_ belongs to a trusted proxy
   bool read_pending_ = false, write_pending_ = false;  // a wait for the socket is pending
   bool processing_ = false;  // code of this connection is running; it calls flush() and destroy_if_done() at its end
   bool draining_ = false, ping_sent_ = false;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

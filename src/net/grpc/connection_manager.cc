@@ -14,8 +14,8 @@ namespace cc::grpc {
 namespace {
 
 constexpr std::chrono::milliseconds kEvictionBackoff{100};
-constexpr std::size_t kMaxEvictionBatch = 64;   // most connections closed at a time
-constexpr std::size_t kEvictionDivisor = 16;  // closes 1/16 of the connections from one address
+constexpr std::size_t kMaxEvictionBatch = 64;  // most connections closed at a time
+constexpr std::size_t kEvictionDivisor = 16;   // closes 1/16 of the connections from one address
 // active streams are closed only when one address has more than 8 times as many connections as another
 constexpr std::size_t kImbalanceFactor = 8;
 constexpr std::int32_t kCreditPerSecond = 2'000;
@@ -81,11 +81,16 @@ bool ConnectionManager::try_evict_connection(const std::string& new_client_addre
   for (Connection& connection : connections_)
     by_network[client_network(connection.remote_address())].push_back(&connection);
   const std::size_t new_client_count = by_network[client_network(new_client_address)].size();
-  auto& candidates = std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
+  auto& candidates =
+      std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
   const bool too_many = candidates.size() > kImbalanceFactor * (new_client_count + 1);
   const std::size_t count = std::clamp<std::size_t>(candidates.size() / kEvictionDivisor, 1, kMaxEvictionBatch);
-  std::erase_if(candidates, [&](const Connection* connection) { return connection->has_active_calls() || (connection->has_bidi_stream() && !too_many); });
-  std::ranges::sort(candidates, {}, [](const Connection* connection) { return std::pair(connection->has_bidi_stream(), connection->last_activity_at()); });
+  std::erase_if(candidates, [&](const Connection* connection) {
+    return connection->has_active_calls() || (connection->has_bidi_stream() && !too_many);
+  });
+  std::ranges::sort(candidates, {}, [](const Connection* connection) {
+    return std::pair(connection->has_bidi_stream(), connection->last_activity_at());
+  });
   candidates.resize(std::min(candidates.size(), count));
   for (Connection* connection : candidates)
     connection->abort();
@@ -145,4 +150,4 @@ Task<> ConnectionManager::stop(SteadyTime deadline) {
   co_await wait_until_empty(SteadyTime::max());
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -38,7 +38,9 @@ class ConnectionManager {
   http::ResourceUsage& resource_usage() { return usage_; }
   asio::io_context& io_context() { return context_; }
   SteadyTime now() const { return clock_.now(); }
-  bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
+  bool is_trusted_proxy(std::string_view address) const {
+    return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
+  }
   void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
   void log_l7_proxy(std::string_view address, std::string_view evidence);  // likewise; see Peer::log_proxy_warning()
   void remove(Connection& connection);
@@ -59,11 +61,12 @@ class ConnectionManager {
   std::list<Connection> connections_;
   asio::steady_timer drain_timer_;  // cancelled when a connection ends while stop() waits
   const Http2Session::Options http2_options_;
-  std::unique_ptr<std::array<char, kReadBufferBytes>> read_buffer_ = std::make_unique<std::array<char, kReadBufferBytes>>();
+  std::unique_ptr<std::array<char, kReadBufferBytes>> read_buffer_ =
+      std::make_unique<std::array<char, kReadBufferBytes>>();
   std::string write_buffer_;
   SteadyTime next_eviction_at_{};  // try_evict_connection() fails until then
   http::LogRateLimiter untrusted_proxy_log_limiter_, l7_proxy_log_limiter_;
   bool stopping_ = false;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -93,7 +93,8 @@ struct Http2Session::Callbacks {
     Http2Session& self = from_user_data(user);
     self.header_list_size_ += name_size + value_size + kFieldOverhead;
     if (self.header_list_size_ > kMaxHeaderListSize) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-    const std::string_view name = as_string_view(name_bytes, name_size), value = as_string_view(value_bytes, value_size);
+    const std::string_view name = as_string_view(name_bytes, name_size),
+                           value = as_string_view(value_bytes, value_size);
     if (name == ":method") self.head_.method = value;
     if (name == ":path") self.head_.path = value;
     if (name == "content-type") self.head_.content_type = value;
@@ -121,7 +122,8 @@ struct Http2Session::Callbacks {
 
   static int on_frame_send(nghttp2_session* session, const nghttp2_frame* frame, void* user) noexcept {
     const nghttp2_frame_hd& header = frame->hd;
-    if (header.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR) from_user_data(user).terminated_ = true;
+    if (header.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR)
+      from_user_data(user).terminated_ = true;
     // After a complete response, the client need not send the rest of its request (RFC 9113, section 8.1).
     if (header.type == NGHTTP2_HEADERS && (header.flags & NGHTTP2_FLAG_END_STREAM) != 0 &&
         nghttp2_session_get_stream_remote_close(session, header.stream_id) == 0)
@@ -135,8 +137,8 @@ struct Http2Session::Callbacks {
   }
 
   // With NO_COPY, data bypasses the session's 16 KiB frame buffer, so most of that buffer never becomes resident.
-  static ssize_t read_data(nghttp2_session*, std::int32_t id, std::uint8_t*, std::size_t max_bytes, std::uint32_t* flags,
-                           nghttp2_data_source*, void* user) noexcept {
+  static ssize_t read_data(nghttp2_session*, std::int32_t id, std::uint8_t*, std::size_t max_bytes,
+                           std::uint32_t* flags, nghttp2_data_source*, void* user) noexcept {
     Http2Session& self = from_user_data(user);
     if (self.output_->size() >= self.max_output_bytes_) return NGHTTP2_ERR_PAUSE;
     const Stream* stream = self.find_stream(id);
@@ -151,7 +153,8 @@ struct Http2Session::Callbacks {
     Http2Session& self = from_user_data(user);
     Stream* stream = self.find_stream(frame->hd.stream_id);
     if (stream == nullptr) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-    self.output_->append(as_string_view(header, kFrameHeaderSize)).append(stream->send_buffer_, stream->send_offset_, size);
+    self.output_->append(as_string_view(header, kFrameHeaderSize))
+        .append(stream->send_buffer_, stream->send_offset_, size);
     stream->send_offset_ += size;
     self.add_frame_credit(kDataCredit);
     if (stream->unsent_bytes() > 0) return 0;
@@ -267,7 +270,8 @@ bool Http2Session::dispatch(const FrameEvents& events) {
       last_stream_id_ = events.stream_id;
       handler_.on_request(*streams_.emplace_back(std::move(stream)), head);
     } else {
-      throw_if_error(nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, events.stream_id, NGHTTP2_REFUSED_STREAM));
+      throw_if_error(
+          nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, events.stream_id, NGHTTP2_REFUSED_STREAM));
     }
   }
   Stream* stream = find_stream(events.stream_id);
@@ -287,8 +291,8 @@ void Http2Session::add_frame_credit(std::int32_t amount) {
 void Http2Session::terminate(std::uint32_t error_code, std::string_view reason) {
   if (terminated_) return;
   if (!session_) open_session();
-  throw_if_error(
-      nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, error_code, as_uint8(reason), reason.size()));
+  throw_if_error(nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, error_code, as_uint8(reason),
+                                       reason.size()));
   serialize_frames(control_frames_, 0);
   terminated_ = true;
 }
@@ -296,12 +300,14 @@ void Http2Session::terminate(std::uint32_t error_code, std::string_view reason) 
 void Http2Session::send_goaway() {
   if (terminated_ || std::exchange(going_away_, true)) return;
   if (!session_) return terminate(NGHTTP2_NO_ERROR, "");
-  throw_if_error(nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, NGHTTP2_NO_ERROR, nullptr, 0));
+  throw_if_error(
+      nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, NGHTTP2_NO_ERROR, nullptr, 0));
   serialize_frames(control_frames_, 0);  // Until it is sent, nghttp2 accepts new streams.
 }
 
 void Http2Session::send_ping() {
-  if (started_ && !terminated_) throw_if_error(nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, as_uint8("alive???")));
+  if (started_ && !terminated_)
+    throw_if_error(nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, as_uint8("alive???")));
 }
 
 void Http2Session::close() {
@@ -311,7 +317,8 @@ void Http2Session::close() {
 }
 
 void Http2Session::send_headers(Stream& stream, const Headers& headers) {
-  if (!terminated_ && !stream.is_finished()) throw_if_error(submit_headers(session_.get(), stream.id_, NGHTTP2_FLAG_NONE, headers));
+  if (!terminated_ && !stream.is_finished())
+    throw_if_error(submit_headers(session_.get(), stream.id_, NGHTTP2_FLAG_NONE, headers));
 }
 
 void Http2Session::send_data(Stream& stream, std::string data) {
@@ -365,4 +372,4 @@ void Http2Session::take_output(std::string& out, std::size_t max_bytes) {
   remove_closed_streams();
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -34,8 +34,8 @@ class Stream {
   const std::int32_t id_;
   bool finishing_ = false, closed_ = false;
   std::size_t send_offset_ = 0;
-  std::string send_buffer_;   // unsent data, from send_offset_ on
-  Headers trailers_;  // wait for the unsent data, which they would otherwise overtake
+  std::string send_buffer_;  // unsent data, from send_offset_ on
+  Headers trailers_;         // wait for the unsent data, which they would otherwise overtake
 };
 
 struct RequestHead {
@@ -59,8 +59,8 @@ class Http2Session {
     virtual std::unique_ptr<Stream> make_stream(std::int32_t id) = 0;  // null: refuse the stream; the client may retry
     virtual void on_request(Stream& stream, const RequestHead& head) = 0;
     virtual void on_data(Stream& stream, std::string_view data) = 0;
-    virtual void on_end_stream(Stream& stream) = 0;    // the client has sent everything
-    virtual void on_reset(Stream& stream) = 0;  // by the client or because of its error, before finish_stream()
+    virtual void on_end_stream(Stream& stream) = 0;  // the client has sent everything
+    virtual void on_reset(Stream& stream) = 0;       // by the client or because of its error, before finish_stream()
   };
 
   struct Options {
@@ -82,7 +82,7 @@ class Http2Session {
   // The connection has ended: take_output() returns the last bytes, including GOAWAY with the reason.
   bool is_terminated() const { return terminated_; }
   void terminate(std::uint32_t error_code, std::string_view reason);  // `error_code`: an nghttp2_error_code
-  void send_goaway();                                          // refuses new streams; existing ones continue
+  void send_goaway();                                                 // refuses new streams; existing ones continue
   void send_ping();
   void close();  // frees the session and the streams, without sending their data
 
@@ -129,12 +129,12 @@ class Http2Session {
   FrameEvents events_;
   RequestHead head_;
   std::size_t header_block_size_ = 0, header_list_size_ = 0;  // of the current headers: compressed, and decoded
-  std::string control_frames_;                                       // frames other than DATA that wait for take_output()
+  std::string control_frames_;                                // frames other than DATA that wait for take_output()
   std::string* output_ = nullptr;  // this and max_output_bytes_ are the arguments of the running serialize_frames()
   std::size_t max_output_bytes_ = 0;
-  std::int32_t last_stream_id_ = 0;  // the newest one that the handler has seen
+  std::int32_t last_stream_id_ = 0;  // the latest one that the handler has seen
   std::int32_t frame_credit_ = kMaxFrameCredit;
   bool started_ = false, settings_acked_ = false, going_away_ = false, terminated_ = false;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

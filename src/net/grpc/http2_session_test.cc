@@ -46,12 +46,14 @@ struct Http2Test : ::testing::Test, Http2Session::Handler {
 
 TEST_F(Http2Test, ParsesRequestsInAnyFrames) {
   const std::string block = header({{"te", "trailers"}});
-  EXPECT_EQ(error_after(
-                encode_frame(FrameType::headers, kFlagPadded | kFlagPriority, 1, "\2\0\0\0\0\7"s + block.substr(0, 3) + "\0\0"s) +
-                encode_frame(FrameType::continuation, 0, 1, block.substr(3, 2)) +
-                encode_frame(FrameType::continuation, kFlagEndHeaders, 1, block.substr(5)) +
-                encode_frame(FrameType::data, kFlagPadded, 1, "\1data\0"s) + encode_frame(static_cast<FrameType>(77), 3, 1, "?") +
-                encode_frame(FrameType::headers, kFlagEndHeaders | kFlagEndStream, 1, encode_header_block({{"a", "b"}}))),
+  EXPECT_EQ(error_after(encode_frame(FrameType::headers, kFlagPadded | kFlagPriority, 1,
+                                     "\2\0\0\0\0\7"s + block.substr(0, 3) + "\0\0"s) +
+                        encode_frame(FrameType::continuation, 0, 1, block.substr(3, 2)) +
+                        encode_frame(FrameType::continuation, kFlagEndHeaders, 1, block.substr(5)) +
+                        encode_frame(FrameType::data, kFlagPadded, 1, "\1data\0"s) +
+                        encode_frame(static_cast<FrameType>(77), 3, 1, "?") +
+                        encode_frame(FrameType::headers, kFlagEndHeaders | kFlagEndStream, 1,
+                                     encode_header_block({{"a", "b"}}))),
             "");
   EXPECT_EQ(events_seen, "1 POST /a\ndata\nend\n");
 }
@@ -98,7 +100,9 @@ TEST_F(Http2Test, ReportsConnectionErrors) {
 }
 
 TEST_F(Http2Test, ReportsStreamErrors) {
-  const auto with = [&](const Headers& more) { return encode_frame(FrameType::headers, kFlagEndHeaders, 1, header(more)); };
+  const auto with = [&](const Headers& more) {
+    return encode_frame(FrameType::headers, kFlagEndHeaders, 1, header(more));
+  };
   const std::pair<std::string, std::string> cases[] = {
       {with({{"connection", "close"}}), "stream 1"},
       {with({{"te", "gzip"}}), "stream 1"},
@@ -143,21 +147,23 @@ TEST_F(Http2Test, BeginsWithTheSettingsThatIdentifyTheServer) {
   http2.receive(kClientPreface);
   std::string out;
   http2.take_output(out);
-  EXPECT_EQ(encode_frame(FrameType::settings, 0, 0, parse_frames(out).at(0).payload), encode_server_settings(options.max_streams));
+  EXPECT_EQ(encode_frame(FrameType::settings, 0, 0, parse_frames(out).at(0).payload),
+            encode_server_settings(options.max_streams));
 }
 
 TEST_F(Http2Test, ServesNoNewStreamAfterGoingAway) {
   Http2Session http2(*this, options);
   http2.receive(kClientPreface + request(1) + request(3, 0));
   http2.send_goaway();
-  http2.receive(encode_frame(FrameType::continuation, kFlagEndHeaders, 3) + request(5) + encode_frame(FrameType::data, kFlagEndStream, 1));
+  http2.receive(encode_frame(FrameType::continuation, kFlagEndHeaders, 3) + request(5) +
+                encode_frame(FrameType::data, kFlagEndStream, 1));
   EXPECT_EQ(events_seen, "1 POST /a\nend\n");
 }
 
 TEST_F(Http2Test, RespectsTheWindowsOfTheClient) {
   Http2Session http2(*this, options);
-  http2.receive("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + encode_frame(FrameType::settings, 0, 0, "\0\4\0\0\0\5"s) + request(1) +
-                request(3));
+  http2.receive("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + encode_frame(FrameType::settings, 0, 0, "\0\4\0\0\0\5"s) +
+                request(1) + request(3));
   for (const auto& stream : http2.streams())
     http2.send_headers(*stream, {{":status", "200"}});
   std::string out;
@@ -187,4 +193,4 @@ TEST_F(Http2Test, RespectsTheWindowsOfTheClient) {
 }
 
 }  // namespace
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -1,4 +1,4 @@
-// The logger of this folder.
+// The logger of this directory.
 #pragma once
 
 #include "base/log.h"
@@ -7,4 +7,4 @@ namespace cc::grpc {
 
 inline const Logger kLog{"grpc"};
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -60,7 +60,7 @@ std::string encode_status_message(std::string_view text) {
 std::string frame_message(std::string_view message) {
   const auto size = static_cast<std::uint32_t>(message.size());
   const std::array<char, kPrefixSize> prefix{0, static_cast<char>(size >> 24u), static_cast<char>(size >> 16u),
-                                         static_cast<char>(size >> 8u), static_cast<char>(size)};
+                                             static_cast<char>(size >> 8u), static_cast<char>(size)};
   std::string out;
   out.reserve(prefix.size() + message.size());
   return out.append(prefix.data(), prefix.size()).append(message);
@@ -91,4 +91,4 @@ std::string MessageReader::take_message() {
   return std::exchange(message_, {});
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -56,4 +56,4 @@ class MessageReader {
   std::uint8_t prefix_size_ = 0;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -35,9 +35,10 @@ std::uint16_t Server::port() const {
 
 void Server::start() {
   ConnectionManager& connections = impl_->connections;
-  impl_->tasks.spawn("accept", impl_->listener.run_accept_loop([&connections](http::Socket socket, std::string address) {
-    connections.add(std::move(socket), std::move(address));
-  }));
+  impl_->tasks.spawn("accept",
+                     impl_->listener.run_accept_loop([&connections](http::Socket socket, std::string address) {
+                       connections.add(std::move(socket), std::move(address));
+                     }));
   impl_->tasks.spawn("sweep", connections.run_timeout_sweeps());
 }
 
@@ -56,4 +57,4 @@ std::size_t Server::connection_count() const {
   return impl_->connections.connection_count();
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -45,8 +45,8 @@ inline constexpr std::string_view kL7ProxyErrorMessage =
 class Service {
  public:
   virtual ~Service() = default;
-  // Called once for a message larger than kSmallMessageBytes, with at least its first kAdmissionPrefixBytes bytes. An error ends the
-  // call before the rest is received.
+  // Called once for a message larger than kSmallMessageBytes, with at least its first kAdmissionPrefixBytes bytes. An
+  // error ends the call before the rest is received.
   virtual Result<> admit_large_message(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
   // A unary call. An Error becomes a gRPC status with its message.
   virtual Task<Result<std::string>> handle_call(std::string path, std::string message) = 0;
@@ -56,9 +56,9 @@ class Service {
 };
 
 struct ServerLimits {
-  std::size_t max_message_bytes = 10u << 20;                 // larger messages get RESOURCE_EXHAUSTED
-  std::uint32_t max_streams = 100;                     // maximum number of concurrent streams of a connection
-  std::size_t max_unsent_bytes = 1u << 20;                   // bytes waiting on the bidirectional stream; see Peer::send()
+  std::size_t max_message_bytes = 10u << 20;          // larger messages get RESOURCE_EXHAUSTED
+  std::uint32_t max_streams = 100;                    // maximum number of concurrent streams of a connection
+  std::size_t max_unsent_bytes = 1u << 20;            // bytes waiting on the bidirectional stream; see Peer::send()
   std::chrono::milliseconds receive_timeout{30'000};  // for a message, from its first byte
   std::chrono::milliseconds write_timeout{30'000};    // without progress while data is pending
   std::chrono::milliseconds idle_timeout{300'000};    // without a frame from the client
@@ -71,9 +71,9 @@ class Server {
 
   struct Options {
     std::string host = "127.0.0.1";
-    std::uint16_t port = 9848;              // 0: any free port, see port()
-    std::string_view port_setting_name;          // the setting that error messages name
-    std::vector<std::string> unary_methods = {};    // paths of unary calls, "/Request/request"
+    std::uint16_t port = 9848;                        // 0: any free port, see port()
+    std::string_view port_setting_name;               // the setting that error messages name
+    std::vector<std::string> unary_methods = {};      // paths of unary calls, "/Request/request"
     std::vector<std::string> streaming_methods = {};  // paths of bidirectional streams; any other path is UNIMPLEMENTED
     ServerLimits limits;
     std::shared_ptr<http::TlsContext> tls;  // null: without TLS
@@ -100,4 +100,4 @@ class Server {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -46,7 +46,8 @@ TEST_F(GrpcServer, StreamsInBothDirectionsBesideCalls) {
   client.send(stream, "", true);
   EXPECT_EQ(client.wait_for_result(stream).status(), "0");
   EXPECT_EQ(closed_stream_count, 1);
-  EXPECT_EQ(client.receive_messages_until(client.start_call(kStreamPath, frame_message("4"), false), "of 4 "), "echo of 4 ");
+  EXPECT_EQ(client.receive_messages_until(client.start_call(kStreamPath, frame_message("4"), false), "of 4 "),
+            "echo of 4 ");
 }
 
 TEST_F(GrpcServer, EndsAConnectionOnWhichASecondClientOpensAStream) {
@@ -76,13 +77,19 @@ TEST_F(GrpcServer, TransfersLargeMessagesInBothDirections) {
 TEST_F(GrpcServer, InvalidMessageEndsOnlyItsCall) {
   start();
   TestClient client(port());
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\1\0\0\0\1a", 6))).status(), "12");  // compressed
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\1\0\0\0\1a", 6))).status(),
+            "12");  // compressed
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\7\0\0\0\1a", 6))).status(), "13");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\0\0\0\0\2a", 6))).status(), "13");  // incomplete message
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\0\0\0\0\2a", 6))).status(),
+            "13");  // incomplete message
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "")).status(), "13");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, frame_message("a") + frame_message("b"))).status(), "12");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{":method", "GET"}})).header(":status"), "405");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{"content-type", "text/html"}})).header(":status"), "415");
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, frame_message("a") + frame_message("b"))).status(),
+            "12");
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{":method", "GET"}})).header(":status"),
+            "405");
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{"content-type", "text/html"}}))
+                .header(":status"),
+            "415");
   EXPECT_EQ(client.unary_call(kUnaryPath, "a").status(), "0");
 }
 
@@ -174,4 +181,4 @@ TEST_F(GrpcServer, GetsTheAddressOfTheClientFromATrustedProxy) {
 }
 
 }  // namespace
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

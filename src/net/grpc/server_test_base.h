@@ -26,15 +26,15 @@ inline const std::string kUnaryPath = "/test.Test/call", kStreamPath = "/test.Te
 
 inline std::string make_unary_header_block() {
   return encode_header_block({{":method", "POST"},
-                       {":scheme", "http"},
-                       {":path", kUnaryPath},
-                       {":authority", "a"},
-                       {"content-type", "application/grpc"}});
+                              {":scheme", "http"},
+                              {":path", kUnaryPath},
+                              {":authority", "a"},
+                              {"content-type", "application/grpc"}});
 }
 
 struct ServerTest : ::testing::Test {
-  // Responds to "x" with "answer to x"; to "wait" after wake_waiting_calls(); to "error" with an Error; to a number with that many
-  // bytes.
+  // Responds to "x" with "answer to x"; to "wait" after wake_waiting_calls(); to "error" with an Error; to a number
+  // with that many bytes.
   struct EchoService final : Service {
     EchoService(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.service_count; }
     ~EchoService() override { --test.service_count; }
@@ -143,4 +143,4 @@ struct ServerTest : ::testing::Test {
   bool stopped = false;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

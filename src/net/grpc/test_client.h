@@ -41,7 +41,8 @@ class TestClient {
   };
 
   // `preamble`: bytes that a proxy sends first.
-  explicit TestClient(std::uint16_t port, std::uint32_t window_bytes = 65'535, std::string_view preamble = "") : raw_client_(port) {
+  explicit TestClient(std::uint16_t port, std::uint32_t window_bytes = 65'535, std::string_view preamble = "")
+      : raw_client_(port) {
     raw_client_.send(preamble);
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
@@ -61,7 +62,7 @@ class TestClient {
 
   // Starts a call with these bytes; `end_stream`: the client sends nothing else.
   std::int32_t start_call(std::string path, std::string bytes, bool end_stream = true,
-                     std::map<std::string, std::string> extra_headers = {}) {
+                          std::map<std::string, std::string> extra_headers = {}) {
     std::map<std::string, std::string> fields{
         {":method", "POST"}, {":path", std::move(path)},           {":scheme", "http"},
         {":authority", "a"}, {"content-type", "application/grpc"}, {"te", "trailers"}};
@@ -77,7 +78,8 @@ class TestClient {
     call->unsent = std::move(bytes);
     call->end_stream = end_stream;
     nghttp2_data_provider data{.source = {.ptr = call.get()}, .read_callback = read_data};
-    const std::int32_t stream_id = nghttp2_submit_request(session_, nullptr, name_values.data(), name_values.size(), &data, nullptr);
+    const std::int32_t stream_id =
+        nghttp2_submit_request(session_, nullptr, name_values.data(), name_values.size(), &data, nullptr);
     calls_[stream_id] = std::move(call);
     flush();
     return stream_id;
@@ -127,7 +129,8 @@ class TestClient {
   bool receive() {
     char buffer[65536];
     const ssize_t bytes_read = ::recv(raw_client_.socket(), buffer, sizeof buffer, 0);
-    if (bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) ADD_FAILURE() << "the server neither answered nor closed";
+    if (bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK))
+      ADD_FAILURE() << "the server neither answered nor closed";
     if (bytes_read <= 0) return false;
     const auto used = nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(buffer),
                                                static_cast<std::size_t>(bytes_read));
@@ -168,10 +171,12 @@ class TestClient {
   static int on_frame(nghttp2_session*, const nghttp2_frame* frame, void* client) {
     if (frame->hd.type == NGHTTP2_GOAWAY) {
       const auto& data = frame->goaway;
-      from_user_data(client).goaway_reason_ = std::to_string(data.error_code) + " " +
-                           std::string(reinterpret_cast<const char*>(data.opaque_data), data.opaque_data_len);
+      from_user_data(client).goaway_reason_ =
+          std::to_string(data.error_code) + " " +
+          std::string(reinterpret_cast<const char*>(data.opaque_data), data.opaque_data_len);
     }
-    if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) ++from_user_data(client).ping_ack_count_;
+    if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0)
+      ++from_user_data(client).ping_ack_count_;
     return 0;
   }
   static ssize_t read_data(nghttp2_session*, std::int32_t, std::uint8_t* buffer, std::size_t size, std::uint32_t* flags,
@@ -192,4 +197,4 @@ class TestClient {
   unsigned ping_ack_count_ = 0;
 };
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

@@ -22,9 +22,11 @@ enum class FrameType : std::uint8_t {
   window_update,
   continuation
 };
-inline constexpr std::uint8_t kFlagEndStream = 0x1, kFlagAck = 0x1, kFlagEndHeaders = 0x4, kFlagPadded = 0x8, kFlagPriority = 0x20;
+inline constexpr std::uint8_t kFlagEndStream = 0x1, kFlagAck = 0x1, kFlagEndHeaders = 0x4, kFlagPadded = 0x8,
+                              kFlagPriority = 0x20;
 
-inline std::string encode_frame(FrameType type, std::uint8_t flags, std::uint32_t stream_id, std::string_view payload = "") {
+inline std::string encode_frame(FrameType type, std::uint8_t flags, std::uint32_t stream_id,
+                                std::string_view payload = "") {
   const auto big_endian = [](std::size_t n) {
     return std::string{static_cast<char>(n >> 24u), static_cast<char>(n >> 16u), static_cast<char>(n >> 8u),
                        static_cast<char>(n)};
@@ -71,4 +73,4 @@ inline std::vector<Frame> parse_frames(std::string_view bytes) {
   }
 }
 
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

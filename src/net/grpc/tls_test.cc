@@ -17,7 +17,8 @@ struct GrpcTls : ServerTest {
 
   // Calls with this message, and returns the protocol chosen by ALPN and the response up to `end`.
   std::string call_over_tls(const std::string& message, std::string_view protocols, std::string_view end) {
-    std::string request = kClientPreface + encode_frame(FrameType::headers, kFlagEndHeaders, 1, make_unary_header_block());
+    std::string request =
+        kClientPreface + encode_frame(FrameType::headers, kFlagEndHeaders, 1, make_unary_header_block());
     const std::string data = frame_message(message);
     constexpr std::size_t kFrame = 16'384;
     for (std::size_t at = 0; at < data.size(); at += kFrame) {
@@ -67,4 +68,4 @@ TEST_F(GrpcTls, ReportsMissingTls) {
 }
 
 }  // namespace
-}  // namespace cc::grpc_handler
+}  // namespace cc::grpc

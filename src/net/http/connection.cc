@@ -65,8 +65,9 @@ void Connection::enter_phase(Phase phase, SteadyTime now) {
 // Waits until the socket is ready for awaited_io_. Sets error_.
 Task<> Connection::wait_for_socket() {
   consecutive_responses_ = 0;
-  return transport_.socket().async_wait(awaited_io_ == Transport::Status::want_write ? Socket::wait_write : Socket::wait_read,
-                                        asio::redirect_error(asio::use_awaitable, error_));
+  return transport_.socket().async_wait(
+      awaited_io_ == Transport::Status::want_write ? Socket::wait_write : Socket::wait_read,
+      asio::redirect_error(asio::use_awaitable, error_));
 }
 
 void Connection::check_deadline(SteadyTime now) {
@@ -183,7 +184,8 @@ Task<> Connection::resume() {
           co_await manager_->options().secret_guard(*request_, response);
         } else if (manager_->options().compression_enabled && is_compressible(response)) {
           response.add_header("Vary", "Accept-Encoding");
-          if (request_->preferred_encoding != ContentEncoding::identity) co_await manager_->compress_response(*request_, response);
+          if (request_->preferred_encoding != ContentEncoding::identity)
+            co_await manager_->compress_response(*request_, response);
         }
         respond(std::move(response));
       } catch (const std::exception& e) {
@@ -255,8 +257,9 @@ Task<bool> Connection::run_handshake() {
 SteadyTime Connection::complete_request() {
   const SteadyTime now = manager_->now();
   if (const ResponseCallback& on_response = manager_->options().on_response)
-    on_response(request_->route_pattern, request_->method, response_status_,
-                request_->is_long_polling() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - started_at_));
+    on_response(
+        request_->route_pattern, request_->method, response_status_,
+        request_->is_long_polling() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - started_at_));
   if (kLog.is_enabled(LogLevel::debug)) {
     kLog.debug("answered",
                {{"method", to_string(request_->method)},

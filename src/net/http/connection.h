@@ -51,8 +51,8 @@ class Connection final : private LongPollObserver {
   void abort();  // the client has disconnected, or the time for shutdown is over
   // Closes this connection in favour of a new one. Not while a handler runs: see eviction_priority().
   void evict();
-  // How much work closing it would lose, from 0 for an idle connection; kNeverEvictPriority while a handler runs, or when it
-  // is already closing.
+  // How much work closing it would lose, from 0 for an idle connection; kNeverEvictPriority while a handler runs, or
+  // when it is already closing.
   static constexpr unsigned kNeverEvictPriority = 4;
   unsigned eviction_priority() const;
   SteadyTime deadline() const { return deadline_; }
@@ -122,7 +122,7 @@ class Connection final : private LongPollObserver {
   Transport transport_;
   asio::cancellation_signal cancel_signal_;
   std::string remote_address_;  // from the socket or the PROXY header; a request may name another one
-  std::string pending_input_;         // received but not parsed; begins at pending_offset_
+  std::string pending_input_;   // received but not parsed; begins at pending_offset_
   std::uint32_t pending_offset_ = 0;
   MemoryReservation pending_reservation_;  // memory of a large, incomplete header
   HeaderScanner header_scanner_;
@@ -134,7 +134,7 @@ class Connection final : private LongPollObserver {
   SteadyTime deadline_ = SteadyTime::max();
   SteadyTime started_at_{};
   AcceptedEncodings accepted_encodings_;
-  unsigned short response_status_ = 0;   // status of the response
+  unsigned short response_status_ = 0;       // status of the response
   unsigned char consecutive_responses_ = 0;  // consecutive requests without waiting
   Phase phase_ = Phase::idle;
   Transport::Status awaited_io_ = Transport::Status::want_read;
@@ -143,14 +143,14 @@ class Connection final : private LongPollObserver {
   bool has_proxy_header_ = false;
   bool is_first_request_ = true;
   bool is_http11_ = true;
-  bool keep_alive_ = true;     // the connection stays open after this response
-  bool evicted_ = false;  // closed in favour of a new connection
+  bool keep_alive_ = true;  // the connection stays open after this response
+  bool evicted_ = false;    // closed in favour of a new connection
   bool expired_ = false;
   bool aborted_ = false;
-  bool seen_by_sweep_ = false;        // see detect_long_running_handler()
-  bool offloaded_ = false;         // the current request goes to the background thread, or has been there
+  bool seen_by_sweep_ = false;      // see detect_long_running_handler()
+  bool offloaded_ = false;          // the current request goes to the background thread, or has been there
   bool bounded_cost_read_ = false;  // see is_bounded_cost_read()
-  bool admitted_ = false;      // the client may send a large body
+  bool admitted_ = false;           // the client may send a large body
 };
 
 }  // namespace cc::http

@@ -22,9 +22,9 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMaxProbeConnections = 64;    // most connections reserved for health checks
-constexpr std::size_t kMaxEvictionBatch = 64;   // most idle connections closed at a time
-constexpr std::size_t kEvictionDivisor = 16;  // closes 1/16 of the connections from one address
+constexpr std::size_t kMaxProbeConnections = 64;  // most connections reserved for health checks
+constexpr std::size_t kMaxEvictionBatch = 64;     // most idle connections closed at a time
+constexpr std::size_t kEvictionDivisor = 16;      // closes 1/16 of the connections from one address
 
 // Reserved connections of all servers in this process, since each needs a file descriptor.
 std::atomic<std::size_t> g_probe_connections{0};
@@ -40,7 +40,8 @@ std::string client_network(const std::string& address) {
 
 // A quarter of the shortest time limit, between 10 and 500 ms.
 std::chrono::milliseconds sweep_interval(const ServerLimits& limits) {
-  const auto min_timeout = std::min({limits.header_timeout, limits.body_timeout, limits.write_timeout, limits.idle_timeout});
+  const auto min_timeout =
+      std::min({limits.header_timeout, limits.body_timeout, limits.write_timeout, limits.idle_timeout});
   return std::clamp<std::chrono::milliseconds>(min_timeout / 4, std::chrono::milliseconds(10),
                                                std::chrono::milliseconds(500));
 }
@@ -128,7 +129,8 @@ void ConnectionManager::adopt(std::list<Connection> list_node) {
 }
 
 Task<> ConnectionManager::compress_response(const Request& request, Response& response) {
-  if (response.config_release() != nullptr && options().release_compressor) return options().release_compressor(request, response);
+  if (response.config_release() != nullptr && options().release_compressor)
+    return options().release_compressor(request, response);
   constexpr std::size_t kMaxInlineBytes = 16u << 10;  // about 0.1 ms
   if (!can_offload() || response.body().size() <= kMaxInlineBytes) {
     http::compress_body(response, request.preferred_encoding);
@@ -148,12 +150,16 @@ Task<> ConnectionManager::compress_response(const Request& request, Response& re
 bool ConnectionManager::try_evict_connection(bool health_probe_only) {
   std::unordered_map<std::string, std::vector<Connection*>> by_network;
   for (Connection& connection : connections_) {
-    if (connection.is_health_probe_only() == health_probe_only && connection.eviction_priority() != Connection::kNeverEvictPriority)
+    if (connection.is_health_probe_only() == health_probe_only &&
+        connection.eviction_priority() != Connection::kNeverEvictPriority)
       by_network[client_network(connection.remote_address())].push_back(&connection);
   }
   if (by_network.empty()) return false;
-  auto& candidates = std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
-  const auto order = [](const Connection* connection) { return std::pair(connection->eviction_priority(), connection->deadline()); };
+  auto& candidates =
+      std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
+  const auto order = [](const Connection* connection) {
+    return std::pair(connection->eviction_priority(), connection->deadline());
+  };
   const std::size_t count = std::clamp<std::size_t>(candidates.size() / kEvictionDivisor, 1, kMaxEvictionBatch);
   std::ranges::partial_sort(candidates, candidates.begin() + static_cast<std::ptrdiff_t>(count), {}, order);
   for (std::size_t i = 0; i < count; ++i)

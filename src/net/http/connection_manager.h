@@ -16,8 +16,8 @@
 #include "base/clock.h"
 #include "net/http/connection.h"
 #include "net/http/disconnect_watcher.h"
-#include "net/http/message/compression.h"
 #include "net/http/log_rate_limiter.h"
+#include "net/http/message/compression.h"
 #include "net/http/server.h"
 #include "net/http/transport/transport.h"
 
@@ -34,11 +34,11 @@ class ConnectionManager {
   ConnectionManager& operator=(const ConnectionManager&) = delete;
 
   // Serves an accepted connection. At the limit, an idle connection from the address with most connections is closed
-  // instead. When there is none, up to kMaxProbeConnections connections are accepted that answer only health checks, so that
-  // monitoring does not consider the node dead; other requests get 503.
+  // instead. When there is none, up to kMaxProbeConnections connections are accepted that answer only health checks, so
+  // that monitoring does not consider the node dead; other requests get 503.
   void add(Socket socket, std::string remote_address);
 
-  Task<> run_timeout_sweeps();       // runs until it is cancelled
+  Task<> run_timeout_sweeps();      // runs until it is cancelled
   Task<> run_disconnect_watcher();  // likewise
   void set_router(const Router& router) { router_ = &router; }
   // See Server.
@@ -57,8 +57,10 @@ class ConnectionManager {
   void watch_for_disconnect(Connection& connection);  // until it leaves this manager
   bool is_health_probe_path(std::string_view path) const;
   bool is_stopping() const { return stopping_; }
-  bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
-  void log_untrusted_proxy(std::string_view address);       // logs, at a limited rate, that a proxy is not trusted
+  bool is_trusted_proxy(std::string_view address) const {
+    return options_.is_trusted_proxy && options_.is_trusted_proxy(address);
+  }
+  void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
   void log_ignored_client_address(std::string_view proxy_address);  // likewise
   bool is_keep_alive_disabled() const { return keep_alive_disabled_ || stopping_; }
   std::string_view date_header() const { return date_header_; }
@@ -69,7 +71,7 @@ class ConnectionManager {
   std::array<char, kReadBufferBytes>& read_buffer() { return read_buffer_; }
   std::string& response_head_buffer() { return response_head_buffer_; }
   bool can_offload() const { return background_manager_ != nullptr && !stopping_; }
-  TimeSliceLimiter& write_limiter() { return write_limiter_; }   // for their bodies and handlers: reads take no turns
+  TimeSliceLimiter& write_limiter() { return write_limiter_; }  // for their bodies and handlers: reads take no turns
   Task<> compress_response(const Request& request, Response& response);  // requires: is_compressible(response)
 
  private:
@@ -104,8 +106,8 @@ class ConnectionManager {
   std::list<Connection> connections_;
   ConnectionManager* background_manager_ = nullptr;
   ConnectionManager* background_read_manager_ = nullptr;  // null if background_manager_ is
-  std::size_t offloaded_count_ = 0;           // connections of this manager that are there, or on their way
-  asio::steady_timer drain_timer_;                // cancelled when a connection ends while stop() waits
+  std::size_t offloaded_count_ = 0;                       // connections of this manager that are there, or on their way
+  asio::steady_timer drain_timer_;                        // cancelled when a connection ends while stop() waits
   std::string request_id_prefix_;
   std::uint64_t request_id_counter_ = 0;
   bool keep_alive_disabled_ = false, stopping_ = false, aborted_ = false;

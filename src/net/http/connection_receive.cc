@@ -17,7 +17,7 @@ namespace cc::http {
 namespace {
 
 constexpr std::size_t kUnaccountedHeaderBytes = 4096;  // bytes; larger headers count against the memory budget
-constexpr int kMaxReads = 4;                // then other connections get their turn
+constexpr int kMaxReads = 4;                           // then other connections get their turn
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 }  // namespace
@@ -99,7 +99,8 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
   if (phase_ == Phase::idle) {
     while (input.substr(consumed).starts_with("\r\n"))
       consumed += 2;
-    if (consumed == input.size() || (input.size() - consumed == 1 && input[consumed] == '\r')) return ReceiveResult::need_more;
+    if (consumed == input.size() || (input.size() - consumed == 1 && input[consumed] == '\r'))
+      return ReceiveResult::need_more;
     header_scanner_ = {};
   }
   const std::string_view rest = input.substr(consumed);
@@ -127,7 +128,8 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
     request_->configured_external_url = &url;
     strip_path_prefix(request_->target, url.path);
   }
-  if (std::exchange(is_first_request_, false) && !from_trusted_proxy_ && !has_proxy_header_ && has_forwarded_header(*request_))
+  if (std::exchange(is_first_request_, false) && !from_trusted_proxy_ && !has_proxy_header_ &&
+      has_forwarded_header(*request_))
     manager_->log_ignored_client_address(remote_address_);
   if (from_trusted_proxy_) {
     auto client = resolve_client_ip(remote_address_, *request_, manager_->options().is_trusted_proxy);
@@ -166,7 +168,7 @@ bool Connection::reserve_body_memory() {
   // A part of the budget is reserved for small bodies, so that a few slow uploads do not block other publishes.
   MemoryBudget& budget = manager_->resource_usage().request_memory;
   if (request_->body_reservation.try_grow_to(budget, size + (header > kUnaccountedHeaderBytes ? header : 0),
-                                large ? budget.large_transfer_limit_bytes() : budget.max_bytes))
+                                             large ? budget.large_transfer_limit_bytes() : budget.max_bytes))
     return true;
   reject({503, errors::NoMemoryForRequests{}});
   return false;
@@ -179,7 +181,8 @@ Connection::ReceiveResult Connection::send_continue() {
     return finish_parsing();
   }
   if (!reserve_body_memory()) return ReceiveResult::rejected;
-  return transport_.write(kContinue, {}).bytes_transferred == kContinue.size() ? ReceiveResult::need_more : ReceiveResult::closed;
+  return transport_.write(kContinue, {}).bytes_transferred == kContinue.size() ? ReceiveResult::need_more
+                                                                               : ReceiveResult::closed;
 }
 
 Connection::ReceiveResult Connection::parse_body(std::string_view input, std::size_t& consumed) {

@@ -15,8 +15,8 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kWriteProgressBytes = 1u << 20;      // bytes with a time limit of their own
-constexpr std::size_t kMaxWriteBytes = 64u << 10;  // bytes of a body; then other connections get their turn
+constexpr std::size_t kWriteProgressBytes = 1u << 20;  // bytes with a time limit of their own
+constexpr std::size_t kMaxWriteBytes = 64u << 10;      // bytes of a body; then other connections get their turn
 constexpr std::size_t kSmallResponseBytes = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
@@ -30,7 +30,8 @@ Response error_response(unsigned status, const Error& error, std::string_view re
 // Writes each piece as one chunk. For HTTP/1.0 it writes the bytes only, and the end of the connection ends the stream.
 class ChunkWriter final : public StreamWriter {
  public:
-  explicit ChunkWriter(Connection& connection) : connection_(connection), write_budget_(connection.make_write_budget()) {}
+  explicit ChunkWriter(Connection& connection)
+      : connection_(connection), write_budget_(connection.make_write_budget()) {}
 
   Task<Result<>> write(std::string chunk) override {
     if (connection_.manager_->is_stopping()) co_return fail(errors::HttpServerStopping{});
@@ -62,10 +63,13 @@ const Handler* Connection::route_request() {
   if (manager_->options().compression_enabled) request_->preferred_encoding = accepted_encodings_.preferred();
   const Router::Match match = manager_->router().match(*request_);
   if (match.handler != nullptr) {
-    if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern)) manager_->options().on_health_probe(*request_);
+    if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern))
+      manager_->options().on_health_probe(*request_);
     if (offloaded_ || !manager_->can_offload()) return match.handler;
-    bounded_cost_read_ = match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
-    offloaded_ = match.cost == HandlerCost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequestBytes;
+    bounded_cost_read_ =
+        match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
+    offloaded_ = match.cost == HandlerCost::unbounded ||
+                 request_->target.size() + request_->body.size() > Server::kSmallRequestBytes;
     if (offloaded_) return nullptr;
     request_->deferral_ = Request::DeferralState::allowed;
     return match.handler;
@@ -75,7 +79,8 @@ const Handler* Connection::route_request() {
   if (match.status == 405 && request_->method == Method::options) {
     respond(Response(204).add_header("Allow", match.allowed_methods));
   } else if (match.status == 405) {
-    respond(error_response(405, errors::MethodNotAllowed{.methods = match.allowed_methods}, id).add_header("Allow", match.allowed_methods));
+    respond(error_response(405, errors::MethodNotAllowed{.methods = match.allowed_methods}, id)
+                .add_header("Allow", match.allowed_methods));
   } else if (match.status == 400) {
     respond(error_response(400, match.error, id));
   } else {
@@ -102,7 +107,8 @@ void Connection::send_rejection() {
 // Reserves memory for a response. Small responses count only when the client receives them slowly.
 bool Connection::reserve_response_memory(const Response& response) {
   MemoryReservation& reservation = request_->response_reservation;
-  if (response.body_producer() || (reservation.bytes() == 0 && response.body().size() <= kSmallResponseBytes)) return true;
+  if (response.body_producer() || (reservation.bytes() == 0 && response.body().size() <= kSmallResponseBytes))
+    return true;
   const std::uint64_t owned = response.owned_body_size();
   reservation.shrink_to(owned);
   MemoryBudget& budget = manager_->resource_usage().response_memory;
@@ -114,7 +120,8 @@ bool Connection::reserve_response_memory(const Response& response) {
 bool Connection::has_response_memory() {
   if (phase_ != Phase::sending || !pending_response_) return true;
   MemoryBudget& budget = manager_->resource_usage().response_memory;
-  return request_->response_reservation.try_grow_to(budget, pending_response_->response.owned_body_size(), budget.max_bytes);
+  return request_->response_reservation.try_grow_to(budget, pending_response_->response.owned_body_size(),
+                                                    budget.max_bytes);
 }
 
 // Writes as much as the socket accepts; the rest is kept in pending_response_.
@@ -125,20 +132,22 @@ void Connection::respond(Response response) {
     request_->response_reservation.release();
     response = error_response(503, errors::NoMemoryForResponses{}, request_->request_id);
   }
-  const bool is_streaming = response.body_producer() && request_->method != Method::head && !is_bodyless_status(response.status);
-  keep_alive_ = request_->keep_alive && !manager_->is_keep_alive_disabled() && (is_http11_ || !response.body_producer());
+  const bool is_streaming =
+      response.body_producer() && request_->method != Method::head && !is_bodyless_status(response.status);
+  keep_alive_ =
+      request_->keep_alive && !manager_->is_keep_alive_disabled() && (is_http11_ || !response.body_producer());
   response_status_ = static_cast<unsigned short>(response.status);
 
   std::string& head = manager_->response_head_buffer();
   head.clear();
   append_response_head(head, response,
-              {.request_id = request_->request_id,
-               .date = manager_->date_header(),
-               .connection = !keep_alive_    ? ConnectionHeader::close
-                              : is_http11_ ? ConnectionHeader::omitted
-                                        : ConnectionHeader::keep_alive,
-               .chunked = response.body_producer() && is_http11_ && !is_bodyless_status(response.status),
-               .close_delimited = response.body_producer() && !is_http11_});
+                       {.request_id = request_->request_id,
+                        .date = manager_->date_header(),
+                        .connection = !keep_alive_ ? ConnectionHeader::close
+                                      : is_http11_ ? ConnectionHeader::omitted
+                                                   : ConnectionHeader::keep_alive,
+                        .chunked = response.body_producer() && is_http11_ && !is_bodyless_status(response.status),
+                        .close_delimited = response.body_producer() && !is_http11_});
   const bool with_body = request_->method != Method::head && !is_bodyless_status(response.status) && !is_streaming;
   const std::string_view body = with_body ? response.body() : std::string_view{};
   const auto progress = transport_.write(head, body.substr(0, kMaxWriteBytes));
@@ -150,7 +159,8 @@ void Connection::respond(Response response) {
     pending_response_->head = head.substr(std::min(progress.bytes_transferred, head.size()));
     if (with_body) {
       pending_response_->body = pending_response_->response.body();
-      pending_response_->body.remove_prefix(progress.bytes_transferred - (head.size() - pending_response_->head.size()));
+      pending_response_->body.remove_prefix(progress.bytes_transferred -
+                                            (head.size() - pending_response_->head.size()));
     }
   }
 }
@@ -210,7 +220,8 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Wr
     if (progress.status == Transport::Status::closed) co_return fail(errors::ClientDisconnected{});
     MemoryBudget& budget = manager_->resource_usage().response_memory;
     const std::uint64_t held = head.capacity() + (body.empty() ? 0 : pending_response_->response.owned_body_size());
-    if (!request_->response_reservation.try_grow_to(budget, held, budget.max_bytes)) co_return fail(errors::NoMemoryForResponses{});
+    if (!request_->response_reservation.try_grow_to(budget, held, budget.max_bytes))
+      co_return fail(errors::NoMemoryForResponses{});
     awaited_io_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
     co_await wait_for_socket();
     if (error_) {

@@ -73,7 +73,7 @@ TEST_F(HttpLimits, RejectsLargeBodiesBeforeTheyAreSent) {
   EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 18446744073709551615\r\n\r\n"), 413U);
   EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2711\r\n"), 413U);
   EXPECT_EQ(rejection("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" +
-                    std::string(10'000, 'x') + "\r\n1\r\n"),
+                      std::string(10'000, 'x') + "\r\n1\r\n"),
             413U);
 }
 
@@ -82,10 +82,11 @@ TEST_F(HttpLimits, AcceptsBodiesUpToTheLimit) {
   RawClient client(port());
   const std::string body(10'000, 'x');
   EXPECT_EQ(client.round_trip("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: 10000\r\n\r\n" + body).body, body);
-  EXPECT_EQ(
-      client.round_trip("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" + body + "\r\n0\r\n\r\n")
-          .body,
-      body);
+  EXPECT_EQ(client
+                .round_trip("PUT /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2710\r\n" + body +
+                            "\r\n0\r\n\r\n")
+                .body,
+            body);
 }
 
 TEST_F(HttpLimits, DeliversTheErrorToAClientThatSendsItsWholeLargeBody) {
@@ -332,13 +333,16 @@ TEST_F(HttpLimits, ChecksPermissionBeforeAcceptingALargeBody) {
   const std::string chunks = "Transfer-Encoding: chunked\r\n\r\n";
   const std::string large(100'000, 'x');
   RawClient client(port());
-  EXPECT_EQ(client.round_trip(fmt::format("{}Content-Length: {}\r\n\r\n{}", head, kSmall, std::string(kSmall, 'x'))).status,
-            200U);
-  EXPECT_EQ(client.round_trip(head + chunks + fmt::format("{:x}\r\n{}\r\n0\r\n\r\n", kSmall, std::string(kSmall, 'x'))).status,
+  EXPECT_EQ(
+      client.round_trip(fmt::format("{}Content-Length: {}\r\n\r\n{}", head, kSmall, std::string(kSmall, 'x'))).status,
+      200U);
+  EXPECT_EQ(client.round_trip(head + chunks + fmt::format("{:x}\r\n{}\r\n0\r\n\r\n", kSmall, std::string(kSmall, 'x')))
+                .status,
             200U);
   EXPECT_EQ(calls, 0);
   EXPECT_EQ(client.round_trip(head + "Authorization: known\r\nContent-Length: 100000\r\n\r\n" + large).body, large);
-  EXPECT_EQ(client.round_trip(head + "Authorization: known\r\n" + chunks + "186a0\r\n" + large + "\r\n0\r\n\r\n").body, large);
+  EXPECT_EQ(client.round_trip(head + "Authorization: known\r\n" + chunks + "186a0\r\n" + large + "\r\n0\r\n\r\n").body,
+            large);
   EXPECT_EQ(calls, 2) << "once for each request";
 
   EXPECT_EQ(rejection(head + "Content-Length: 16385\r\n\r\n"), 401U) << "before any of it came";

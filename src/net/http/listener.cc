@@ -93,10 +93,11 @@ Result<> Listener::open(const std::string& host, std::uint16_t port, std::string
   boost::system::error_code error;
   const auto listen_error = [&] {
     const LocalizedMessage advice =
-        error == asio::error::address_in_use                  ? LocalizedMessage(errors::ListenPortInUse{.setting = port_setting_name})
+        error == asio::error::address_in_use ? LocalizedMessage(errors::ListenPortInUse{.setting = port_setting_name})
         : error == boost::system::errc::address_not_available ? LocalizedMessage(errors::ListenUseLocalAddress{})
-        : error == asio::error::access_denied                 ? LocalizedMessage(errors::ListenLowPort{.setting = port_setting_name})
-                                              : LocalizedMessage(errors::ListenCorrectAddress{.setting = port_setting_name});
+        : error == asio::error::access_denied
+            ? LocalizedMessage(errors::ListenLowPort{.setting = port_setting_name})
+            : LocalizedMessage(errors::ListenCorrectAddress{.setting = port_setting_name});
     const std::string address = endpoint.address().to_string();
     return fail(errors::ListenFailed{.address = endpoint.address().is_v6() ? "[" + address + "]" : address,
                                      .port = endpoint.port(),

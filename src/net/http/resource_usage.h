@@ -58,8 +58,9 @@ class MemoryReservation {
 struct ResourceUsage {
   std::atomic<std::uint64_t> connection_count{0};
   std::uint64_t max_connections = 100'000;  // at the limit, see ConnectionManager::add()
-  MemoryBudget request_memory;                      // request bodies; beyond it, requests get 503
-  MemoryBudget response_memory;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
+  MemoryBudget request_memory;              // request bodies; beyond it, requests get 503
+  MemoryBudget
+      response_memory;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
 };
 
 }  // namespace cc::http

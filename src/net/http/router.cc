@@ -28,7 +28,7 @@ struct Endpoint {
 
 struct RouteNode {
   std::vector<std::pair<std::string, std::unique_ptr<RouteNode>>> literals;
-  std::unique_ptr<RouteNode> capture;   // {x}
+  std::unique_ptr<RouteNode> capture;  // {x}
   std::unique_ptr<Endpoint> wildcard;  // {x...}
   std::unique_ptr<Endpoint> exact;
 };

@@ -31,12 +31,12 @@ class Router {
   void add(Method method, std::string pattern, Handler handler, HandlerCost cost = HandlerCost::unbounded);
 
   struct Match {
-    const Handler* handler = nullptr;  // null: see status
-    std::string_view pattern;          // "" when no route matches
-    HandlerCost cost = HandlerCost::bounded;         // of the handler
-    unsigned status = 200;             // 404, 405 or 400
-    std::string allowed_methods;                 // of 405: "GET, HEAD, PUT"
-    Error error;                       // of 400
+    const Handler* handler = nullptr;         // null: see status
+    std::string_view pattern;                 // "" when no route matches
+    HandlerCost cost = HandlerCost::bounded;  // of the handler
+    unsigned status = 200;                    // 404, 405 or 400
+    std::string allowed_methods;              // of 405: "GET, HEAD, PUT"
+    Error error;                              // of 400
   };
   // Fills request.captures and request.route.
   Match match(Request& request) const;

@@ -29,8 +29,9 @@ Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Option
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
-std::unique_ptr<Server> Server::create_background_server(asio::io_context& context, Options options, const Router& router,
-                                               ResourceUsage& usage, const Clock& clock) {
+std::unique_ptr<Server> Server::create_background_server(asio::io_context& context, Options options,
+                                                         const Router& router, ResourceUsage& usage,
+                                                         const Clock& clock) {
   return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
 }
 

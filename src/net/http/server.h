@@ -5,9 +5,10 @@
 //
 // A request that may need much time must not delay the other connections of the thread. So a server can have a
 // background server on another thread, with the same routes. The connection moves there for one request, and returns
-// after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequestBytes, or
-// if the handler calls Request::try_defer_to_background(). The reads among the bounded routes are those of applications: they have a
-// second background server, so that they do not wait for other work. That one also compresses large responses.
+// after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequestBytes,
+// or if the handler calls Request::try_defer_to_background(). The reads among the bounded routes are those of
+// applications: they have a second background server, so that they do not wait for other work. That one also compresses
+// large responses.
 #pragma once
 
 #include <chrono>
@@ -32,13 +33,14 @@ namespace cc::http {
 
 // Time limits are checked every half second at most, so each may last that much longer.
 struct ServerLimits {
-  std::size_t max_header_bytes = 32u << 10;                 // request line (half of it, otherwise 414) and fields (otherwise 431)
-  std::uint64_t max_body_bytes = 8u << 20;                  // maximum size of a body (otherwise 413)
+  std::size_t max_header_bytes = 32u << 10;  // request line (half of it, otherwise 414) and fields (otherwise 431)
+  std::uint64_t max_body_bytes = 8u << 20;   // maximum size of a body (otherwise 413)
   std::chrono::milliseconds header_timeout{10'000};  // for the header, from the first byte of a request; otherwise 408
   std::chrono::milliseconds body_timeout{30'000};    // to receive a body
-  std::chrono::milliseconds write_timeout{30'000};   // to send a response or a piece of a stream; for large ones, each MiB
-  std::chrono::milliseconds idle_timeout{300'000};   // between requests, and before the first
-  std::chrono::milliseconds max_long_poll_timeout{300'000};        // of a request that waits for a change, from its arrival
+  std::chrono::milliseconds write_timeout{
+      30'000};  // to send a response or a piece of a stream; for large ones, each MiB
+  std::chrono::milliseconds idle_timeout{300'000};           // between requests, and before the first
+  std::chrono::milliseconds max_long_poll_timeout{300'000};  // of a request that waits for a change, from its arrival
 };
 
 // Certificate and key for TLS. reload() replaces them for new connections, but keeps the current ones when the new ones
@@ -50,7 +52,7 @@ class TlsContext {
       const std::string& client_ca_file = "");  // PEM; when given, clients must present a certificate of this CA
   Result<> reload();
   std::optional<Timestamp> expires_at();  // end of the certificate's validity
-  CertificateInfo current_certificate();        // of the certificate
+  CertificateInfo current_certificate();  // of the certificate
   ~TlsContext();
   struct Impl;
   Impl& impl() { return *impl_; }
@@ -62,7 +64,7 @@ class TlsContext {
 
 // Called on the I/O thread after each response. `route` is "" when none matched; `duration` is absent for long polls.
 using ResponseCallback = std::function<void(std::string_view route, Method method, unsigned status,
-                                      std::optional<std::chrono::nanoseconds> duration)>;
+                                            std::optional<std::chrono::nanoseconds> duration)>;
 
 class Server {
  public:
@@ -71,14 +73,14 @@ class Server {
 
   struct Options {
     std::string host = "127.0.0.1";
-    std::uint16_t port = 8848;                      // 0: any free port, see port()
+    std::uint16_t port = 8848;                           // 0: any free port, see port()
     std::string_view port_setting_name = "server.port";  // the setting that error messages name
     ServerLimits limits;
     bool compression_enabled = true;
     // Compresses a response that has Response::content(), so that the result can be kept. Null: as other bodies.
     std::function<Task<>(const Request&, Response&)> release_compressor = {};
-    // Gets each response that needs_secret_guard() before it is sent, and may replace it. Such a response is not compressed.
-    // Null: it is replaced by status 500.
+    // Gets each response that needs_secret_guard() before it is sent, and may replace it. Such a response is not
+    // compressed. Null: it is replaced by status 500.
     std::function<Task<>(const Request&, Response&)> secret_guard = {};
     std::shared_ptr<TlsContext> tls;  // null: without TLS
     // Called before a body larger than kSmallBodyBytes is received. An error refuses the request before it reaches its
@@ -87,7 +89,8 @@ class Server {
     ResponseCallback on_response;
     // May add headers to each response with a status of 400 or more.
     std::function<void(Response&)> on_error_response{};
-    std::vector<std::string> health_probe_paths;  // paths of health checks, which are answered also at the connection limit
+    std::vector<std::string>
+        health_probe_paths;  // paths of health checks, which are answered also at the connection limit
     // Whether the proxy with this address may send the address of its client with the PROXY protocol, X-Forwarded-For
     // or Forwarded. Null: no proxy is trusted.
     std::function<bool(std::string_view address)> is_trusted_proxy = {};
@@ -100,8 +103,9 @@ class Server {
   static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
   // A server without a socket: see set_background_servers().
-  static std::unique_ptr<Server> create_background_server(asio::io_context& context, Options options, const Router& router,
-                                                ResourceUsage& usage, const Clock& clock);
+  static std::unique_ptr<Server> create_background_server(asio::io_context& context, Options options,
+                                                          const Router& router, ResourceUsage& usage,
+                                                          const Clock& clock);
   ~Server();  // requires: stopped, or the io_context no longer runs
 
   std::uint16_t port() const;

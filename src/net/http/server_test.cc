@@ -36,14 +36,16 @@ struct HttpServer : ServerTest {
     add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
     add_route(Method::put, "/echo", [](Request& request) { return Response::text(200, request.body); });
     add_route(Method::post, "/echo", [](Request& request) { return Response::text(200, request.body); });
-    add_route(Method::get, "/header/{name}",
-        [](Request& request) { return Response::text(200, std::string(request.header(request.path_params[0]))); });
+    add_route(Method::get, "/header/{name}", [](Request& request) {
+      return Response::text(200, std::string(request.header(request.path_params[0])));
+    });
     add_route(Method::get, "/who", [](Request& request) {
       return Response::text(200, fmt::format("{} {} {} {}", to_string(request.method), request.target,
                                              request.remote_address, request.request_id));
     });
     add_route(Method::delete_, "/nothing", [](Request&) { return Response(204); });
-    add_route(Method::get, "/unchanged", [](Request&) { return Response(304).add_header("ETag", "\"1\"").set_body("never sent"); });
+    add_route(Method::get, "/unchanged",
+              [](Request&) { return Response(304).add_header("ETag", "\"1\"").set_body("never sent"); });
     add_route(Method::get, "/throws", [](Request&) -> Response { throw std::runtime_error("as the test wants"); });
     add_route(Method::get, "/large", [](Request&) { return Response::text(200, std::string(8u << 20, 'x')); });
     options.compression_enabled = false;
@@ -79,7 +81,8 @@ TEST_F(HttpServer, GivesEachRequestAnId) {
   const std::string second = client.round_trip(get("/hello")).header("X-Request-Id");
   EXPECT_FALSE(first.empty());
   EXPECT_NE(first, second);
-  EXPECT_EQ(client.round_trip(get("/hello", "X-Request-Id: my-request.1_A\r\n")).header("X-Request-Id"), "my-request.1_A");
+  EXPECT_EQ(client.round_trip(get("/hello", "X-Request-Id: my-request.1_A\r\n")).header("X-Request-Id"),
+            "my-request.1_A");
   EXPECT_THAT(client.round_trip(get("/who", "X-Request-Id: mine\r\n")).body, "GET /who 127.0.0.1 mine");
   for (const std::string& bad : {std::string("a b"), std::string("a\"b"), std::string(65, 'a')}) {
     EXPECT_NE(client.round_trip(get("/hello", fmt::format("X-Request-Id: {}\r\n", bad))).header("X-Request-Id"), bad);
@@ -182,12 +185,12 @@ TEST_F(HttpServer, AcceptsAChunkedBodyAndTheNextRequest) {
 
 TEST_F(HttpServer, IgnoresTrailers) {
   add_route(Method::post, "/authorization",
-      [](Request& request) { return Response::text(200, std::string(request.header("Authorization"))); });
+            [](Request& request) { return Response::text(200, std::string(request.header("Authorization"))); });
   start();
   RawClient client(port());
   EXPECT_EQ(client
                 .round_trip("POST /authorization HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
-                     "1\r\nx\r\n0\r\nAuthorization: Bearer stolen\r\n\r\n")
+                            "1\r\nx\r\n0\r\nAuthorization: Bearer stolen\r\n\r\n")
                 .body,
             "");
 }
@@ -276,7 +279,8 @@ TEST_F(HttpServer, SupportsHttp10) {
   EXPECT_EQ(response.header("Connection"), "close");
   EXPECT_TRUE(once.is_at_eof());
   RawClient persistent(port());
-  EXPECT_EQ(persistent.round_trip("GET /hello HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").header("Connection"), "keep-alive");
+  EXPECT_EQ(persistent.round_trip("GET /hello HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").header("Connection"),
+            "keep-alive");
   EXPECT_EQ(persistent.round_trip("GET /hello HTTP/1.0\r\n\r\n").body, "hello");
 }
 

@@ -145,7 +145,8 @@ class RawClient {
         if (read_until("\r\n") != "\r\n" || size == 0) return response;
       }
     }
-    if (response.has_header("Content-Length")) response.body = read_bytes(std::stoul(response.header("Content-Length")));
+    if (response.has_header("Content-Length"))
+      response.body = read_bytes(std::stoul(response.header("Content-Length")));
     return response;
   }
   RawResponse round_trip(std::string_view request, bool head_only = false) {

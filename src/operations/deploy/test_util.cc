@@ -23,7 +23,8 @@ Topology make_full_topology() {
       LoadBalancerSpec{.hosts = {"lb1", "lb2"}, .virtual_address = "10.0.0.10/24", .interface = "eth0"};
   topology.app = {.hosts = {"app1", "app2", "app3"}};
   topology.database = DatabaseSpec{.primary = "db1", .replicas = {"db2", "db3"}};
-  topology.cache = CacheSpec{.primary = "cache1", .replicas = {"cache2"}, .sentinels = {"cache1", "cache2", "monitor1"}};
+  topology.cache =
+      CacheSpec{.primary = "cache1", .replicas = {"cache2"}, .sentinels = {"cache1", "cache2", "monitor1"}};
   topology.prometheus = PrometheusSpec{.host = "monitor1"};
   topology.alertmanager = AlertmanagerSpec{.host = "monitor1"};
   topology.exporters = ExportersSpec{};
@@ -46,7 +47,7 @@ Secrets make_test_secrets() {
   secrets.certificates.ca_certificate = "(the certificate of the authority)\n";
   for (const Host& host : make_full_topology().hosts) {
     secrets.certificates.by_host[host.name] = {.certificate_pem = fmt::format("(the certificate of {})\n", host.name),
-                                             .key_pem = fmt::format("(keyOfTests of {})\n", host.name)};
+                                               .key_pem = fmt::format("(keyOfTests of {})\n", host.name)};
   }
   return secrets;
 }
@@ -64,7 +65,8 @@ bool has_file(const RenderedFiles& files, std::string_view path) {
 
 std::string replace_state_dir(std::string script, const Path& directory) {
   const std::string replacement = directory.string();
-  for (auto pos = script.find(kDeployStateDir); pos != std::string::npos; pos = script.find(kDeployStateDir, pos + replacement.size()))
+  for (auto pos = script.find(kDeployStateDir); pos != std::string::npos;
+       pos = script.find(kDeployStateDir, pos + replacement.size()))
     script.replace(pos, kDeployStateDir.size(), replacement);
   return script;
 }
@@ -85,9 +87,10 @@ void expect_golden(std::string_view component, const Host& host, const RenderedF
   for (const RenderedFile& file : files) {
     expect_golden(host.name + file.path, file.content);
     list += fmt::format("{:04o} {}{}{} {}{}{}\n", file.mode, file.owner, file.is_secret ? " secret" : "",
-                        file.create_only ? " once" : "", file.path, file.validate_command.empty() ? "" : "  # ", file.validate_command);
+                        file.create_only ? " once" : "", file.path, file.validate_command.empty() ? "" : "  # ",
+                        file.validate_command);
   }
   expect_golden(fmt::format("{}/{}.files", host.name, component), list);
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

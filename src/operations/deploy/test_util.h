@@ -16,7 +16,7 @@ Secrets make_test_secrets();
 RenderedFile get_file(const RenderedFiles& files, std::string_view path);
 bool has_file(const RenderedFiles& files, std::string_view path);
 
-// The script of a step with this folder instead of kKept, so that a test can run it.
+// The script of a step with this directory instead of kKept, so that a test can run it.
 std::string replace_state_dir(std::string script, const Path& directory);
 
 // Compares text with a file in tests/artifacts/golden. With WRITE_GOLDEN_FILES=1 in the environment, writes the file
@@ -26,4 +26,4 @@ void expect_golden(std::string_view name, const std::string& content);
 // <host>/<component>.files.
 void expect_golden(std::string_view component, const Host& host, const RenderedFiles& files);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

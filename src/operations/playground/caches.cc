@@ -19,7 +19,8 @@ std::string render_redis_base(const PlaygroundSpec& spec, const std::string& nam
   const std::string directory = (spec.directory / name).string();
   const deploy::TlsPaths tls{
       .certificate = directory + "/host.pem", .key = directory + "/host.pem.key", .ca = directory + "/ca.pem"};
-  return fmt::format("bind 127.0.0.1\n{}dir \"{}\"\n", deploy::render_redis_port_settings(spec.port(name), tls), directory);
+  return fmt::format("bind 127.0.0.1\n{}dir \"{}\"\n", deploy::render_redis_port_settings(spec.port(name), tls),
+                     directory);
 }
 
 std::string render_redis_config(const PlaygroundSpec& spec, unsigned number) {
@@ -33,11 +34,12 @@ std::string render_redis_config(const PlaygroundSpec& spec, unsigned number) {
 }
 
 std::string render_sentinel_config(const PlaygroundSpec& spec, const std::string& name) {
-  return render_redis_base(spec, name) + deploy::render_sentinel_settings(playground_cache_spec(), {.address = "127.0.0.1",
-                                                                                .port = spec.port(name),
-                                                                                .primary_address = "127.0.0.1",
-                                                                                .primary_port = spec.port("redis1"),
-                                                                                .password = spec.secrets.cache_password});
+  return render_redis_base(spec, name) +
+         deploy::render_sentinel_settings(playground_cache_spec(), {.address = "127.0.0.1",
+                                                                    .port = spec.port(name),
+                                                                    .primary_address = "127.0.0.1",
+                                                                    .primary_port = spec.port("redis1"),
+                                                                    .password = spec.secrets.cache_password});
 }
 
 }  // namespace
@@ -50,10 +52,10 @@ ComponentGroup make_caches(const PlaygroundSpec& spec) {
     // Redis rewrites this file itself after a failover.
     group.files.push_back({.path = directory / file, .content = std::move(content), .create_only = true});
     group.components.push_back({.name = name,
-                               .arguments = {spec.programs.path("redis-server"), (directory / file).string()},
-                               .working_dir = directory,
-                               .port = spec.port(name),
-                               .readiness_probe = TcpProbe{spec.port(name)}});
+                                .arguments = {spec.programs.path("redis-server"), (directory / file).string()},
+                                .working_dir = directory,
+                                .port = spec.port(name),
+                                .readiness_probe = TcpProbe{spec.port(name)}});
     return group.components.back();
   };
   for (unsigned number = 1; number <= kCacheCount; ++number) {

@@ -33,11 +33,11 @@ struct SystemUser {
 };
 
 struct Component {
-  std::string name;                                // "node1"; also of its folder and its log
+  std::string name;                                // "node1"; also of its directory and its log
   std::vector<std::string> arguments;              // the path of the program, which must stay in the foreground
   std::map<std::string, std::string> environment;  // added to the playground's environment
-  Path working_dir;                                     // working directory
-  std::vector<std::string> depends_on = {};             // names of components that must be ready before the first start
+  Path working_dir;                                // working directory
+  std::vector<std::string> depends_on = {};        // names of components that must be ready before the first start
   Port port = 0;                                   // the port for users
   ReadinessProbe readiness_probe;
   std::optional<SystemUser> user = {};

@@ -20,7 +20,8 @@ std::string PlaygroundSpec::join_endpoints(std::string_view name, unsigned count
   return result;
 }
 
-void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory, const std::optional<SystemUser>& owner) {
+void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory,
+                           const std::optional<SystemUser>& owner) {
   const CertificateAndKey& pair = spec.certificate.key_pair;
   files.push_back({.path = directory / "host.pem", .content = pair.certificate_pem, .owner = owner});
   files.push_back({.path = directory / "host.pem.key", .content = pair.key_pem, .owner = owner});

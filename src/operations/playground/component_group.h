@@ -1,4 +1,4 @@
-// The components of a playground and their files: pure functions of its folder and layout, with one source file for
+// The components of a playground and their files: pure functions of its directory and layout, with one source file for
 // each kind. They do not write files or start processes.
 #pragma once
 
@@ -26,7 +26,7 @@ struct PlaygroundSpec {
 
   Port port(const std::string& name) const { return layout.ports.at(name); }
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
-  std::string endpoint(const std::string& name) const;                                  // "127.0.0.1:15432"
+  std::string endpoint(const std::string& name) const;                                      // "127.0.0.1:15432"
   std::string join_endpoints(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
 };
 
@@ -37,9 +37,9 @@ struct ComponentFile {
   std::optional<SystemUser> owner = {};
 };
 
-// Adds host.pem and host.pem.key to the component's folder, readable only by its user.
+// Adds host.pem and host.pem.key to the component's directory, readable only by its user.
 void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory,
-                     const std::optional<SystemUser>& owner = {});
+                           const std::optional<SystemUser>& owner = {});
 
 struct ComponentGroup {
   Components components;
@@ -51,9 +51,10 @@ inline constexpr std::string_view kRedisPrimaryName = "config-center";  // the n
 
 ComponentGroup make_load_balancers(const PlaygroundSpec& spec);  // HAProxy
 ComponentGroup make_nodes(const PlaygroundSpec& spec);
-ComponentGroup make_databases(const PlaygroundSpec& spec);   // PostgreSQL
-ComponentGroup make_caches(const PlaygroundSpec& spec);      // Redis, Sentinels
-ComponentGroup make_monitoring(const PlaygroundSpec& spec);  // Prometheus, Alertmanager; exporters and Grafana if installed
+ComponentGroup make_databases(const PlaygroundSpec& spec);  // PostgreSQL
+ComponentGroup make_caches(const PlaygroundSpec& spec);     // Redis, Sentinels
+ComponentGroup make_monitoring(
+    const PlaygroundSpec& spec);  // Prometheus, Alertmanager; exporters and Grafana if installed
 
 // All components of the layout.
 ComponentGroup make_all_components(const PlaygroundSpec& spec);

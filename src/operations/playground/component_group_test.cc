@@ -9,7 +9,8 @@ namespace cc::playground {
 namespace {
 
 PlaygroundSpec make_spec(bool full) {
-  PlaygroundSpec spec{.directory = "/play", .layout = {.node_count = 3, .full_stack = full}, .binary_path = "/usr/bin/config-center"};
+  PlaygroundSpec spec{
+      .directory = "/play", .layout = {.node_count = 3, .full_stack = full}, .binary_path = "/usr/bin/config-center"};
   Port next = 20'000;
   for (const std::string& name : port_names(3, full))
     spec.layout.ports[name] = next++;

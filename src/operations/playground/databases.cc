@@ -9,7 +9,7 @@
 namespace cc::playground {
 namespace {
 
-// The data folder is created under a temporary name, so that an interrupted setup is repeated.
+// The data directory is created under a temporary name, so that an interrupted setup is repeated.
 constexpr std::string_view kPrimaryScript = R"(set -eu
 if [ ! -d data ]; then
   rm -rf new
@@ -61,7 +61,7 @@ std::string render_postgres_config(const PlaygroundSpec& spec, unsigned number) 
       .port = spec.port(name),
       .tls = deploy::TlsPaths{.certificate = certificate, .key = certificate + ".key"},
       .overrides = {{"unix_socket_directories", ""},         // the path of a socket cannot be long
-                    {"dynamic_shared_memory_type", "mmap"},  // in the data folder: a killed process leaves nothing
+                    {"dynamic_shared_memory_type", "mmap"},  // in the data directory: a killed process leaves nothing
                     {"fsync", "off"},                        // data survive a killed process anyway
                     {"shared_buffers", "32MB"},
                     {"max_wal_size", "256MB"},
@@ -89,8 +89,8 @@ std::string render_roles_sql(const PlaygroundSpec& spec) {
       "CREATE ROLE {4} LOGIN PASSWORD '{1}';\n"
       "GRANT pg_monitor TO {4};\n"
       "CREATE DATABASE {5} OWNER {0};\n",
-      kDatabaseRole, spec.secrets.database_password, deploy::kReplicationRole, spec.secrets.replication_password, deploy::kExporterRole,
-      kDatabaseName);
+      kDatabaseRole, spec.secrets.database_password, deploy::kReplicationRole, spec.secrets.replication_password,
+      deploy::kExporterRole, kDatabaseName);
   for (unsigned number = 2; number <= kDatabaseCount; ++number)
     text += fmt::format("SELECT pg_create_physical_replication_slot('{}');\n", indexed_name("postgres", number));
   return text;

@@ -52,7 +52,8 @@ Result<PortMap> pick_random_ports(const std::vector<std::string>& names) {
       return distance == 0 || distance == 1000;
     });
     const std::string& name = names[ports.size()];
-    if (!conflicts && is_port_free(port) && (!has_nacos_port(name) || is_port_free(deploy::nacos_grpc_port(port)))) ports[name] = port;
+    if (!conflicts && is_port_free(port) && (!has_nacos_port(name) || is_port_free(deploy::nacos_grpc_port(port))))
+      ports[name] = port;
   }
   if (ports.size() < names.size()) return fail(errors::PlaygroundNoFreePorts{});
   return ports;
@@ -129,9 +130,10 @@ Result<> write_layout(const Path& directory, const Layout& layout) {
   boost::json::object ports;
   for (const auto& [name, port] : layout.ports)
     ports[name] = port;
-  return write_file(layout_path(directory), boost::json::serialize(boost::json::object{
-                                         {"nodes", layout.node_count}, {"full", layout.full_stack}, {"ports", std::move(ports)}}) +
-                                         "\n");
+  return write_file(layout_path(directory),
+                    boost::json::serialize(boost::json::object{
+                        {"nodes", layout.node_count}, {"full", layout.full_stack}, {"ports", std::move(ports)}}) +
+                        "\n");
 }
 
 }  // namespace cc::playground

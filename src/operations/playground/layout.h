@@ -1,5 +1,5 @@
 // The layout of a playground: the number of nodes, whether it has the other components, and all ports. Stored in its
-// folder, because the data of the servers contain the ports.
+// directory, because the data of the servers contain the ports.
 #pragma once
 
 #include <map>
@@ -27,13 +27,13 @@ std::string indexed_name(std::string_view name, unsigned number);
 // Names of all ports of such a playground, in the order in which --port-base assigns them.
 std::vector<std::string> port_names(unsigned node_count, bool full_stack);
 
-// Assigns consecutive ports from `base_port`, or free ports outside the range for outgoing connections. already_exists if a
-// port from `base_port` on is in use.
+// Assigns consecutive ports from `base_port`, or free ports outside the range for outgoing connections. already_exists
+// if a port from `base_port` on is in use.
 Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base_port);
 // Returns already_exists if one of the ports is in use.
 Result<> check_ports_free(const PortMap& ports);
 
-// Reads the layout; nullopt if the folder contains no playground.
+// Reads the layout; nullopt if the directory contains no playground.
 Result<std::optional<Layout>> read_layout(const Path& directory);
 Result<> write_layout(const Path& directory, const Layout& layout);
 

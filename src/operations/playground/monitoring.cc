@@ -17,8 +17,8 @@ std::string render_scrape_job(std::string_view name, const std::vector<std::pair
   return text;
 }
 
-std::vector<std::pair<std::string, std::string>> scrape_targets(const PlaygroundSpec& spec, std::string_view name, unsigned count,
-                                                         std::string_view port) {
+std::vector<std::pair<std::string, std::string>> scrape_targets(const PlaygroundSpec& spec, std::string_view name,
+                                                                unsigned count, std::string_view port) {
   std::vector<std::pair<std::string, std::string>> targets;
   for (unsigned number = 1; number <= count; ++number) {
     const std::string host = indexed_name(name, number);
@@ -64,7 +64,8 @@ std::string render_prometheus_config(const PlaygroundSpec& spec) {
     text += render_scrape_job("node", {{"machine", spec.endpoint("machine-exporter")}});
   text += render_scrape_job("prometheus", {{"prometheus", spec.endpoint("prometheus")}});
   text += render_scrape_job("alertmanager", {{"alertmanager", spec.endpoint("alertmanager")}});
-  if (spec.programs.contains("grafana-server")) text += render_scrape_job("grafana", {{"grafana", spec.endpoint("grafana")}});
+  if (spec.programs.contains("grafana-server"))
+    text += render_scrape_job("grafana", {{"grafana", spec.endpoint("grafana")}});
   return text;
 }
 
@@ -75,7 +76,8 @@ void add_prometheus(ComponentGroup& group, const PlaygroundSpec& spec) {
   group.files.push_back({.path = directory / "prometheus.yml", .content = render_prometheus_config(spec)});
   group.components.push_back(
       {.name = "prometheus",
-       .arguments = {spec.programs.path("prometheus"), fmt::format("--config.file={}/prometheus.yml", directory.string()),
+       .arguments = {spec.programs.path("prometheus"),
+                     fmt::format("--config.file={}/prometheus.yml", directory.string()),
                      fmt::format("--storage.tsdb.path={}/data", directory.string()), "--storage.tsdb.retention.time=2d",
                      "--web.listen-address=" + spec.endpoint("prometheus")},
        .working_dir = directory,
@@ -86,7 +88,8 @@ void add_prometheus(ComponentGroup& group, const PlaygroundSpec& spec) {
 void add_alertmanager(ComponentGroup& group, const PlaygroundSpec& spec) {
   const Path directory = spec.directory / "alertmanager";
   // Users may edit this file. Without receivers, alerts are shown only on Alertmanager's page.
-  group.files.push_back({.path = directory / "alertmanager.yml", .content = deploy::render_alertmanager_config({}), .create_only = true});
+  group.files.push_back(
+      {.path = directory / "alertmanager.yml", .content = deploy::render_alertmanager_config({}), .create_only = true});
   group.components.push_back(
       {.name = "alertmanager",
        .arguments = {spec.programs.path("prometheus-alertmanager"),
@@ -99,17 +102,17 @@ void add_alertmanager(ComponentGroup& group, const PlaygroundSpec& spec) {
        .readiness_probe = HttpProbe{spec.port("alertmanager"), "/-/ready"}});
 }
 
-void add_exporter(ComponentGroup& group, const PlaygroundSpec& spec, const std::string& program, const std::string& name,
-                  const std::string& port, const std::string& flag, std::map<std::string, std::string> environment,
-                  std::vector<std::string> depends_on) {
+void add_exporter(ComponentGroup& group, const PlaygroundSpec& spec, const std::string& program,
+                  const std::string& name, const std::string& port, const std::string& flag,
+                  std::map<std::string, std::string> environment, std::vector<std::string> depends_on) {
   if (!spec.programs.contains(program)) return;
   group.components.push_back({.name = name,
-                             .arguments = {spec.programs.path(program), flag + "=" + spec.endpoint(port)},
-                             .environment = std::move(environment),
-                             .working_dir = spec.directory / name,
-                             .depends_on = std::move(depends_on),
-                             .port = spec.port(port),
-                             .readiness_probe = TcpProbe{spec.port(port)}});
+                              .arguments = {spec.programs.path(program), flag + "=" + spec.endpoint(port)},
+                              .environment = std::move(environment),
+                              .working_dir = spec.directory / name,
+                              .depends_on = std::move(depends_on),
+                              .port = spec.port(port),
+                              .readiness_probe = TcpProbe{spec.port(port)}});
 }
 
 void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
@@ -120,8 +123,8 @@ void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
     add_exporter(group, spec, "prometheus-postgres-exporter", server + "-exporter", server + ".exporter",
                  "--web.listen-address",
                  {{"DATA_SOURCE_NAME", fmt::format("postgresql://{}:{}@{}/postgres?sslmode=verify-full&sslrootcert={}",
-                                                   deploy::kExporterRole, spec.secrets.database_password, spec.endpoint(server),
-                                                   spec.ca_file().string())}},
+                                                   deploy::kExporterRole, spec.secrets.database_password,
+                                                   spec.endpoint(server), spec.ca_file().string())}},
                  {server});
   }
   for (unsigned number = 1; number <= kCacheCount; ++number) {
@@ -139,26 +142,26 @@ void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
   if (!spec.programs.contains("grafana-server")) return;
   const Path directory = spec.directory / "grafana";
   group.files.push_back({.path = directory / "provisioning/datasources/playground.yml",
-                        .content = deploy::render_datasources({}, "http://" + spec.endpoint("prometheus"),
-                                                        "http://" + spec.endpoint("alertmanager"))});
+                         .content = deploy::render_datasources({}, "http://" + spec.endpoint("prometheus"),
+                                                               "http://" + spec.endpoint("alertmanager"))});
   group.files.push_back({.path = directory / "provisioning/dashboards/playground.yml",
-                        .content = deploy::render_dashboard_provider((directory / "dashboards").string())});
+                         .content = deploy::render_dashboard_provider((directory / "dashboards").string())});
   for (deploy::TextFile& dashboard : deploy::render_dashboards({}))
     group.files.push_back({.path = directory / "dashboards" / dashboard.name, .content = std::move(dashboard.content)});
   group.components.push_back({.name = "grafana",
-                             .arguments = {spec.programs.path("grafana-server"), "--homepath", "/usr/share/grafana"},
-                             .environment = {{"GF_SERVER_HTTP_ADDR", "127.0.0.1"},
-                                             {"GF_SERVER_HTTP_PORT", std::to_string(spec.port("grafana"))},
-                                             {"GF_PATHS_DATA", (directory / "data").string()},
-                                             {"GF_PATHS_LOGS", (directory / "log").string()},
-                                             {"GF_PATHS_PLUGINS", (directory / "plugins").string()},
-                                             {"GF_PATHS_PROVISIONING", (directory / "provisioning").string()},
-                                             {"GF_SECURITY_ADMIN_PASSWORD", spec.secrets.grafana_admin_password},
-                                             {"GF_ANALYTICS_REPORTING_ENABLED", "false"},
-                                             {"GF_ANALYTICS_CHECK_FOR_UPDATES", "false"}},
-                             .working_dir = directory,
-                             .port = spec.port("grafana"),
-                             .readiness_probe = HttpProbe{spec.port("grafana"), "/api/health"}});
+                              .arguments = {spec.programs.path("grafana-server"), "--homepath", "/usr/share/grafana"},
+                              .environment = {{"GF_SERVER_HTTP_ADDR", "127.0.0.1"},
+                                              {"GF_SERVER_HTTP_PORT", std::to_string(spec.port("grafana"))},
+                                              {"GF_PATHS_DATA", (directory / "data").string()},
+                                              {"GF_PATHS_LOGS", (directory / "log").string()},
+                                              {"GF_PATHS_PLUGINS", (directory / "plugins").string()},
+                                              {"GF_PATHS_PROVISIONING", (directory / "provisioning").string()},
+                                              {"GF_SECURITY_ADMIN_PASSWORD", spec.secrets.grafana_admin_password},
+                                              {"GF_ANALYTICS_REPORTING_ENABLED", "false"},
+                                              {"GF_ANALYTICS_CHECK_FOR_UPDATES", "false"}},
+                              .working_dir = directory,
+                              .port = spec.port("grafana"),
+                              .readiness_probe = HttpProbe{spec.port("grafana"), "/api/health"}});
 }
 
 }  // namespace

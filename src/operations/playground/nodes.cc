@@ -22,7 +22,7 @@ std::string render_tls_settings(const Path& directory) {
       directory.string());
 }
 
-// Contains the values of secrets, because other users cannot read the folder.
+// Contains the values of secrets, because other users cannot read the directory.
 std::string render_node_config(const PlaygroundSpec& spec, unsigned number, const Path& directory) {
   const std::string name = indexed_name("node", number);
   std::string text = fmt::format(
@@ -46,8 +46,9 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       fmt::arg("folder", (directory / "data").string()),
       fmt::arg("tls", spec.layout.full_stack ? "  trusted_proxies: 127.0.0.1\n" + render_tls_settings(directory) : ""),
       fmt::arg("port", spec.port(name)), fmt::arg("number", number), fmt::arg("raft", spec.endpoint(name + ".raft")),
-      fmt::arg("raft_secret", spec.secrets.raft_secret), fmt::arg("peers", render_peers(spec)), fmt::arg("jwt", spec.secrets.jwt_secret),
-      fmt::arg("encryption", spec.secrets.encryption_key), fmt::arg("metrics", spec.port(name + ".metrics")));
+      fmt::arg("raft_secret", spec.secrets.raft_secret), fmt::arg("peers", render_peers(spec)),
+      fmt::arg("jwt", spec.secrets.jwt_secret), fmt::arg("encryption", spec.secrets.encryption_key),
+      fmt::arg("metrics", spec.port(name + ".metrics")));
   if (!spec.layout.full_stack) return text;
   text += fmt::format(
       "database:\n"
@@ -63,9 +64,10 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       "  sentinel_primary: {}\n"
       "  password: {}\n"
       "  sentinel_password: {}\n",
-      spec.join_endpoints("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName, spec.secrets.database_password,
-      (directory / "ca.pem").string(), (directory / "ca.pem").string(), spec.join_endpoints("sentinel", kSentinelCount, ','),
-      kRedisPrimaryName, spec.secrets.cache_password, spec.secrets.cache_password);
+      spec.join_endpoints("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName,
+      spec.secrets.database_password, (directory / "ca.pem").string(), (directory / "ca.pem").string(),
+      spec.join_endpoints("sentinel", kSentinelCount, ','), kRedisPrimaryName, spec.secrets.cache_password,
+      spec.secrets.cache_password);
   return text;
 }
 

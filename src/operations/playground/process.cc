@@ -27,7 +27,7 @@ namespace {
 // Variables that are passed to components. Others could change the settings of a server.
 bool is_inherited_variable(std::string_view variable) {
   for (const std::string_view prefix : {"CONFIG_CENTER_", "CONFIG_PATH=", "DATA_DIR=", "TEMP_DIR=", "APP_ENV=",
-                                       "LOG_LEVEL=", "NOTIFY_SOCKET=", "PG", "GF_", "REDIS_"}) {
+                                        "LOG_LEVEL=", "NOTIFY_SOCKET=", "PG", "GF_", "REDIS_"}) {
     if (variable.starts_with(prefix)) return false;
   }
   return true;
@@ -76,7 +76,8 @@ struct ExecParams {
   ::umask(0077);
   if (::chdir(params.directory) != 0) die_with_errno(params.directory);
   if (const SystemUser* user = params.user; user != nullptr) {
-    if (::setgroups(0, nullptr) != 0 || ::setgid(user->gid) != 0 || ::setuid(user->uid) != 0) die_with_errno("change user");
+    if (::setgroups(0, nullptr) != 0 || ::setgid(user->gid) != 0 || ::setuid(user->uid) != 0)
+      die_with_errno("change user");
   }
   // After the change of user, which resets this setting.
   ::prctl(PR_SET_PDEATHSIG, params.stop_signal);
@@ -106,8 +107,7 @@ Result<pid_t> spawn_process(const Component& component, const Path& log_path) {
   const int fd = ::open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
   if (fd < 0) return fail(errors::PlaygroundLogNotOpened{.file = log_path.string(), .cause = std::strerror(errno)});
   std::vector<std::string> arguments = component.arguments, environment = build_environment(component);
-  const std::vector<char*> argv = make_argv(arguments),
-                           envp = make_argv(environment);
+  const std::vector<char*> argv = make_argv(arguments), envp = make_argv(environment);
   const ExecParams params{.directory = component.working_dir.c_str(),
                           .arguments = argv.data(),
                           .environment = envp.data(),
@@ -134,7 +134,8 @@ std::optional<ProcessExit> try_reap_process(pid_t pid) {
   const int status = info.si_status;
   if (info.si_code == CLD_EXITED) return ProcessExit{.description = errors::ProcessExitStatus{.status = status}};
   const bool sent = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP || status == SIGQUIT;
-  return ProcessExit{.description = errors::ProcessSignal{.number = status, .name = ::strsignal(status)}, .self_terminated = !sent};
+  return ProcessExit{.description = errors::ProcessSignal{.number = status, .name = ::strsignal(status)},
+                     .self_terminated = !sent};
 }
 
 void kill_process_group(pid_t pid) {

@@ -11,13 +11,13 @@
 
 namespace cc::playground {
 
-// Starts a process in its own process group, and appends its output to `log_path`. The process gets its stop signal when the
-// calling thread ends, so that thread must live as long as the playground. If the program cannot be run, the process
-// exits with 127 and the log contains the reason.
+// Starts a process in its own process group, and appends its output to `log_path`. The process gets its stop signal
+// when the calling thread ends, so that thread must live as long as the playground. If the program cannot be run, the
+// process exits with 127 and the log contains the reason.
 Result<pid_t> spawn_process(const Component& component, const Path& log_path);
 
 struct ProcessExit {
-  ErrorValue description;         // "exit status 1", "signal 9 (Killed)"
+  ErrorValue description;       // "exit status 1", "signal 9 (Killed)"
   bool self_terminated = true;  // false: ended by a signal of another process
 };
 // Returns how the process exited, or nullopt while it runs. Kills the remaining processes of its group.

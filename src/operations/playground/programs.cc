@@ -24,20 +24,20 @@ namespace {
 
 const std::array<Program, 11>& all_programs() {
   static const std::array<Program, 11> programs{{{"haproxy", "haproxy"},
-                                            {"initdb", "postgresql"},
-                                            {"postgres", "postgresql"},
-                                            {"pg_basebackup", "postgresql"},
-                                            {"redis-server", "redis-server"},
-                                            {"prometheus", "prometheus"},
-                                            {"prometheus-alertmanager", "prometheus-alertmanager"},
-                                            {"prometheus-node-exporter", "prometheus-node-exporter", true},
-                                            {"prometheus-postgres-exporter", "prometheus-postgres-exporter", true},
-                                            {"prometheus-redis-exporter", "prometheus-redis-exporter", true},
-                                            {"grafana-server", "grafana", true}}};
+                                                 {"initdb", "postgresql"},
+                                                 {"postgres", "postgresql"},
+                                                 {"pg_basebackup", "postgresql"},
+                                                 {"redis-server", "redis-server"},
+                                                 {"prometheus", "prometheus"},
+                                                 {"prometheus-alertmanager", "prometheus-alertmanager"},
+                                                 {"prometheus-node-exporter", "prometheus-node-exporter", true},
+                                                 {"prometheus-postgres-exporter", "prometheus-postgres-exporter", true},
+                                                 {"prometheus-redis-exporter", "prometheus-redis-exporter", true},
+                                                 {"grafana-server", "grafana", true}}};
   return programs;
 }
 
-// The installed PostgreSQL with the newest version.
+// The installed PostgreSQL with the latest version.
 Path postgresql_bin_dir() {
   Path latest;
   int version = 0;
@@ -56,7 +56,7 @@ Path postgresql_bin_dir() {
 
 std::vector<Path> search_directories() {
   std::vector<Path> directories;
-  // This folder is searched first, so that all PostgreSQL programs have the same version.
+  // This directory is searched first, so that all PostgreSQL programs have the same version.
   if (const Path postgresql = postgresql_bin_dir(); !postgresql.empty()) directories.push_back(postgresql);
   const char* path = std::getenv("PATH");
   for (const std::string_view directory : split(path != nullptr ? path : "", ':'))
@@ -78,8 +78,9 @@ Result<> run_apt(std::vector<std::string> arguments) {
   const SystemClock clock;
   TRY(const ProcessResult result, run_process(arguments, "", Deadline(clock, clock.now() + std::chrono::minutes(15))));
   if (result.succeeded()) return {};
-  return fail(errors::PlaygroundCommandFailed{
-      .command = fmt::to_string(fmt::join(arguments, " ")), .status = result.exit_code, .output = trim(result.stderr_text)});
+  return fail(errors::PlaygroundCommandFailed{.command = fmt::to_string(fmt::join(arguments, " ")),
+                                              .status = result.exit_code,
+                                              .output = trim(result.stderr_text)});
 }
 
 }  // namespace
@@ -119,7 +120,8 @@ Result<> check_programs_installed(const ProgramInventory& programs) {
 
 Result<> install_missing_programs(const ProgramInventory& programs) {
   std::vector<Program> to_install = programs.missing;
-  std::erase_if(to_install, [](const Program& program) { return program.package == "grafana"; });  // not a Debian package
+  std::erase_if(to_install,
+                [](const Program& program) { return program.package == "grafana"; });  // not a Debian package
   if (to_install.empty()) return {};
   TRYV(run_apt({"apt-get", "update", "-qq"}));
   std::vector<std::string> command{"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y",

@@ -24,8 +24,8 @@ struct ProgramInventory {
   std::vector<Program> missing_programs(bool optional) const;
 };
 
-// Finds all programs for a full playground, in $PATH and in Debian's folders for administration programs and PostgreSQL
-// versions.
+// Finds all programs for a full playground, in $PATH and in Debian's directories for administration programs and
+// PostgreSQL versions.
 ProgramInventory find_programs();
 
 // Returns an error with the missing programs, their packages and what to do.

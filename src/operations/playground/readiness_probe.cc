@@ -57,7 +57,8 @@ struct ProbeVisitor {
   bool operator()(const TcpProbe& probe) const { return LoopbackConnection(probe.port).is_open(); }
   bool operator()(const HttpProbe& probe) const {
     const LoopbackConnection connection(probe.port);
-    if (!connection.is_open() || !connection.send(fmt::format("GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n", probe.path)))
+    if (!connection.is_open() ||
+        !connection.send(fmt::format("GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n", probe.path)))
       return false;
     const std::string response = connection.receive();
     return response.starts_with("HTTP/") && response.substr(0, 13).ends_with(" 200 ");

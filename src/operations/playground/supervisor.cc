@@ -26,7 +26,8 @@ constexpr std::size_t kLogTailBytes = 4096;
 constexpr std::size_t kMaxLineBytes = 200;
 
 std::chrono::milliseconds restart_delay(unsigned quick_exit_count) {
-  return std::min<std::chrono::milliseconds>(kMaxRestartDelay, kInitialRestartDelay * (1U << std::min(quick_exit_count, 6U)));
+  return std::min<std::chrono::milliseconds>(kMaxRestartDelay,
+                                             kInitialRestartDelay * (1U << std::min(quick_exit_count, 6U)));
 }
 
 }  // namespace
@@ -88,11 +89,13 @@ void Supervisor::request_stop() {
 }
 
 bool Supervisor::all_ready() const {
-  return std::ranges::all_of(statuses_, [](const ComponentStatus& status) { return status.state == ComponentState::ready; });
+  return std::ranges::all_of(statuses_,
+                             [](const ComponentStatus& status) { return status.state == ComponentState::ready; });
 }
 
 bool Supervisor::all_stopped() const {
-  return std::ranges::all_of(statuses_, [](const ComponentStatus& status) { return status.state == ComponentState::stopped; });
+  return std::ranges::all_of(statuses_,
+                             [](const ComponentStatus& status) { return status.state == ComponentState::stopped; });
 }
 
 void Supervisor::tick() {
@@ -138,8 +141,13 @@ void Supervisor::record_exit(std::size_t index, const ProcessExit& exit_info) {
   // Only the log since the last start. A killed process has not logged a reason.
   const std::string log = read_file(log_path(components_[index])).value_or("");
   const std::string last_log_line =
-      exit_info.self_terminated ? last_nonblank_line(std::string_view(log).substr(std::min(log.size(), restart.log_offset))) : "";
-  statuses_[index].exit_reason = last_log_line.empty() ? exit_info.description : ErrorValue(errors::ProcessExitWithLog{.how = exit_info.description, .line = last_log_line});
+      exit_info.self_terminated
+          ? last_nonblank_line(std::string_view(log).substr(std::min(log.size(), restart.log_offset)))
+          : "";
+  statuses_[index].exit_reason =
+      last_log_line.empty()
+          ? exit_info.description
+          : ErrorValue(errors::ProcessExitWithLog{.how = exit_info.description, .line = last_log_line});
   set_state(index, ComponentState::exited);
 }
 

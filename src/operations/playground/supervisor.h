@@ -20,9 +20,9 @@ std::string_view to_string(ComponentState state) noexcept;
 
 struct ComponentStatus {
   ComponentState state = ComponentState::waiting;
-  pid_t pid = 0;              // 0: not running
-  unsigned restart_count = 0;          // since the start of the playground
-  SteadyTime state_changed_at{};                   // when it entered this state
+  pid_t pid = 0;                          // 0: not running
+  unsigned restart_count = 0;             // since the start of the playground
+  SteadyTime state_changed_at{};          // when it entered this state
   std::optional<ErrorValue> exit_reason;  // after an exit: the exit status, and the last line of its log
 };
 
@@ -53,8 +53,8 @@ class Supervisor {
   // The restarts of a component.
   struct RestartState {
     SteadyTime started_at{}, restart_at{};
-    unsigned quick_exit_count = 0;   // without a longer run between them
-    std::size_t log_offset = 0;  // position in its log where the current run begins
+    unsigned quick_exit_count = 0;  // without a longer run between them
+    std::size_t log_offset = 0;     // position in its log where the current run begins
   };
 
   void set_state(std::size_t index, ComponentState state);

@@ -19,7 +19,7 @@
 namespace cc::playground {
 namespace {
 
-constexpr unsigned kTraversableMode = 0711;  // PostgreSQL's user may enter this folder but not list it
+constexpr unsigned kTraversableMode = 0711;  // PostgreSQL's user may enter this directory but not list it
 
 Result<> chown_error(const Path& path) {
   return fail(errors::PlaygroundOwnerNotSet{.path = path.string(), .cause = std::strerror(errno)});
@@ -35,7 +35,8 @@ Result<> make_owned_directory(const Path& path, const std::optional<SystemUser>&
 
 Result<Workspace> Workspace::make_temporary() {
   const char* tmpdir = std::getenv("TMPDIR");
-  std::string pattern = Path(tmpdir != nullptr && *tmpdir != '\0' ? tmpdir : "/tmp") / "config-center-playground-XXXXXX";
+  std::string pattern =
+      Path(tmpdir != nullptr && *tmpdir != '\0' ? tmpdir : "/tmp") / "config-center-playground-XXXXXX";
   if (::mkdtemp(pattern.data()) == nullptr)
     return fail(errors::PlaygroundFolderNotMade{.folder = pattern, .cause = std::strerror(errno)});
   Workspace workspace(Path(pattern), true);
@@ -62,7 +63,8 @@ Workspace::~Workspace() {
   std::filesystem::remove_all(path_, error);
 }
 
-Workspace::Workspace(Workspace&& other) noexcept : path_(std::exchange(other.path_, {})), temporary_(other.temporary_) {}
+Workspace::Workspace(Workspace&& other) noexcept
+    : path_(std::exchange(other.path_, {})), temporary_(other.temporary_) {}
 
 Result<std::optional<SystemUser>> find_database_user(const Path& directory) {
   if (::geteuid() != 0) return std::nullopt;
@@ -89,8 +91,7 @@ Result<> write_component_files(const ComponentGroup& group, const Path& log_dir)
     if (file.create_only && std::filesystem::exists(file.path, error)) continue;
     TRYV(make_directories(file.path.parent_path(), 0700));
     TRYV(write_file(file.path, file.content, 0600));
-    if (file.owner && ::chown(file.path.c_str(), file.owner->uid, file.owner->gid) != 0)
-      return chown_error(file.path);
+    if (file.owner && ::chown(file.path.c_str(), file.owner->uid, file.owner->gid) != 0) return chown_error(file.path);
   }
   return {};
 }
@@ -106,7 +107,7 @@ void remove_stale_shared_memory(const Path& directory) {
     const auto id = parse_uint(fields.back(), "segment");
     const auto key = parse_uint(fields.front(), "key");
     if (!id || !key) continue;
-    // After a reboot the ID may belong to another program. The key is computed from the server's data folder.
+    // After a reboot the ID may belong to another program. The key is computed from the server's data directory.
     ::shmid_ds segment{};
     const int segment_id = static_cast<int>(*id);
     if (::shmctl(segment_id, IPC_STAT, &segment) == 0 && segment.shm_nattch == 0 &&

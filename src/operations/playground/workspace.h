@@ -1,15 +1,15 @@
-// The folder of a playground, permanent or temporary, and its files.
+// The directory of a playground, permanent or temporary, and its files.
 #pragma once
 
 #include "operations/playground/component_group.h"
 
 namespace cc::playground {
 
-// Removes a temporary folder when it is destroyed. Movable.
+// Removes a temporary directory when it is destroyed. Movable.
 class Workspace {
  public:
   static Result<Workspace> make_temporary();
-  // Opens a permanent folder, and creates it if it is missing.
+  // Opens a permanent directory, and creates it if it is missing.
   static Result<Workspace> open(const Path& path);
   ~Workspace();
   Workspace(Workspace&& other) noexcept;
@@ -27,10 +27,10 @@ class Workspace {
 // Returns an error if that user cannot enter `directory`.
 Result<std::optional<SystemUser>> find_database_user(const Path& directory);
 
-// Creates the folders and files of the components.
+// Creates the directories and files of the components.
 Result<> write_component_files(const ComponentGroup& group, const Path& log_dir);
 
-// Removes shared memory of killed PostgreSQL servers in this folder.
+// Removes shared memory of killed PostgreSQL servers in this directory.
 void remove_stale_shared_memory(const Path& directory);
 
 }  // namespace cc::playground

@@ -61,8 +61,8 @@ Result<> check_host(const service::ServiceContext& services, const http::Request
 }
 
 // Authenticates the caller, without the limit on the number of requests, and without the fingerprint.
-Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext& services, const http::Request& request,
-                                 std::string_view authorization) {
+Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext& services,
+                                                         const http::Request& request, std::string_view authorization) {
   service::RequestContext ctx = make_unauthenticated_context(services, request);
   if (!is_read_request(request)) {
     TRY(ctx.idempotency_key, parse_idempotency_key(request));
@@ -85,12 +85,13 @@ bool has_instance_headers(const http::Request& request) {
   return !request.header(kInstanceHeader).empty() || !request.header(kLabelsHeader).empty();
 }
 
-void record_request_read(service::ServiceContext& services, const http::Request& request, const service::Requester& requester,
-                          const Release& release, ReadKind kind) {
+void record_request_read(service::ServiceContext& services, const http::Request& request,
+                         const service::Requester& requester, const Release& release, ReadKind kind) {
   // The first gets no content, and the second is for a tool that changes it.
-  if (request.method == http::Method::head || (requester.is_possibly_tool && requests_encrypted_values(request))) return;
+  if (request.method == http::Method::head || (requester.is_possibly_tool && requests_encrypted_values(request)))
+    return;
   service::record_instance_read(services, requester, release,
-                     kind == ReadKind::infer_from_header && request.header("If-None-Match").empty());
+                                kind == ReadKind::infer_from_header && request.header("If-None-Match").empty());
 }
 
 }  // namespace
@@ -107,17 +108,18 @@ bool is_read_request(const http::Request& request) {
 
 void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error) {
   services.audit.record({.time = services.clock.wall_time(),
-                        .actor = "anonymous",
-                        .client_ip = request.remote_address,
-                        .request_id = request.request_id,
-                        .action = std::string(to_string(AuditAction::authenticate)),
-                        .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
-                        .outcome = std::string(to_string(error.code)),
-                        .message = error.message},
-                       "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
+                         .actor = "anonymous",
+                         .client_ip = request.remote_address,
+                         .request_id = request.request_id,
+                         .action = std::string(to_string(AuditAction::authenticate)),
+                         .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
+                         .outcome = std::string(to_string(error.code)),
+                         .message = error.message},
+                        "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
 }
 
-service::RequestContext make_unauthenticated_context(const service::ServiceContext& services, const http::Request& request) {
+service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
+                                                     const http::Request& request) {
   return {.caller = nullptr,
           .client_ip = request.remote_address,
           .request_id = request.request_id,
@@ -127,18 +129,21 @@ service::RequestContext make_unauthenticated_context(const service::ServiceConte
           .secret_accesses = &request.secret_access_log};
 }
 
-Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request, std::string_view authorization,
-                              FingerprintSource fingerprint_source) {
+Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
+                                             std::string_view authorization, FingerprintSource fingerprint_source) {
   auto ctx = authenticate_unthrottled(services, request, authorization);
   if (ctx && request.is_deferred()) return ctx;  // a read, which was counted before it was deferred
-  const auto admitted = ctx ? ctx->session->check_rate_limit(services.clock)
-                             : services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now());
+  const auto admitted =
+      ctx ? ctx->session->check_rate_limit(services.clock)
+          : services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now());
   if (!admitted) return fail(admitted.error());
-  if (ctx && !is_read_request(request) && fingerprint_source == FingerprintSource::request) set_fingerprints(*ctx, services, request);
+  if (ctx && !is_read_request(request) && fingerprint_source == FingerprintSource::request)
+    set_fingerprints(*ctx, services, request);
   return ctx;
 }
 
-Result<> admit_large_body(service::ServiceContext& services, const http::Request& request, std::string_view authorization) {
+Result<> admit_large_body(service::ServiceContext& services, const http::Request& request,
+                          std::string_view authorization) {
   TRY(const service::RequestContext ctx, authenticate_unthrottled(services, request, authorization));
   const identity::Caller& caller = *ctx.caller;
   if (caller.kind != identity::Caller::Kind::anonymous || caller.has_permission_anywhere(Permission::read)) return {};
@@ -147,12 +152,14 @@ Result<> admit_large_body(service::ServiceContext& services, const http::Request
   return rejection;
 }
 
-Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services, service::RequestContext ctx,
-                                                   const http::Request& request, std::string_view authorization,
-                                                   service::ReadConsistency consistency) {
+Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services,
+                                                             service::RequestContext ctx, const http::Request& request,
+                                                             std::string_view authorization,
+                                                             service::ReadConsistency consistency) {
   // Callers without any read permission are rejected immediately: waiting, they would use the slots of other callers.
   const bool is_anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
-  if (!consistency.is_requested() || (is_anonymous && !ctx.caller->has_permission_anywhere(Permission::read))) co_return std::move(ctx);
+  if (!consistency.is_requested() || (is_anonymous && !ctx.caller->has_permission_anywhere(Permission::read)))
+    co_return std::move(ctx);
   CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, consistency));
   CO_TRY(service::RequestContext refreshed, authenticate_unthrottled(services, request, authorization));
   refreshed.deadline = ctx.deadline;
@@ -162,8 +169,9 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
 }
 
 InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
-                                     std::string_view application) {
-  InstanceIdentity instance = make_instance_identity(request.header(kInstanceHeader), request.header(kLabelsHeader), request.remote_address);
+                                          std::string_view application) {
+  InstanceIdentity instance =
+      make_instance_identity(request.header(kInstanceHeader), request.header(kLabelsHeader), request.remote_address);
   service::assign_instance_application(instance, caller, application);
   return instance;
 }
@@ -180,8 +188,8 @@ std::string requested_datacenter(const http::Request& request) {
   return name.empty() ? request.query_param("datacenter").value_or("") : name;
 }
 
-service::Requester make_requester(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
-                                InstanceIdentity instance) {
+service::Requester make_requester(const http::Request& request, const identity::Caller& caller,
+                                  std::string_view protocol, InstanceIdentity instance) {
   // Terraform and `consul kv get`. Other clients of other protocols are programs, also with the login of a user.
   const bool might_be_pipeline =
       protocol == "consul" && caller.kind == identity::Caller::Kind::access_key && !request.is_long_polling();
@@ -195,19 +203,20 @@ service::Requester make_requester(const http::Request& request, const identity::
           .requested_names = {.datacenter = protocol == "consul" ? requested_datacenter(request) : std::string()}};
 }
 
-void record_instance_read(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
-                   const Release& release, std::string_view protocol, ReadKind kind, const service::RequestedNames& names) {
+void record_instance_read(service::ServiceContext& services, const http::Request& request,
+                          const service::RequestContext& ctx, const Release& release, std::string_view protocol,
+                          ReadKind kind, const service::RequestedNames& names) {
   if (!service::should_record_instance_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
-                            release.address_text, release.revision, services.clock.wall_time()))
+                                            release.address_text, release.revision, services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
   if (names != service::RequestedNames{}) requester.requested_names = names;
   record_request_read(services, request, requester, release, kind);
 }
 
-void record_instance_read(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
-                   const service::SelectedSources& sources, std::string_view protocol,
-                   const service::RequestedNames& names) {
+void record_instance_read(service::ServiceContext& services, const http::Request& request,
+                          const service::RequestContext& ctx, const service::SelectedSources& sources,
+                          std::string_view protocol, const service::RequestedNames& names) {
   for (const ReleasePtr& release : sources.releases)
     record_instance_read(services, request, ctx, *release, protocol, ReadKind::infer_from_header, names);
 }
@@ -220,7 +229,9 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
   const auto session = open_session(services, request, authorization, now);
   if (!session) return nullptr;
   const auto& caller = (*session)->resolve_caller(services.user_directory, now);
-  if (!caller || !(*caller)->has_permission(Permission::read, release->address.environment, release->address.application)) return nullptr;
+  if (!caller ||
+      !(*caller)->has_permission(Permission::read, release->address.environment, release->address.application))
+    return nullptr;
   std::optional<InstanceIdentity> instance;
   if (release->gray_releases) {
     instance = identify_native_instance(request, **caller);
@@ -238,10 +249,13 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
   if (!(*session)->check_rate_limit(services.clock)) return nullptr;
   services.read_counts->add(release->address.environment);
   // Instances with the same credential and address share a session.
-  const std::uint64_t instance_hash = instance ? instance->ring_position : std::hash<std::string_view>()(request.header(kInstanceHeader));
-  if (service::should_record_instance_read(services, (*session)->id, instance_hash, release->address_text, release->revision, now)) {
-    record_request_read(services, request, make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
-                         *release, ReadKind::infer_from_header);
+  const std::uint64_t instance_hash =
+      instance ? instance->ring_position : std::hash<std::string_view>()(request.header(kInstanceHeader));
+  if (service::should_record_instance_read(services, (*session)->id, instance_hash, release->address_text,
+                                           release->revision, now)) {
+    record_request_read(services, request,
+                        make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
+                        *release, ReadKind::infer_from_header);
   }
   return release->revealed_copy && !requests_encrypted_values(request) ? release->revealed_copy : release;
 }

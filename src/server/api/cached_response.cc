@@ -16,12 +16,14 @@ http::ContentEncoding select_coding(const http::Request& request, const service:
   return key.has_secrets() ? http::ContentEncoding::identity : request.preferred_encoding;
 }
 
-void set_encoded_body(const service::ServiceContext& services, const http::Request& request, const service::ResponseCacheKey& key,
-                   http::Response& response, service::CachedResponsePtr cached) {
+void set_encoded_body(const service::ServiceContext& services, const http::Request& request,
+                      const service::ResponseCacheKey& key, http::Response& response,
+                      service::CachedResponsePtr cached) {
   // Checksums or names of secrets. With a note, the header follows in guard_secrets().
   if (key.has_secrets() && !request.secret_access_log.has_value()) response.add_header("Cache-Control", "no-transform");
   if (cached->compressed)
-    response.add_header("Vary", "Accept-Encoding").add_header("Content-Encoding", http::to_string(request.preferred_encoding));
+    response.add_header("Vary", "Accept-Encoding")
+        .add_header("Content-Encoding", http::to_string(request.preferred_encoding));
   set_cached_body(services, response, std::move(cached));
 }
 
@@ -34,15 +36,16 @@ identity::Owner application_owner(const ConfigAddress& address) {
   return identity::Owner::from_access_key(key);
 }
 
-void set_cached_body(const service::ServiceContext& services, http::Response& response, service::CachedResponsePtr cached) {
+void set_cached_body(const service::ServiceContext& services, http::Response& response,
+                     service::CachedResponsePtr cached) {
   // The server counts the memory of a body that no other response has.
   if (services.response_cache.is_overcommitted()) cached = std::make_shared<const service::CachedResponse>(*cached);
   const std::string_view bytes = cached->bytes;
   response.set_shared_body(std::move(cached), bytes);
 }
 
-bool try_set_cached_body(service::ServiceContext& services, const http::Request& request, service::ResponseCacheKey& key,
-                     http::Response& response) {
+bool try_set_cached_body(service::ServiceContext& services, const http::Request& request,
+                         service::ResponseCacheKey& key, http::Response& response) {
   key.set_encoding(std::to_underlying(select_coding(request, key)));
   service::CachedResponsePtr cached = service::find_cached_response(services, key);
   if (!cached) return false;
@@ -50,8 +53,8 @@ bool try_set_cached_body(service::ServiceContext& services, const http::Request&
   return true;
 }
 
-Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request, http::Response response,
-                                             CachedBodySpec body) {
+Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request,
+                                                  http::Response response, CachedBodySpec body) {
   if (try_set_cached_body(services, request, body.cache_key, response)) co_return response;
   const http::ContentEncoding coding = select_coding(request, body.cache_key);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
@@ -60,10 +63,13 @@ Task<Result<http::Response>> make_cached_response(service::ServiceContext& servi
     if (compressed.empty()) return service::CachedResponse{.bytes = std::move(text)};
     return service::CachedResponse{.bytes = std::move(compressed), .compressed = true};
   };
-  const std::uint64_t cost = body.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
-  CO_TRY(service::CachedResponsePtr cached, co_await service::get_or_build_response(services, body.owner, body.cache_key, cost, build));
+  const std::uint64_t cost =
+      body.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
+  CO_TRY(service::CachedResponsePtr cached,
+         co_await service::get_or_build_response(services, body.owner, body.cache_key, cost, build));
   set_encoded_body(services, request, body.cache_key, response, std::move(cached));
-  if (response.owned_body_size() >= service::kLargeResponseBytes) CO_TRYV(request.reserve_response_memory(response.owned_body_size()));
+  if (response.owned_body_size() >= service::kLargeResponseBytes)
+    CO_TRYV(request.reserve_response_memory(response.owned_body_size()));
   co_return response;
 }
 

@@ -33,7 +33,8 @@ struct ForwardingHandler {
   Task<http::Response> forward(http::Request& request) const {
     Result<http::Response> response = co_await forward_to_voter(services, request);
     if (response) co_return *std::move(response);
-    co_return render_error ? render_error(response.error(), request) : http::Response::error(response.error(), request.request_id);
+    co_return render_error ? render_error(response.error(), request)
+                           : http::Response::error(response.error(), request.request_id);
   }
 };
 
@@ -57,7 +58,7 @@ std::string encode_forwarded_request(const service::ServiceContext& services, co
 
 // An observer is not trusted, so this checks what the HTTP parser checks for a client.
 bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_bytes, http::Request& request,
-                          http::ForwardingInfo& origin) {
+                              http::ForwardingInfo& origin) {
   peer::ForwardedRequest in;
   if (bytes.size() > max_body_bytes + kMaxForwardedHeaderBytes || !in.ParseFromString(bytes)) return false;
   if (bytes.size() - in.body().size() > kMaxForwardedHeaderBytes || !parse_ip(in.client_ip())) return false;
@@ -79,7 +80,8 @@ bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_b
   origin.is_tls = in.encrypted();
   origin.channel_binding = in.channel();
   origin.external_url = in.url();
-  return (request.target.starts_with('/') || request.target == kForwardedGrpcTarget) && has_no_line_break(request.target);
+  return (request.target.starts_with('/') || request.target == kForwardedGrpcTarget) &&
+         has_no_line_break(request.target);
 }
 
 // Null: the request is not accepted through an observer.
@@ -92,16 +94,17 @@ const http::Handler* find_forwarded_handler(const ForwardedRequestOptions& route
   return routes.deny_cluster_admin && concerns_cluster ? nullptr : handler;
 }
 
-Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const ForwardedRequestOptions& routes, http::Request& request,
-                                         bool is_valid) {
+Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const ForwardedRequestOptions& routes,
+                                        http::Request& request, bool is_valid) {
   const http::Handler* const handler = is_valid ? find_forwarded_handler(routes, request) : nullptr;
   if (handler == nullptr) {
     const Error rejection = errors::NotThroughObserver{};
     audit_auth_failure(services, request, rejection);
     co_return http::Response::error(rejection, request.request_id);
   }
-  if (!request.body_reservation.try_grow_to(routes.resource_usage.request_memory, request.body.size() + request.header_bytes(),
-                               routes.resource_usage.request_memory.large_transfer_limit_bytes()))
+  if (!request.body_reservation.try_grow_to(routes.resource_usage.request_memory,
+                                            request.body.size() + request.header_bytes(),
+                                            routes.resource_usage.request_memory.large_transfer_limit_bytes()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
   if (http::needs_secret_guard(request, response)) co_await guard_secrets(services, request, response);
@@ -110,15 +113,18 @@ Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const
 
 }  // namespace
 
-http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler, ErrorRenderer render_error) {
-  return ForwardingHandler{.services = services, .handler = std::move(handler), .render_error = std::move(render_error)};
+http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler,
+                                    ErrorRenderer render_error) {
+  return ForwardingHandler{
+      .services = services, .handler = std::move(handler), .render_error = std::move(render_error)};
 }
 
 Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request) {
   const auto send = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback callback) {
     services.log.forward_request(encode_forwarded_request(services, request), timeout, std::move(callback));
   };
-  const Result<std::string> bytes = co_await service::await_log_response(services, services.clock.now() + services.request_timeout, send);
+  const Result<std::string> bytes =
+      co_await service::await_log_response(services, services.clock.now() + services.request_timeout, send);
   // The error of the log can have paths and a value of raft.recover, and the sender is not authenticated.
   if (!bytes && consensus::is_definitely_not_applied(bytes.error()))
     co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedErrorDetails));
@@ -130,9 +136,11 @@ Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services,
   co_return response;
 }
 
-Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services, const service::RequestContext& ctx, std::string user,
-                                              std::string password) {
-  if (!services.log.is_observer()) co_return co_await service::log_in(services, ctx, std::move(user), std::move(password));
+Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services,
+                                                       const service::RequestContext& ctx, std::string user,
+                                                       std::string password) {
+  if (!services.log.is_observer())
+    co_return co_await service::log_in(services, ctx, std::move(user), std::move(password));
   http::Request request;
   request.method = contract::kLogIn.method;
   request.target = contract::kLogIn.path;
@@ -143,17 +151,20 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
   boost::json::object body = cc::parse_json_object_or_empty(response.body());
   if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotAnswer{}));
   contract::LoginResponse login;
-  CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login, contract::DecodeMode::lenient));
+  CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login,
+                                   contract::DecodeMode::lenient));
   co_return login;
 }
 
-Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options, std::string observer,
-                                  std::string encoded_request) {
-  http::ForwardingInfo origin{.server_name = std::move(observer), .is_tls = false, .channel_binding = {}, .external_url = {}};
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
+                                           std::string observer, std::string encoded_request) {
+  http::ForwardingInfo origin{
+      .server_name = std::move(observer), .is_tls = false, .channel_binding = {}, .external_url = {}};
   http::Request request;
   request.forwarding_info = &origin;
   request.resource_usage = &options.resource_usage;
-  const bool is_valid = decode_forwarded_request(std::exchange(encoded_request, {}), options.max_body_bytes, request, origin);
+  const bool is_valid =
+      decode_forwarded_request(std::exchange(encoded_request, {}), options.max_body_bytes, request, origin);
   const http::Response response = co_await dispatch_forwarded(services, options, request, is_valid);
   peer::ForwardedResponse out;
   out.set_status(response.status);

@@ -3,7 +3,8 @@
 //
 //   router.add(Method::put, path, with_voter_forwarding(context, handler, error_response));
 //
-// A route that lacks with_voter_forwarding() cannot make a change at an observer, because the leader refuses its command.
+// A route that lacks with_voter_forwarding() cannot make a change at an observer, because the leader refuses its
+// command.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +25,16 @@ namespace cc::api {
 using ErrorRenderer = std::function<http::Response(const Error&, const http::Request&)>;
 
 // `handler` at a voter; at an observer it forwards the request. Without `render_error`, errors are those of /v1.
-http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler, ErrorRenderer render_error = nullptr);
+http::Handler with_voter_forwarding(service::ServiceContext& services, http::Handler handler,
+                                    ErrorRenderer render_error = nullptr);
 
 // The response of a voter. This node then has all that the request has changed. Errors: unavailable.
 Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request);
 
 // service::log_in(), also at an observer.
-Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services, const service::RequestContext& ctx, std::string user,
-                                              std::string password);
+Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& services,
+                                                       const service::RequestContext& ctx, std::string user,
+                                                       std::string password);
 
 // The target of a forwarded request whose body is a gRPC message of Nacos. No client can send it.
 inline constexpr std::string_view kForwardedGrpcTarget = "nacos-grpc";
@@ -46,7 +49,7 @@ struct ForwardedRequestOptions {
   bool deny_cluster_admin = false;
 };
 // Answers the bytes that forward_to_voter() has sent. Only handlers of with_voter_forwarding() are reached.
-Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options, std::string observer,
-                                  std::string encoded_request);
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
+                                           std::string observer, std::string encoded_request);
 
 }  // namespace cc::api

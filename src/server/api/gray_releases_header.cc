@@ -24,7 +24,8 @@ std::string format_gray_releases_header(const service::PublishResult& change) {
 }
 
 void add_gray_releases_header(http::Response& response, const service::PublishResult& change) {
-  if (const std::string value = format_gray_releases_header(change); !value.empty()) response.add_header(kGrayReleasesHeader, value);
+  if (const std::string value = format_gray_releases_header(change); !value.empty())
+    response.add_header(kGrayReleasesHeader, value);
 }
 
 }  // namespace cc::api

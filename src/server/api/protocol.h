@@ -1,4 +1,4 @@
-// The protocols of other products, which a node serves beside its own. The folder of each defines one `kProtocol`.
+// The protocols of other products, which a node serves beside its own. The directory of each defines one `kProtocol`.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ struct ProtocolOptions {
 };
 
 struct Protocol {
-  // The name of its folder, of its setting `protocols.NAME`, and in the list of instances.
+  // The name of its directory, of its setting `protocols.NAME`, and in the list of instances.
   std::string_view name;
   // `services` must outlive the router; both belong to one I/O thread.
   void (*add_routes)(http::Router& router, service::ServiceContext& services, const ProtocolOptions& options);
@@ -25,7 +25,8 @@ struct Protocol {
   bool (*uses_custom_auth)(std::string_view path) = nullptr;
   // The credential of such a request as for call_of(), before its body is received. nullopt: the body has it, and may
   // be received.
-  std::optional<std::string> (*extract_credential)(service::ServiceContext& services, const http::Request& request) = nullptr;
+  std::optional<std::string> (*extract_credential)(service::ServiceContext& services,
+                                                   const http::Request& request) = nullptr;
 };
 
 std::span<const Protocol* const> protocols();

@@ -16,7 +16,8 @@ std::uint64_t compute_fingerprint(const http::Request& request, std::string_view
   text.append(http::to_string(request.method)).append(" ").append(path).append("\n");
   const std::string_view query = std::string_view(request.target).substr(path.size());
   auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
-  std::erase_if(parameters, [](std::string_view parameter) { return parameter.empty() || parameter.starts_with("dry_run="); });
+  std::erase_if(parameters,
+                [](std::string_view parameter) { return parameter.empty() || parameter.starts_with("dry_run="); });
   std::ranges::sort(parameters);
   for (const std::string_view parameter : parameters)
     text.append("&").append(parameter);
@@ -26,7 +27,8 @@ std::uint64_t compute_fingerprint(const http::Request& request, std::string_view
   return keyed_hash64(secret, text);
 }
 
-void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings, const http::Request& request) {
+void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
+                      const http::Request& request) {
   ctx.fingerprint = compute_fingerprint(request, settings.jwt_secret);
   if (!settings.previous_jwt_secret.empty())
     ctx.previous_fingerprint = compute_fingerprint(request, settings.previous_jwt_secret);

@@ -15,6 +15,7 @@ namespace cc::api {
 std::uint64_t compute_fingerprint(const http::Request& request, std::string_view secret);
 
 // One for each accepted secret, so that a retry is recognised while the nodes change security.jwt_secret.
-void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings, const http::Request& request);
+void set_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
+                      const http::Request& request);
 
 }  // namespace cc::api

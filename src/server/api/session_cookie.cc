@@ -25,7 +25,7 @@ std::string device_cookie_name(const service::ServiceContext& services) {
 }
 
 // Below a path, other applications share the host, and must not get the cookie. Without the attribute a browser takes
-// the folder of the request, which is right also if it has come to the node directly.
+// the directory of the request, which is right also if it has come to the node directly.
 std::string path_attribute(const http::Request& request) {
   const std::string external_path = http::resolve_external_url(request).path;
   if (external_path.empty()) return "Path=/; ";
@@ -33,7 +33,7 @@ std::string path_attribute(const http::Request& request) {
 }
 
 std::string format_cookie(const std::string& name, const http::Request& request, std::string_view value,
-                        std::chrono::seconds lifetime) {
+                          std::chrono::seconds lifetime) {
   return fmt::format("{}={}; {}Max-Age={}; HttpOnly; SameSite=Strict{}", name, value, path_attribute(request),
                      lifetime.count(), http::is_https_request(request) ? "; Secure" : "");
 }
@@ -68,8 +68,8 @@ Result<Authorization> extract_authorization(service::ServiceContext& services, c
   return Authorization::from_token(token);
 }
 
-std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view token,
-                               std::chrono::seconds lifetime) {
+std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request,
+                                std::string_view token, std::chrono::seconds lifetime) {
   return format_cookie(session_cookie_name(services), request, token, lifetime);
 }
 
@@ -81,7 +81,8 @@ std::string_view extract_device_token(const service::ServiceContext& services, c
   return find_cookie(request.header("Cookie"), device_cookie_name(services));
 }
 
-std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view device_token) {
+std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request,
+                               std::string_view device_token) {
   constexpr std::chrono::days kDeviceCookieLifetime{365};
   return format_cookie(device_cookie_name(services), request, device_token, kDeviceCookieLifetime);
 }

@@ -40,13 +40,14 @@ Result<Authorization> extract_authorization(service::ServiceContext& services, c
 std::string_view find_cookie(std::string_view cookies, std::string_view name);
 
 // Values of Set-Cookie. The cookie is Secure when the request used TLS, to this node or to a proxy before it.
-std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view token,
-                               std::chrono::seconds lifetime);
+std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request,
+                                std::string_view token, std::chrono::seconds lifetime);
 std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request);
 
 // The device token that a login stores in the browser (server/identity/device_token.h), in a cookie that stays after
 // the logout.
 std::string_view extract_device_token(const service::ServiceContext& services, const http::Request& request);
-std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request, std::string_view device_token);
+std::string make_device_cookie(const service::ServiceContext& services, const http::Request& request,
+                               std::string_view device_token);
 
 }  // namespace cc::api

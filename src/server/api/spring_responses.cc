@@ -41,13 +41,15 @@ http::Response make_empty_content_response(Format format) {
   return response;
 }
 
-http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request) {
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error,
+                                     const http::Request& request) {
   http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
-  response.set_body(boost::json::serialize(boost::json::object{{"timestamp", format_timestamp(services.clock.wall_time())},
-                                                           {"status", response.status},
-                                                           {"error", reason_phrase(response.status)},
-                                                           {"message", error.message},
-                                                           {"path", request.path()}}));
+  response.set_body(
+      boost::json::serialize(boost::json::object{{"timestamp", format_timestamp(services.clock.wall_time())},
+                                                 {"status", response.status},
+                                                 {"error", reason_phrase(response.status)},
+                                                 {"message", error.message},
+                                                 {"path", request.path()}}));
   return response;
 }
 

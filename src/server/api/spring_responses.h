@@ -9,7 +9,8 @@
 namespace cc::api {
 
 // {"timestamp","status","error","message","path"}
-http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request);
+http::Response spring_error_response(const service::ServiceContext& services, const Error& error,
+                                     const http::Request& request);
 
 // 200 with the headers for a text in this format, and without a body. Browsers run no scripts in it.
 http::Response make_empty_content_response(Format format);

@@ -151,7 +151,8 @@ TEST_F(NodeBehind, LimitsTheBarriersThatWaitInTheLog) {
 
 TEST_F(NodeBehind, WaitsForNewUsersBeforeItRefusesALogin) {
   group.lease_expired = group.hold_barriers = true;
-  const auto login = api.start_request(Method::post, "/v1/login", R"({"username":"ann","password":"unknown here"})", {}, "");
+  const auto login =
+      api.start_request(Method::post, "/v1/login", R"({"username":"ann","password":"unknown here"})", {}, "");
   api.node.run_until([&] { return !group.held_barriers.empty() || login->done(); });
   ASSERT_EQ(group.held_barriers.size(), 1u);
   group.held_barriers.front()(fail(Code::unavailable, "there is no leader"));

@@ -10,12 +10,12 @@
 
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
-#include "server/archive/mismatches.h"
+#include "server/archive/archive_writer.h"
+#include "server/archive/connection_pool.h"
 #include "server/archive/errors.h"
 #include "server/archive/logger.h"
-#include "server/archive/connection_pool.h"
+#include "server/archive/mismatches.h"
 #include "server/archive/primary_connection.h"
-#include "server/archive/archive_writer.h"
 #include "server/archive/queries.h"
 #include "server/archive/server_monitor.h"
 #include "store/state/feed/stall_detector.h"
@@ -51,7 +51,8 @@ struct Archive::Impl {
   // What the last check of the servers has found in the state of this node.
   struct LagMeasurement {
     std::string cluster_id;
-    state::FeedPosition min_position;  // a server must have it to be queried: this node may have deleted everything up to it
+    state::FeedPosition
+        min_position;  // a server must have it to be queried: this node may have deleted everything up to it
     std::chrono::milliseconds lag{0};
     bool stalled = false;
 
@@ -72,7 +73,8 @@ struct Archive::Impl {
         projection(pool, servers, state_file, commit_notifier, clock_) {}
 
   CancellableDeadline make_deadline(const Deadline& deadline) const {
-    return {.expires_at = clock.now() + std::min<std::chrono::milliseconds>(deadline.remaining(), kArchiveTimeout), .stop_token = {}};
+    return {.expires_at = clock.now() + std::min<std::chrono::milliseconds>(deadline.remaining(), kArchiveTimeout),
+            .stop_token = {}};
   }
 
   // Runs `query_fn(connection, position)` on the first server that answers, in one transaction. Nothing if no server
@@ -92,7 +94,8 @@ struct Archive::Impl {
         return found;
       });
       if (result)
-        return QueryResult<T>{.value = *std::move(result), .source = server_state.is_primary ? ResultSource::primary : ResultSource::replica};
+        return QueryResult<T>{.value = *std::move(result),
+                              .source = server_state.is_primary ? ResultSource::primary : ResultSource::replica};
       kLog.warn("an archive server failed to answer a query",
                 {{"server", pool.servers()[server].to_string()}, {"reason", result.error()}});
       if (result.error().code == Code::unavailable) servers.mark_failed(server, result.error());
@@ -108,7 +111,8 @@ struct Archive::Impl {
   std::optional<state::FeedPosition> archived_position() const {
     const LagMeasurement last_measurement = measurement();
     for (const ServerState& server : servers.server_states()) {
-      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position)) return server.position->complete_up_to;
+      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position))
+        return server.position->complete_up_to;
     }
     return std::nullopt;
   }
@@ -117,7 +121,10 @@ struct Archive::Impl {
   Result<ArchivePosition> make_position(const state::FeedPosition& feed_position) const REQUIRES(feed_mutex) {
     TRY(const state::FeedHead local, feed.read_head({}));
     TRY(const state::FeedBatch missing, feed.read_batch(feed_position, {.max_releases = 1}, {}));
-    ArchivePosition position{.cluster_id = local.cluster_id, .complete_up_to = feed_position, .high_water_mark = feed_position, .revision = local.revision};
+    ArchivePosition position{.cluster_id = local.cluster_id,
+                             .complete_up_to = feed_position,
+                             .high_water_mark = feed_position,
+                             .revision = local.revision};
     const auto mark_missing = [&](Revision revision) {
       if (revision != 0) position.revision = std::min(position.revision, revision - 1);
     };
@@ -131,7 +138,8 @@ struct Archive::Impl {
   // records it. The state is the only one after a restart, or if only this node cannot reach the database.
   Result<> estimate_position(const LagMeasurement& before, const LagMeasurement& now) REQUIRES(feed_mutex) {
     const std::vector<ServerState> states = servers.server_states();
-    if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; })) return {};
+    if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; }))
+      return {};
     const auto is_newer = [&](const state::FeedPosition& feed_position) {
       const auto last = servers.last_known_position();
       return !last || is_behind(last->complete_up_to, feed_position);
@@ -157,7 +165,8 @@ struct Archive::Impl {
     TRYV(estimate_position(measurement(), now));
     const auto last = servers.last_known_position();
     const state::FeedPosition feed_position = now.is_same_cluster(last) ? last->complete_up_to : state::FeedPosition();
-    TRY(const state::FeedBatch missing, feed.read_batch(feed_position, {.max_releases = 1, .max_audit_records = 1}, {}));
+    TRY(const state::FeedBatch missing,
+        feed.read_batch(feed_position, {.max_releases = 1, .max_audit_records = 1}, {}));
     Timestamp oldest = Timestamp::max();
     if (!missing.releases.empty()) oldest = missing.releases.front().committed_at;
     if (!missing.audit_records.empty()) oldest = std::min(oldest, missing.audit_records.front().time);
@@ -183,14 +192,15 @@ struct Archive::Impl {
 Archive::Archive(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Archive::~Archive() = default;
 
-Result<std::unique_ptr<Archive>> Archive::open(const ArchiveOptions& options, const Path& state_file, EventNotifier& commit_notifier,
-                                               const Clock& clock) {
+Result<std::unique_ptr<Archive>> Archive::open(const ArchiveOptions& options, const Path& state_file,
+                                               EventNotifier& commit_notifier, const Clock& clock) {
   TRY(auto servers, parse_endpoints(options.hosts, options.port));
   PoolOptions pool{.servers = std::move(servers),
                    .connect_options = make_connect_options(options),
                    .max_connections = options.pool_size,
                    .max_connection_lifetime = options.max_connection_lifetime};
-  return std::unique_ptr<Archive>(new Archive(std::make_unique<Impl>(std::move(pool), state_file, commit_notifier, clock)));
+  return std::unique_ptr<Archive>(
+      new Archive(std::make_unique<Impl>(std::move(pool), state_file, commit_notifier, clock)));
 }
 
 void Archive::run_writer(const std::stop_token& stop) {
@@ -204,29 +214,31 @@ std::optional<state::FeedPosition> Archive::position() const {
 ProjectionStatus Archive::status(Revision local_revision) const {
   const ArchiveWriter::Status written = impl_->projection.status();
   const ConnectionPool::Stats pool_stats = impl_->pool.stats();
-  ProjectionStatus status{.is_writer = written.running,
-                          .error = written.error,
-                          .batch_count = written.batch_count,
-                          .error_count = written.error_count,
-                          .connect_count = pool_stats.connect_count,
-                          .rewind_count = written.position_regression_count,
-                          .connections = {.open = pool_stats.open_connections, .in_use = pool_stats.connections_in_use}};
+  ProjectionStatus status{
+      .is_writer = written.running,
+      .error = written.error,
+      .batch_count = written.batch_count,
+      .error_count = written.error_count,
+      .connect_count = pool_stats.connect_count,
+      .rewind_count = written.position_regression_count,
+      .connections = {.open = pool_stats.open_connections, .in_use = pool_stats.connections_in_use}};
   bool has_primary = false, checked = false;
   const std::vector<ServerState> servers = impl_->servers.server_states();
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const ServerState& server = servers[i];
     const Revision revision = server.position ? server.position->revision : 0;
     status.endpoints.push_back({.address = impl_->pool.servers()[i].to_string(),
-                                .role = !server.reachable  ? ""
+                                .role = !server.reachable   ? ""
                                         : server.is_primary ? "primary"
-                                                         : "replica",
+                                                            : "replica",
                                 .revision = revision,
                                 .error = server.error});
     checked = checked || server.reachable || !server.error.empty();
     has_primary = has_primary || (server.reachable && server.is_primary);
   }
   const Impl::LagMeasurement measurement = impl_->measurement();
-  if (const auto last = impl_->servers.last_known_position(); measurement.is_same_cluster(last)) status.revision = last->revision;
+  if (const auto last = impl_->servers.last_known_position(); measurement.is_same_cluster(last))
+    status.revision = last->revision;
   if (written.running && written.error.empty() && written.position) status.revision = written.position->revision;
   if (status.error.empty() && checked && !has_primary) status.error = "no primary of the archive is reachable";
   if (status.error.empty() && !written.running && measurement.stalled) status.error = state::kProjectionStalledMessage;
@@ -235,16 +247,17 @@ ProjectionStatus Archive::status(Revision local_revision) const {
   return status;
 }
 
-Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queries& local_queries, const ConfigAddress& address,
-                                                   const PageRequest& page, const Deadline& deadline) {
+Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queries& local_queries,
+                                                              const ConfigAddress& address, const PageRequest& page,
+                                                              const Deadline& deadline) {
   using Value = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
       state::decode_numeric_cursor(page, state::kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
   // The node knows which configs there are.
   TRY(Value local_result, local_queries.list_releases(address, page));
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
-  const auto result =
-      impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
+  const auto result = impl_->query<Value>(
+      deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
         TRY(Value found, local_queries.list_releases(address, page, feed_position.release_id));
         if (!found.next_cursor.empty()) return found;
         const std::uint64_t from = std::min(before, feed_position.release_id + 1);
@@ -265,8 +278,8 @@ Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queri
   return QueryResult<Value>{.value = std::move(local_result), .source = ResultSource::local_node};
 }
 
-Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local_queries, const ConfigAddress& address, ReleaseNumber release_number,
-                                            const Deadline& deadline) {
+Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local_queries, const ConfigAddress& address,
+                                                     ReleaseNumber release_number, const Deadline& deadline) {
   auto local_result = local_queries.get_release(address, release_number);
   if (local_result || local_result.error().code != Code::not_found) return make_local_result(std::move(local_result));
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
@@ -281,14 +294,15 @@ Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local
   return *result;
 }
 
-Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::Queries& local_queries, const AuditFilter& filter,
-                                                 const PageRequest& page, const Deadline& deadline) {
+Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::Queries& local_queries,
+                                                                   const AuditFilter& filter, const PageRequest& page,
+                                                                   const Deadline& deadline) {
   using Value = Page<AuditRecord>;
   TRY(const std::uint64_t before,
       state::decode_numeric_cursor(page, state::kAuditCursorKind, std::numeric_limits<std::int64_t>::max()));
   std::optional<Error> local_error;
-  const auto result =
-      impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
+  const auto result = impl_->query<Value>(
+      deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
         auto latest = local_queries.list_audit_records(filter, page, feed_position.audit_id);
         if (!latest) {
           local_error = latest.error();
@@ -313,8 +327,8 @@ Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::
   return make_local_result(local_queries.list_audit_records(filter, page));
 }
 
-Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local_queries, const ConfigAddress& address, Revision revision,
-                                         const Deadline& deadline) {
+Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local_queries, const ConfigAddress& address,
+                                             Revision revision, const Deadline& deadline) {
   TRY(ReleasePtr local_result, local_queries.get_gray_content(address, revision));
   if (local_result) return local_result;
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
@@ -328,15 +342,19 @@ Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local_queries
   return result->value;
 }
 
-Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local_queries, const ConfigAddress& address,
-                                                            ReleaseNumber first_release_number, ReleaseNumber last_release_number, const Deadline& deadline) {
+Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local_queries,
+                                                                 const ConfigAddress& address,
+                                                                 ReleaseNumber first_release_number,
+                                                                 ReleaseNumber last_release_number,
+                                                                 const Deadline& deadline) {
   using Value = std::vector<GrayContentInfo>;
   constexpr std::size_t kLimit = 1000;
   TRY(Value found, local_queries.list_gray_contents(address));
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
-        return query_gray_contents(connection, {address, first_release}, first_release_number, last_release_number, kLimit);
+        return query_gray_contents(connection, {address, first_release}, first_release_number, last_release_number,
+                                   kLimit);
       });
   if (result) found.insert(found.end(), result->value.begin(), result->value.end());
   // The node has the newer status.
@@ -360,26 +378,29 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     // Data that is not archived yet is no difference.
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
     std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
-    VerifyResult result{.end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
-                                .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
-                      .archive_position = position->complete_up_to,
-                      .release_count = local.releases.size(),
-                      .audit_record_count = local.audit_records.size(),
-                      .mismatches = {},
-                      .done = false};
+    VerifyResult result{
+        .end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
+                         .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
+        .archive_position = position->complete_up_to,
+        .release_count = local.releases.size(),
+        .audit_record_count = local.audit_records.size(),
+        .mismatches = {},
+        .done = false};
     result.done = result.end_position == position->complete_up_to || local.is_caught_up();
-    result.mismatches =
-        find_mismatches(local.releases, query_release_range(connection, after.release_id, result.end_position.release_id));
-    const auto audit_mismatches = find_mismatches(local.audit_records, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
+    result.mismatches = find_mismatches(
+        local.releases, query_release_range(connection, after.release_id, result.end_position.release_id));
+    const auto audit_mismatches = find_mismatches(
+        local.audit_records, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
     result.mismatches.insert(result.mismatches.end(), audit_mismatches.begin(), audit_mismatches.end());
     for (const auto& [content, status] : local.gray_contents) {
       if (content->revision > position->revision) continue;
       const ReleasePtr archived = query_gray_content(connection, {content->address}, content->revision);
-      if (archived && archived->content.unchecked_bytes() == content->content.unchecked_bytes() && archived->sha256 == content->sha256)
+      if (archived && archived->content.unchecked_bytes() == content->content.unchecked_bytes() &&
+          archived->sha256 == content->sha256)
         continue;
       result.mismatches.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
-                                                 content->address_text, content->revision,
-                                                 archived ? "the content differs" : "it is missing"));
+                                              content->address_text, content->revision,
+                                              archived ? "the content differs" : "it is missing"));
     }
     connection.commit();
     return result;
@@ -387,7 +408,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
 }
 
 Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
-                                  const Deadline& deadline) {
+                                          const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   state::FeedHead local;
   {
@@ -396,9 +417,10 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
   }
   const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
   for (bool is_ready = false; !is_ready;) {
-    TRY(const auto position, impl_->pool.with_connection(server, impl_->make_deadline(deadline), [](Connection& connection) {
-      return Result<std::optional<ArchivePosition>>(read_archive_position(connection));
-    }));
+    TRY(const auto position,
+        impl_->pool.with_connection(server, impl_->make_deadline(deadline), [](Connection& connection) {
+          return Result<std::optional<ArchivePosition>>(read_archive_position(connection));
+        }));
     if (!position || position->cluster_id != local.cluster_id) return fail(errors::ArchiveNotCreated{});
     is_ready = !require_complete || !is_behind(position->complete_up_to, local.position);
     if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
@@ -418,7 +440,8 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
       return true;
     };
     for (bool more = true; more;) {
-      if (deadline.is_expired()) return fail(errors::DatabaseTimedOut{.server = impl_->pool.servers()[server].to_string()});
+      if (deadline.is_expired())
+        return fail(errors::DatabaseTimedOut{.server = impl_->pool.servers()[server].to_string()});
       TRY(more, impl_->pool.with_connection(server, impl_->make_deadline(deadline), next_rows));
     }
   }
@@ -452,4 +475,4 @@ Result<> Archive::request_rebuild(const Deadline& deadline) {
   });
 }
 
-}  // namespace cc::archive_position
+}  // namespace cc::archive

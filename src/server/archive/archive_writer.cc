@@ -31,8 +31,13 @@ state::FeedPosition max_position(const state::FeedPosition& a, const state::Feed
 
 }  // namespace
 
-ArchiveWriter::ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file, EventNotifier& commit_notifier, const Clock& clock)
-    : pool_(pool), server_monitor_(server_monitor), feed_(std::move(state_file)), commit_notifier_(commit_notifier), clock_(clock) {}
+ArchiveWriter::ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file,
+                             EventNotifier& commit_notifier, const Clock& clock)
+    : pool_(pool),
+      server_monitor_(server_monitor),
+      feed_(std::move(state_file)),
+      commit_notifier_(commit_notifier),
+      clock_(clock) {}
 
 ArchiveWriter::Status ArchiveWriter::status() const {
   const MutexLock lock(mutex_);
@@ -87,7 +92,8 @@ Result<> ArchiveWriter::migrate_schema(std::size_t server_index, const std::stop
   const auto with_connection = [&](std::chrono::seconds timeout, const auto& operation) {
     return pool_.with_connection(server_index, {.expires_at = clock_.now() + timeout, .stop_token = stop}, operation);
   };
-  TRY(const bool needed, with_connection(kBatchTimeout, [](Connection& connection) { return needs_migration(connection); }));
+  TRY(const bool needed,
+      with_connection(kBatchTimeout, [](Connection& connection) { return needs_migration(connection); }));
   if (!needed) return {};
   kLog.info("creating or migrating the tables of the archive; with many records, this takes some minutes",
             {{"server", pool_.servers()[server_index].to_string()}});
@@ -98,7 +104,9 @@ Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
   TRY(const std::size_t server_index, server_monitor_.find_primary_index(stop));
   TRYV(migrate_schema(server_index, stop));
   const CancellableDeadline deadline{.expires_at = clock_.now() + kBatchTimeout, .stop_token = stop};
-  TRY(ArchivePosition position, pool_.with_connection(server_index, deadline, [this](Connection& connection) { return start_writing(connection); }));
+  TRY(ArchivePosition position, pool_.with_connection(server_index, deadline, [this](Connection& connection) {
+    return start_writing(connection);
+  }));
   kLog.info("started writing the archive", {{"server", pool_.servers()[server_index].to_string()},
                                             {"release", position.complete_up_to.release_id},
                                             {"audit", position.complete_up_to.audit_id},
@@ -116,7 +124,8 @@ Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
       checked_at = clock_.now();
     }
     const SteadyTime next = throttle.schedule_next_batch(started_at, latest_release_id_);
-    const bool notified = step == BatchResult::has_more || commit_notifier_.wait(seen_commits, kIdlePollInterval, stop) != seen_commits;
+    const bool notified =
+        step == BatchResult::has_more || commit_notifier_.wait(seen_commits, kIdlePollInterval, stop) != seen_commits;
     if (notified) interruptible_sleep(std::chrono::ceil<milliseconds>(next - clock_.now()), stop);
     if (stop.stop_requested() || (notified && clock_.now() - checked_at < kMaxCheckInterval)) continue;
     TRY(const bool unchanged, is_archive_unchanged(server_index, position, stop));
@@ -142,7 +151,8 @@ Result<ArchivePosition> ArchiveWriter::start_writing(Connection& connection) {
   }
   if (position->is_rebuilding()) {
     kLog.info("rebuilding the archive from the history that this node still has");
-  } else if (const state::FeedPosition previous = max_position(max_position_, local.archive_position); is_behind(position->complete_up_to, previous)) {
+  } else if (const state::FeedPosition previous = max_position(max_position_, local.archive_position);
+             is_behind(position->complete_up_to, previous)) {
     kLog.error(
         "the archive is older than before: its database was restored, or the promoted replica lacked the "
         "last commits; writing the missing data again",
@@ -157,7 +167,8 @@ Result<ArchivePosition> ArchiveWriter::start_writing(Connection& connection) {
   return *position;
 }
 
-Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server_index, ArchivePosition& position, const std::stop_token& stop) {
+Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server_index, ArchivePosition& position,
+                                                              const std::stop_token& stop) {
   state::FeedReadOptions limits = read_options_;
   limits.include_hierarchy = !hierarchy_written_;
   limits.include_gray_contents = true;
@@ -166,9 +177,10 @@ Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server
   TRYV(check_archive_not_ahead(position, batch));
   if (!batch.releases.empty() || !batch.audit_records.empty() || batch.hierarchy) {
     const CancellableDeadline deadline{.expires_at = clock_.now() + kBatchTimeout, .stop_token = stop};
-    const auto written = pool_.with_connection(server_index, deadline, [&](Connection& connection) -> Result<std::optional<ArchivePosition>> {
-      return batch_writer_.write(connection, position, batch);
-    });
+    const auto written = pool_.with_connection(server_index, deadline,
+                                               [&](Connection& connection) -> Result<std::optional<ArchivePosition>> {
+                                                 return batch_writer_.write(connection, position, batch);
+                                               });
     if (!written) {
       read_options_.max_releases = std::max<std::size_t>(read_options_.max_releases / 2, 1);
       read_options_.max_audit_records = std::max<std::size_t>(read_options_.max_audit_records / 2, 1);
@@ -198,10 +210,12 @@ Result<> ArchiveWriter::check_archive_not_ahead(const ArchivePosition& position,
 
 // Called while there is nothing to write. Returns whether the archive is unchanged: a rebuild may have been
 // requested.
-Result<bool> ArchiveWriter::is_archive_unchanged(std::size_t server_index, const ArchivePosition& position, const std::stop_token& stop) {
+Result<bool> ArchiveWriter::is_archive_unchanged(std::size_t server_index, const ArchivePosition& position,
+                                                 const std::stop_token& stop) {
   const ServerState server_state = server_monitor_.check_server(server_index, stop);
   if (!server_state.reachable) return fail(Code::unavailable, server_state.error);
-  if (!server_state.is_primary) return fail(errors::DatabaseNoLongerPrimary{.server = pool_.servers()[server_index].to_string()});
+  if (!server_state.is_primary)
+    return fail(errors::DatabaseNoLongerPrimary{.server = pool_.servers()[server_index].to_string()});
   return server_state.position && server_state.position->complete_up_to == position.complete_up_to;
 }
 

@@ -9,9 +9,9 @@
 #include "base/async/event_notifier.h"
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "server/archive/batch_writer.h"
 #include "server/archive/connection_pool.h"
 #include "server/archive/server_monitor.h"
-#include "server/archive/batch_writer.h"
 #include "store/state/feed/change_feed.h"
 
 namespace cc::archive {
@@ -19,7 +19,8 @@ namespace cc::archive {
 class ArchiveWriter {
  public:
   // `commit_notifier` is notified after each commit to the state.
-  ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file, EventNotifier& commit_notifier, const Clock& clock);
+  ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file, EventNotifier& commit_notifier,
+                const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. One thread at a time.
   void run(const std::stop_token& stop);
@@ -44,7 +45,8 @@ class ArchiveWriter {
   Result<ArchivePosition> start_writing(Connection& connection);
   Result<BatchResult> write_batch(std::size_t server_index, ArchivePosition& position, const std::stop_token& stop);
   Result<> check_archive_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const;
-  Result<bool> is_archive_unchanged(std::size_t server_index, const ArchivePosition& position, const std::stop_token& stop);
+  Result<bool> is_archive_unchanged(std::size_t server_index, const ArchivePosition& position,
+                                    const std::stop_token& stop);
   void record_position(const ArchivePosition& position);
   void record_batch();
 
@@ -55,9 +57,9 @@ class ArchiveWriter {
   const Clock& clock_;
   BatchWriter batch_writer_;
   state::FeedReadOptions read_options_;
-  std::uint64_t latest_release_id_ = 0;        // the newest release at the last batch
-  bool hierarchy_written_ = false;  // since run() was called
-  state::FeedPosition max_position_;     // the newest position that this node has seen
+  std::uint64_t latest_release_id_ = 0;  // the latest release at the last batch
+  bool hierarchy_written_ = false;       // since run() was called
+  state::FeedPosition max_position_;     // the latest position that this node has seen
   mutable Mutex mutex_;
   Status status_ GUARDED_BY(mutex_);
 };

@@ -28,7 +28,7 @@ constexpr auto kArchivedClusters = state::make_partial_table<Cluster>(
 // Removes rows that are written again during a rebuild.
 template <class Items, class Id>
 void delete_rewritten_rows(Connection& connection, const std::string& table, const Items& items, std::uint64_t written,
-                  const Id& get_id) {
+                           const Id& get_id) {
   ArrayLiteralBuilder ids;
   bool any = false;
   for (const auto& item : items) {
@@ -45,8 +45,9 @@ void insert_releases(Connection& connection, const std::vector<state::FeedReleas
   insert.add_column("id", releases, &FeedRelease::id)
       .add_column("key", releases, [](const FeedRelease& entry) { return entry.release->address_text; })
       .add_columns(state::kReleaseTable, releases,
-               [](const FeedRelease& entry) -> const ReleaseInfo& { return *entry.release; })
-      .add_column("content", releases, [](const FeedRelease& entry) { return Bytea{entry.release->content.unchecked_bytes()}; });
+                   [](const FeedRelease& entry) -> const ReleaseInfo& { return *entry.release; })
+      .add_column("content", releases,
+                  [](const FeedRelease& entry) { return Bytea{entry.release->content.unchecked_bytes()}; });
   connection.execute(insert.insert_statement(), insert.params());
 }
 
@@ -73,8 +74,8 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
       "$8::boolean[], $9::bigint[]) "
       "ON CONFLICT (key) DO UPDATE SET version = excluded.version, revision = excluded.revision, deleted = "
       "excluded.deleted, release = excluded.release",
-      {address.finish(), environment.finish(), application.finish(), cluster.finish(), name.finish(), release_number.finish(), revision.finish(),
-       deleted.finish(), release.finish()});
+      {address.finish(), environment.finish(), application.finish(), cluster.finish(), name.finish(),
+       release_number.finish(), revision.finish(), deleted.finish(), release.finish()});
 }
 
 void put_gray_contents(Connection& connection, const std::vector<state::FeedGrayContent>& contents) {
@@ -84,9 +85,11 @@ void put_gray_contents(Connection& connection, const std::vector<state::FeedGray
       .add_columns(kGrayContentTable, contents, [](const Gray& entry) -> const ReleaseInfo& { return *entry.content; })
       .add_column("name", contents, [](const Gray& entry) { return entry.content->gray_name; })
       .add_column("status", contents, &Gray::status)
-      .add_column("content", contents, [](const Gray& entry) { return Bytea{entry.content->content.unchecked_bytes()}; });
-  connection.execute("DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
-                 {insert.params()[0], insert.params()[1]});
+      .add_column("content", contents,
+                  [](const Gray& entry) { return Bytea{entry.content->content.unchecked_bytes()}; });
+  connection.execute(
+      "DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
+      {insert.params()[0], insert.params()[1]});
   connection.execute(insert.insert_statement(), insert.params());
 }
 
@@ -113,11 +116,13 @@ void put_hierarchy(Connection& connection, const state::ConfigHierarchy& hierarc
 
 }  // namespace
 
-std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const ArchivePosition& expected_position, const state::FeedBatch& batch) {
+std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const ArchivePosition& expected_position,
+                                                  const state::FeedBatch& batch) {
   ArchivePosition to = expected_position;
   to.complete_up_to = batch.end_position;
-  to.high_water_mark = {.release_id = std::max(expected_position.high_water_mark.release_id, to.complete_up_to.release_id),
-                .audit_id = std::max(expected_position.high_water_mark.audit_id, to.complete_up_to.audit_id)};
+  to.high_water_mark = {
+      .release_id = std::max(expected_position.high_water_mark.release_id, to.complete_up_to.release_id),
+      .audit_id = std::max(expected_position.high_water_mark.audit_id, to.complete_up_to.audit_id)};
   to.revision = std::max(expected_position.revision, batch.revision);
 
   connection.begin();
@@ -125,8 +130,9 @@ std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const 
   const auto updated = connection.execute(
       "UPDATE position SET release = $1, audit = $2, revision = $3, release_written = $4, audit_written = $5, "
       "written = now() WHERE release = $6 AND audit = $7 AND cluster_id = $8",
-      {std::to_string(to.complete_up_to.release_id), std::to_string(to.complete_up_to.audit_id), std::to_string(to.revision),
-       std::to_string(to.high_water_mark.release_id), std::to_string(to.high_water_mark.audit_id), std::to_string(expected_position.complete_up_to.release_id),
+      {std::to_string(to.complete_up_to.release_id), std::to_string(to.complete_up_to.audit_id),
+       std::to_string(to.revision), std::to_string(to.high_water_mark.release_id),
+       std::to_string(to.high_water_mark.audit_id), std::to_string(expected_position.complete_up_to.release_id),
        std::to_string(expected_position.complete_up_to.audit_id), expected_position.cluster_id});
   if (updated.affected_rows() != 1) {
     connection.rollback();
@@ -134,12 +140,14 @@ std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const 
   }
   ensure_partitions(connection, batch.audit_records);
   if (!batch.releases.empty()) {
-    delete_rewritten_rows(connection, "release", batch.releases, expected_position.high_water_mark.release_id, [](const auto& entry) { return entry.id; });
+    delete_rewritten_rows(connection, "release", batch.releases, expected_position.high_water_mark.release_id,
+                          [](const auto& entry) { return entry.id; });
     insert_releases(connection, batch.releases);
     put_configs(connection, batch.releases);
   }
   if (!batch.audit_records.empty()) {
-    delete_rewritten_rows(connection, "audit", batch.audit_records, expected_position.high_water_mark.audit_id, [](const auto& entry) { return entry.id; });
+    delete_rewritten_rows(connection, "audit", batch.audit_records, expected_position.high_water_mark.audit_id,
+                          [](const auto& entry) { return entry.id; });
     insert_audits(connection, batch.audit_records);
   }
   if (!batch.gray_contents.empty()) put_gray_contents(connection, batch.gray_contents);

@@ -1,5 +1,5 @@
-// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/tables/record_table.h). The type
-// of a member decides the type of its column.
+// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/tables/record_table.h). The
+// type of a member decides the type of its column.
 #pragma once
 
 #include <concepts>
@@ -50,7 +50,9 @@ template <>
 struct SqlTraits<Timestamp> {
   static constexpr std::string_view kSqlType = "bigint";
   static std::string to_sql(Timestamp value) { return fmt::to_string(value.time_since_epoch().count()); }
-  static Timestamp from_sql(const pqxx::field& field) { return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>())); }
+  static Timestamp from_sql(const pqxx::field& field) {
+    return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>()));
+  }
 };
 template <class T>
 struct SqlTraits<std::optional<T>> {
@@ -120,7 +122,8 @@ class BulkInsertBuilder {
         text ? array.add(*text) : array.add_null();
       }
     }
-    columns_.push_back({.name = name, .type = SqlTraits<Value>::kSqlType, .is_timestamp = std::same_as<Value, Timestamp>});
+    columns_.push_back(
+        {.name = name, .type = SqlTraits<Value>::kSqlType, .is_timestamp = std::same_as<Value, Timestamp>});
     params_.push_back(array.finish());
     return *this;
   }
@@ -145,7 +148,7 @@ class BulkInsertBuilder {
     std::string_view name, type;
     bool is_timestamp = false;
   };
-  std::string column_names(std::size_t column_count) const;   // of the first columns
+  std::string column_names(std::size_t column_count) const;       // of the first columns
   std::string unnest_expression(std::size_t column_count) const;  // their values as a table
 
   std::string_view table_;

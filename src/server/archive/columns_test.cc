@@ -18,13 +18,15 @@ struct Note {
 };
 constexpr auto kNotes =
     state::make_table<Note>("note", state::column("name", &Note::name), state::column("time", &Note::time),
-                          state::column("revision", &Note::revision));
+                            state::column("revision", &Note::revision));
 
 TEST(BulkInsert, PassesAnArrayForEachColumn) {
   const std::vector<Note> notes{{.name = R"(a "b" \ {c})", .time = Timestamp(std::chrono::seconds(2)), .revision = 7},
                                 {.name = "NULL", .revision = std::nullopt}};
   BulkInsertBuilder insert("note");
-  insert.add_columns(kNotes, notes).add_column("bytes", notes, [](const Note&) { return Bytea{std::string_view("\0\xff", 2)}; });
+  insert.add_columns(kNotes, notes).add_column("bytes", notes, [](const Note&) {
+    return Bytea{std::string_view("\0\xff", 2)};
+  });
   EXPECT_EQ(insert.insert_statement(),
             "INSERT INTO note (name, time, revision, bytes) "
             "SELECT t.name, 'epoch'::timestamptz + t.time * interval '1 millisecond', t.revision, t.bytes "

@@ -47,8 +47,8 @@ std::string build_connection_string(const Endpoint& server, const ConnectOptions
   std::string conninfo = fmt::format(
       "host={} port={} user={} dbname={} sslmode={} application_name=config-center client_encoding=UTF8 "
       "connect_timeout={} tcp_user_timeout=5000 keepalives_idle=5 keepalives_interval=2 keepalives_count=3",
-      quote_libpq_value(server.host), server.port, quote_libpq_value(options.username), quote_libpq_value(options.database),
-      quote_libpq_value(options.ssl_mode), options.connect_timeout_seconds);
+      quote_libpq_value(server.host), server.port, quote_libpq_value(options.username),
+      quote_libpq_value(options.database), quote_libpq_value(options.ssl_mode), options.connect_timeout_seconds);
   if (!options.ca_file.empty()) conninfo += " sslrootcert=" + quote_libpq_value(options.ca_file);
   if (!options.password.empty()) conninfo += " password=" + quote_libpq_value(options.password);
   return conninfo;
@@ -87,7 +87,8 @@ Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint1
   return servers;
 }
 
-Connection::Connection(const Endpoint& server, const ConnectOptions& options) : connection_(build_connection_string(server, options)) {
+Connection::Connection(const Endpoint& server, const ConnectOptions& options)
+    : connection_(build_connection_string(server, options)) {
 #if PQXX_VERSION_MAJOR < 7
   // Otherwise libpqxx reconnects by itself, and a transaction would continue on another connection. Deprecated since
   // version 7, which no longer reconnects.
@@ -119,7 +120,8 @@ pqxx::result Connection::execute_raw(const std::string& sql, const QueryParams& 
 }
 
 void Connection::begin_transaction(std::string_view isolation_level, std::string_view timeout_settings) {
-  execute_raw(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", isolation_level, kTransactionSettings, timeout_settings), {});
+  execute_raw(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", isolation_level, kTransactionSettings, timeout_settings),
+              {});
   in_transaction_ = true;
 }
 
@@ -225,7 +227,8 @@ Error exception_to_error(const std::exception& exception, const std::string& ser
     if (state == "53100") return make_error(Code::unavailable, errors::DatabaseDiskAdvice{});
     if (state == "25006") return make_error(Code::unavailable, errors::DatabaseReplicaAdvice{});
     if (state == "57014" || state == "55P03") return make_error(Code::timeout);
-    constexpr std::array<std::string_view, 4> kTransientClasses{"08", "40", "53", "57"};  // classes: connection, rollback, …
+    constexpr std::array<std::string_view, 4> kTransientClasses{"08", "40", "53",
+                                                                "57"};  // classes: connection, rollback, …
     if (std::ranges::any_of(kTransientClasses, [&](std::string_view prefix) { return state.starts_with(prefix); }))
       return make_error(Code::unavailable);
   }

@@ -1,5 +1,5 @@
-// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; catch_postgres_errors() converts them to
-// Errors at the border of the folder.
+// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; catch_postgres_errors()
+// converts them to Errors at the border of the directory.
 #pragma once
 
 #include <chrono>
@@ -32,8 +32,8 @@ Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint1
 struct ConnectOptions {
   std::string username, password, database;
   std::string ssl_mode = "prefer";  // as in libpq
-  std::string ca_file;    // a file, or empty
-  int connect_timeout_seconds = 2;         // seconds
+  std::string ca_file;              // a file, or empty
+  int connect_timeout_seconds = 2;  // seconds
 };
 
 // The deadline for operations on a connection. After it, or when they are cancelled, the connection is closed.

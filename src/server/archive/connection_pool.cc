@@ -8,7 +8,8 @@
 
 namespace cc::archive {
 
-ConnectionPool::ConnectionPool(PoolOptions options, const Clock& clock) : options_(std::move(options)), clock_(clock), watchdog_(clock) {}
+ConnectionPool::ConnectionPool(PoolOptions options, const Clock& clock)
+    : options_(std::move(options)), clock_(clock), watchdog_(clock) {}
 
 ConnectionPool::~ConnectionPool() = default;
 
@@ -26,7 +27,8 @@ ConnectionPool::Lease ConnectionPool::acquire(std::size_t server_index, const Ca
 }
 
 // Returns null if a new connection may be opened.
-std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_index, const CancellableDeadline& deadline) {
+std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_index,
+                                                         const CancellableDeadline& deadline) {
   MutexLock lock(mutex_);
   const auto has_capacity = [&]() REQUIRES(mutex_) { return in_use_count_ < options_.max_connections; };
   const bool found = released_.wait_for(lock, deadline.stop_token, deadline.expires_at - clock_.now(), has_capacity);
@@ -38,12 +40,14 @@ std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_inde
   std::erase_if(idle_connections_, [&](const IdleConnection& idle) {
     return now - idle.connection->opened_at() > options_.max_connection_lifetime || idle.connection->is_closed();
   });
-  if (const auto idle = std::ranges::find(idle_connections_, server_index, &IdleConnection::server_index); idle != idle_connections_.end()) {
+  if (const auto idle = std::ranges::find(idle_connections_, server_index, &IdleConnection::server_index);
+      idle != idle_connections_.end()) {
     auto connection = std::move(idle->connection);
     idle_connections_.erase(idle);
     return connection;
   }
-  if (in_use_count_ + idle_connections_.size() > options_.max_connections) idle_connections_.erase(idle_connections_.begin());
+  if (in_use_count_ + idle_connections_.size() > options_.max_connections)
+    idle_connections_.erase(idle_connections_.begin());
   ++connect_count_;
   return nullptr;
 }
@@ -60,10 +64,13 @@ void ConnectionPool::release(std::size_t server_index, std::unique_ptr<Connectio
 
 ConnectionPool::Stats ConnectionPool::stats() const {
   const MutexLock lock(mutex_);
-  return {.open_connections = idle_connections_.size() + in_use_count_, .connections_in_use = in_use_count_, .connect_count = connect_count_};
+  return {.open_connections = idle_connections_.size() + in_use_count_,
+          .connections_in_use = in_use_count_,
+          .connect_count = connect_count_};
 }
 
-ConnectionPool::Lease::Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection, const CancellableDeadline& deadline)
+ConnectionPool::Lease::Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection,
+                             const CancellableDeadline& deadline)
     : pool_(pool), server_index_(server_index), connection_(std::move(connection)) {
   watchdog_guard_.emplace(pool.watchdog_, connection_->socket_fd(), deadline.expires_at, deadline.stop_token);
 }

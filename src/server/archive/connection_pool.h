@@ -39,7 +39,8 @@ class ConnectionPool {
 
   // Runs `operation(connection)`, which returns a Result. Exceptions become Errors.
   template <class Operation>
-  auto with_connection(std::size_t server_index, const CancellableDeadline& deadline, const Operation& operation) -> decltype(operation(std::declval<Connection&>()));
+  auto with_connection(std::size_t server_index, const CancellableDeadline& deadline, const Operation& operation)
+      -> decltype(operation(std::declval<Connection&>()));
 
   struct Stats {
     std::size_t open_connections = 0, connections_in_use = 0;
@@ -67,7 +68,8 @@ class ConnectionPool {
 
 class ConnectionPool::Lease {
  public:
-  Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection, const CancellableDeadline& deadline);
+  Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection,
+        const CancellableDeadline& deadline);
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
   ~Lease();
@@ -84,8 +86,8 @@ class ConnectionPool::Lease {
 };
 
 template <class Operation>
-auto ConnectionPool::with_connection(std::size_t server_index, const CancellableDeadline& deadline, const Operation& operation)
-    -> decltype(operation(std::declval<Connection&>())) {
+auto ConnectionPool::with_connection(std::size_t server_index, const CancellableDeadline& deadline,
+                                     const Operation& operation) -> decltype(operation(std::declval<Connection&>())) {
   const std::string server_name = servers()[server_index].to_string();
   auto result = catch_postgres_errors(server_name, [&]() -> decltype(operation(std::declval<Connection&>())) {
     Lease lease = acquire(server_index, deadline);

@@ -36,7 +36,8 @@ Result<ArchiveInfo> query_archive_info(Connection& connection, const Endpoint& s
   ArchiveInfo out{.primary_endpoint = server.to_string()};
   const auto position = read_archive_position(connection);
   if (has_table(connection, "position"))
-    out.has_rows = connection.execute("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
+    out.has_rows =
+        connection.execute("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   if (!position) return out;
   out.cluster_id = position->cluster_id;
   out.revision = position->revision;
@@ -88,7 +89,8 @@ Result<RenamedArchive> rename_existing_archive(Connection& connection, const End
     return RenamedArchive{.name = schema, .drop_statement = fmt::format("DROP SCHEMA {} CASCADE", schema)};
   }
   rename_tables(connection, before + "_");
-  return RenamedArchive{.name = fmt::format("config_center.{}_*", before), .drop_statement = "DROP TABLE " + format_table_list(before + "_")};
+  return RenamedArchive{.name = fmt::format("config_center.{}_*", before),
+                        .drop_statement = "DROP TABLE " + format_table_list(before + "_")};
 }
 
 }  // namespace
@@ -141,11 +143,12 @@ const ArchiveInfo& ArchiveSnapshot::info() const {
 
 Result<> ArchiveSnapshot::write_dump(const Path& path, const std::stop_token& stop) const {
   return impl_->primary.with_connection(dump_deadline(impl_->clock, stop),
-                             [&](Connection& connection) { return dump_rows(connection, path); });
+                                        [&](Connection& connection) { return dump_rows(connection, path); });
 }
 
 // Temporary tables need no CREATE on the database, and are not sent to replicas.
-Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop) {
+Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock,
+                     const std::stop_token& stop) {
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock, stop)));
   return primary.with_connection(dump_deadline(clock, stop), [&](Connection& connection) -> Result<> {
     connection.begin_without_timeout();
@@ -160,13 +163,15 @@ Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, cons
   });
 }
 
-Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing, const Clock& clock) {
+Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing,
+                                                const Clock& clock) {
   TRY(ArchiveInfo existing, read_archive_info(options, clock));
   if (existing.has_rows && !replace_existing) return archive_exists_error(existing);
   return existing;
 }
 
-Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing, const Clock& clock) {
+Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing,
+                                   const Clock& clock) {
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
   auto restored = primary.with_connection(dump_deadline(clock), [&](Connection& connection) -> Result<RestoreResult> {
     RestoreResult out;

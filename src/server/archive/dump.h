@@ -17,9 +17,9 @@ namespace cc::archive {
 
 // The position of an archive, as reported by its primary.
 struct ArchiveInfo {
-  std::string primary_endpoint;      // "10.0.0.11:5432"
-  std::string cluster_id;  // empty: no node has created an archive there
-  Revision revision = 0;   // complete up to this revision
+  std::string primary_endpoint;  // "10.0.0.11:5432"
+  std::string cluster_id;        // empty: no node has created an archive there
+  Revision revision = 0;         // complete up to this revision
   state::FeedPosition position;
   bool has_rows = false;  // whether it has releases or audit records
 };
@@ -51,8 +51,9 @@ struct DumpSource {
 };
 
 // Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
-// corruption if the dump is damaged; permission_denied without the privilege TEMPORARY on the database.
-Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop);
+// corruption if the dump is corrupt; permission_denied without the privilege TEMPORARY on the database.
+Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock,
+                     const std::stop_token& stop);
 
 // A previous archive that a restore has renamed. Both texts are empty if there was none.
 struct RenamedArchive {
@@ -65,9 +66,11 @@ struct RestoreResult {
 };
 // Checks the conditions of restore_dump(): the database, and no existing archive unless `replace_existing` is set
 // (already_exists).
-Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing, const Clock& clock);
-// Restores the archive in one transaction: completely, or the database is unchanged. With `replace_existing`, an existing
-// archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
-Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing, const Clock& clock);
+Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing,
+                                                const Clock& clock);
+// Restores the archive in one transaction: completely, or the database is unchanged. With `replace_existing`, an
+// existing archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
+Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing,
+                                   const Clock& clock);
 
 }  // namespace cc::archive

@@ -73,7 +73,8 @@ Result<> load_table(Connection& connection, std::string_view table, DumpReader& 
   flush();
   const auto count = connection.execute(fmt::format("SELECT count(*) FROM \"{}\"", table))[0][0].as<std::uint64_t>();
   if (line == fmt::format("rows {}", count)) return {};
-  return corrupt_dump_error(errors::DumpRowCountDiffers{.table = table, .count = count, .line = escape_unprintable(line, 40)});
+  return corrupt_dump_error(
+      errors::DumpRowCountDiffers{.table = table, .count = count, .line = escape_unprintable(line, 40)});
 }
 
 }  // namespace
@@ -105,7 +106,8 @@ Result<> restore_rows(Connection& connection, const DumpSource& dump) {
     TRYV(load_table(connection, table, file));
   TRYV(file.verify_end());
   migrate_tables(connection, version, latest_schema_version());
-  const auto cluster_id = connection.execute("SELECT coalesce(max(cluster_id), '') FROM position")[0][0].as<std::string>();
+  const auto cluster_id =
+      connection.execute("SELECT coalesce(max(cluster_id), '') FROM position")[0][0].as<std::string>();
   if (!cluster_id.empty() && cluster_id == dump.cluster_id) return {};
   return fail(errors::ArchiveDumpOfOtherCluster{.other = escape_unprintable(cluster_id, 100), .own = dump.cluster_id});
 }

@@ -19,7 +19,7 @@ inline constexpr std::array<std::string_view, 8> kDataTables{"position", "enviro
 // Creates the file `path`.
 Result<> dump_rows(Connection& connection, const Path& path);
 
-// Creates the tables in the first schema of the search_path, inserts all rows, and migrates them to the newest version.
+// Creates the tables in the first schema of the search_path, inserts all rows, and migrates them to the latest version.
 Result<> restore_rows(Connection& connection, const DumpSource& dump);
 
 }  // namespace cc::archive

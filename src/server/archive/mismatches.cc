@@ -100,11 +100,12 @@ std::vector<std::string> compare_all(const std::vector<T>& local, const std::vec
 }  // namespace
 
 std::vector<std::string> find_mismatches(const std::vector<state::FeedRelease>& local,
-                                     const std::vector<state::FeedRelease>& archived) {
+                                         const std::vector<state::FeedRelease>& archived) {
   return compare_all(local, archived);
 }
 
-std::vector<std::string> find_mismatches(const std::vector<AuditRecord>& local, const std::vector<AuditRecord>& archived) {
+std::vector<std::string> find_mismatches(const std::vector<AuditRecord>& local,
+                                         const std::vector<AuditRecord>& archived) {
   return compare_all(local, archived);
 }
 

@@ -12,7 +12,8 @@ ConnectOptions make_connect_options(const ArchiveOptions& options) {
           .ca_file = options.ca_file};
 }
 
-Result<PrimaryConnection> PrimaryConnection::connect(const ArchiveOptions& options, const Clock& clock, const CancellableDeadline& deadline) {
+Result<PrimaryConnection> PrimaryConnection::connect(const ArchiveOptions& options, const Clock& clock,
+                                                     const CancellableDeadline& deadline) {
   TRY(const auto servers, parse_endpoints(options.hosts, options.port));
   PrimaryConnection out;
   out.watchdog_ = std::make_unique<SocketWatchdog>(clock);

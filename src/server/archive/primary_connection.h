@@ -16,13 +16,16 @@ ConnectOptions make_connect_options(const ArchiveOptions& options);
 class PrimaryConnection {
  public:
   // unavailable if no server is a primary, with the errors of all servers.
-  static Result<PrimaryConnection> connect(const ArchiveOptions& options, const Clock& clock, const CancellableDeadline& deadline);
+  static Result<PrimaryConnection> connect(const ArchiveOptions& options, const Clock& clock,
+                                           const CancellableDeadline& deadline);
 
   const Endpoint& server() const { return server_; }
 
-  // Runs `operation(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become Errors.
+  // Runs `operation(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become
+  // Errors.
   template <class Operation>
-  auto with_connection(const CancellableDeadline& deadline, const Operation& operation) const -> decltype(operation(std::declval<Connection&>())) {
+  auto with_connection(const CancellableDeadline& deadline, const Operation& operation) const
+      -> decltype(operation(std::declval<Connection&>())) {
     return catch_postgres_errors(server_.to_string(), [&] {
       const SocketWatchdog::Guard watch(*watchdog_, connection_->socket_fd(), deadline.expires_at, deadline.stop_token);
       return operation(*connection_);

@@ -15,7 +15,8 @@ namespace {
 
 // `extra_columns`: further columns, after a comma.
 std::string select_releases(std::string_view extra_columns, std::string_view where) {
-  return fmt::format("SELECT {}, id, key{} FROM release WHERE {}", build_select_list(state::kReleaseTable), extra_columns, where);
+  return fmt::format("SELECT {}, id, key{} FROM release WHERE {}", build_select_list(state::kReleaseTable),
+                     extra_columns, where);
 }
 
 std::string select_audits(std::string_view where) {
@@ -48,7 +49,8 @@ std::shared_ptr<Release> read_release(const auto& table, const pqxx::row& row) {
   return release;
 }
 
-std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where, const QueryParams& values) {
+std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where,
+                                              const QueryParams& values) {
   std::vector<state::FeedRelease> found;
   for (const auto& row : connection.execute(select_releases(", encode(content, 'hex') AS content", where), values))
     found.push_back({.id = row["id"].as<std::uint64_t>(), .release = read_release(state::kReleaseTable, row)});
@@ -68,18 +70,18 @@ std::string escape_like(std::string_view text) {
 }  // namespace
 
 std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const ArchivedConfigRef& config,
-                                                 std::uint64_t before_id, std::size_t limit) {
+                                                   std::uint64_t before_id, std::size_t limit) {
   std::vector<RowWithId<ReleaseInfo>> found;
   for (const auto& row :
        connection.execute(select_releases("", "key = $1 AND id < $2 AND id >= $4 ORDER BY id DESC LIMIT $3"),
-                      {config.address.to_string(), std::to_string(before_id), std::to_string(limit),
-                       std::to_string(config.first_release_id)}))
+                          {config.address.to_string(), std::to_string(before_id), std::to_string(limit),
+                           std::to_string(config.first_release_id)}))
     found.push_back({.id = row["id"].as<std::uint64_t>(), .item = read_release_info(row)});
   return found;
 }
 
 std::vector<AuditRecord> query_audit_records(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
-                                     std::size_t limit) {
+                                             std::size_t limit) {
   std::string where = "id < $1";
   QueryParams values{std::to_string(before_id)};
   const auto add = [&](std::string_view condition, std::string value) {
@@ -125,9 +127,9 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
 }
 
 ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number) {
-  const auto found =
-      find_releases(connection, "key = $1 AND version = $2 AND id >= $3 AND NOT deleted",
-                    {config.address.to_string(), std::to_string(release_number), std::to_string(config.first_release_id)});
+  const auto found = find_releases(
+      connection, "key = $1 AND version = $2 AND id >= $3 AND NOT deleted",
+      {config.address.to_string(), std::to_string(release_number), std::to_string(config.first_release_id)});
   return found.empty() ? nullptr : found.front().release;
 }
 
@@ -153,13 +155,13 @@ std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& conn
   const std::string number = std::to_string(cursor.number);
   const pqxx::result rows =
       cursor.kind == EncryptedItem::Kind::release
-          ? connection.execute(
-                fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}", content, kRowsPerQuery),
-                {number})
+          ? connection.execute(fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}",
+                                           content, kRowsPerQuery),
+                               {number})
           : connection.execute(fmt::format("SELECT key, revision, {} FROM gray_content WHERE (key, revision) > "
-                                       "($1::text, $2::bigint) ORDER BY key, revision LIMIT {}",
-                                       content, kRowsPerQuery),
-                           {cursor.key, number});
+                                           "($1::text, $2::bigint) ORDER BY key, revision LIMIT {}",
+                                           content, kRowsPerQuery),
+                               {cursor.key, number});
   if (rows.empty()) return std::nullopt;
   std::vector<EncryptedItem> found;
   for (const auto& row : rows) {
@@ -178,16 +180,18 @@ void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
       {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber first_release_number,
-                                                 ReleaseNumber last_release_number, std::size_t limit) {
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfigRef& config,
+                                                 ReleaseNumber first_release_number, ReleaseNumber last_release_number,
+                                                 std::size_t limit) {
   const std::string select = fmt::format(
       "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
       "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "
       "ORDER BY revision DESC LIMIT $4",
       build_select_list(kGrayContentTable));
   std::vector<GrayContentInfo> found;
-  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first_release_number), std::to_string(last_release_number),
-                                                 std::to_string(limit), std::to_string(config.first_release_id)})) {
+  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first_release_number),
+                                                     std::to_string(last_release_number), std::to_string(limit),
+                                                     std::to_string(config.first_release_id)})) {
     const ReleaseInfo info = read_row(kGrayContentTable, row);
     found.push_back({.address = config.address.to_string(),
                      .name = row["name"].as<std::string>(),
@@ -201,14 +205,16 @@ std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const A
   return found;
 }
 
-std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id) {
-  return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id", {std::to_string(after_id), std::to_string(last_id)});
+std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id,
+                                                    std::uint64_t last_id) {
+  return find_releases(connection, "id > $1 AND id <= $2 ORDER BY id",
+                       {std::to_string(after_id), std::to_string(last_id)});
 }
 
 std::vector<AuditRecord> query_audit_range(Connection& connection, std::uint64_t after_id, std::uint64_t last_id) {
   std::vector<AuditRecord> found;
   for (const auto& row : connection.execute(select_audits("id > $1 AND id <= $2 ORDER BY id, time"),
-                                        {std::to_string(after_id), std::to_string(last_id)}))
+                                            {std::to_string(after_id), std::to_string(last_id)}))
     found.push_back(read_row(state::kAuditTable, row));
   return found;
 }

@@ -68,7 +68,8 @@ void migrate_tables(Connection& connection, std::uint64_t from_version, std::uin
     connection.execute("INSERT INTO migration VALUES (0)");
   }
   for (const auto& [name, sql] : embedded::archive_migrations) {
-    if (parse_migration_number(name) > from_version && parse_migration_number(name) <= to_version) connection.execute(std::string(sql));
+    if (parse_migration_number(name) > from_version && parse_migration_number(name) <= to_version)
+      connection.execute(std::string(sql));
   }
   connection.execute(fmt::format("UPDATE migration SET version = {}", to_version));
 }
@@ -80,12 +81,13 @@ std::string partition_name(std::chrono::year_month month) {
 // CREATE TABLE … PARTITION OF would wait for all readers of the table, such as a backup, and block new ones.
 void create_partition(Connection& connection, std::chrono::year_month month) {
   const auto start = [](std::chrono::year_month year_month) {
-    return fmt::format("{:04}-{:02}-01 00:00:00+00", static_cast<int>(year_month.year()), static_cast<unsigned>(year_month.month()));
+    return fmt::format("{:04}-{:02}-01 00:00:00+00", static_cast<int>(year_month.year()),
+                       static_cast<unsigned>(year_month.month()));
   };
   const std::string name = partition_name(month);
   connection.execute(fmt::format("CREATE TABLE {} (LIKE audit INCLUDING DEFAULTS INCLUDING CONSTRAINTS)", name));
   connection.execute(fmt::format("ALTER TABLE audit ATTACH PARTITION {} FOR VALUES FROM ('{}') TO ('{}')", name,
-                             start(month), start(month + std::chrono::months(1))));
+                                 start(month), start(month + std::chrono::months(1))));
 }
 
 std::optional<ArchivePosition> read_archive_position(Connection& connection) {
@@ -95,9 +97,9 @@ std::optional<ArchivePosition> read_archive_position(Connection& connection) {
   if (rows.empty()) return std::nullopt;
   const auto number = [&](int column) { return rows[0][column].as<std::uint64_t>(); };
   return ArchivePosition{.cluster_id = rows[0][0].as<std::string>(),
-                  .complete_up_to = {.release_id = number(1), .audit_id = number(2)},
-                  .high_water_mark = {.release_id = number(3), .audit_id = number(4)},
-                  .revision = number(5)};
+                         .complete_up_to = {.release_id = number(1), .audit_id = number(2)},
+                         .high_water_mark = {.release_id = number(3), .audit_id = number(4)},
+                         .revision = number(5)};
 }
 
 }  // namespace cc::archive

@@ -43,10 +43,12 @@ bool has_table(Connection& connection, const std::string& name);
 
 struct ArchivePosition {
   std::string cluster_id;
-  state::FeedPosition complete_up_to;       // the archive is complete up to here
-  state::FeedPosition high_water_mark;  // the newest position ever: greater than `complete_up_to` during a rebuild
-  Revision revision = 0;        // complete up to this revision
-  bool is_rebuilding() const { return complete_up_to.release_id < high_water_mark.release_id || complete_up_to.audit_id < high_water_mark.audit_id; }
+  state::FeedPosition complete_up_to;   // the archive is complete up to here
+  state::FeedPosition high_water_mark;  // the latest position ever: greater than `complete_up_to` during a rebuild
+  Revision revision = 0;                // complete up to this revision
+  bool is_rebuilding() const {
+    return complete_up_to.release_id < high_water_mark.release_id || complete_up_to.audit_id < high_water_mark.audit_id;
+  }
 };
 // Nothing until a node has created the archive.
 std::optional<ArchivePosition> read_archive_position(Connection& connection);

@@ -75,7 +75,7 @@ Result<std::size_t> ServerMonitor::find_primary_index(const std::stop_token& sto
     const ServerState state = check_server(server, stop);
     if (state.is_primary) return server;
     errors.push_back(state.reachable ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
-                                   : Error{Code::internal, state.error});
+                                     : Error{Code::internal, state.error});
   }
   return fail(no_primary_error(errors));
 }
@@ -86,7 +86,8 @@ std::vector<std::size_t> ServerMonitor::select_read_servers(const state::FeedPos
   ++round_robin_index_;
   for (std::size_t i = 0; i < states_.size(); ++i) {
     const std::size_t server = (i + round_robin_index_) % states_.size();
-    if (has_reached(states_[server], min_position)) (states_[server].is_primary ? primaries : replicas).push_back(server);
+    if (has_reached(states_[server], min_position))
+      (states_[server].is_primary ? primaries : replicas).push_back(server);
   }
   replicas.insert(replicas.end(), primaries.begin(), primaries.end());
   return replicas;

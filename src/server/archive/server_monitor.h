@@ -19,7 +19,7 @@ struct ServerState {
   bool reachable = false;
   bool is_primary = false;
   std::optional<ArchivePosition> position;  // nothing if there is no archive
-  std::string error;                 // why it does not answer; "" before the first check
+  std::string error;                        // why it does not answer; "" before the first check
 };
 
 // Thread-safe.
@@ -31,8 +31,8 @@ class ServerMonitor {
 
   std::vector<ServerState> server_states() const;
 
-  // The position that the primary had when it last answered, or that of a later record_position(). Without an archive there, it is
-  // empty. Nothing if neither has happened since the node's start.
+  // The position that the primary had when it last answered, or that of a later record_position(). Without an archive
+  // there, it is empty. Nothing if neither has happened since the node's start.
   std::optional<ArchivePosition> last_known_position() const;
   void record_position(const ArchivePosition& position);
 

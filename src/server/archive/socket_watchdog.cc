@@ -9,7 +9,8 @@
 
 namespace cc::archive {
 
-SocketWatchdog::SocketWatchdog(const Clock& clock) : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
+SocketWatchdog::SocketWatchdog(const Clock& clock)
+    : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 SocketWatchdog::~SocketWatchdog() = default;
 

@@ -12,10 +12,10 @@
 #include "base/crypto/crypto.h"
 #include "base/system/thread_priority.h"
 #include "server/backup/corruption_error.h"
+#include "server/backup/encrypted_file.h"
 #include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
 #include "server/backup/scratch_directory.h"
-#include "server/backup/encrypted_file.h"
 #include "store/encryption/keyring.h"
 #include "store/state/sqlite/snapshot.h"
 
@@ -60,10 +60,11 @@ class TarWriter {
   Result<> open() {
     archive* const a = tar_.get();
     archive_write_set_format_pax_restricted(a);
-    const bool opened = archive_write_add_filter_zstd(a) == ARCHIVE_OK &&
-                        archive_write_set_filter_option(a, "zstd", "compression-level", kCompressionLevel) == ARCHIVE_OK &&
-                        archive_write_set_bytes_in_last_block(a, 1) == ARCHIVE_OK &&
-                        archive_write_open(a, this, nullptr, &TarWriter::write_callback, nullptr) == ARCHIVE_OK;
+    const bool opened =
+        archive_write_add_filter_zstd(a) == ARCHIVE_OK &&
+        archive_write_set_filter_option(a, "zstd", "compression-level", kCompressionLevel) == ARCHIVE_OK &&
+        archive_write_set_bytes_in_last_block(a, 1) == ARCHIVE_OK &&
+        archive_write_open(a, this, nullptr, &TarWriter::write_callback, nullptr) == ARCHIVE_OK;
     return opened ? Result<>{} : last_error();
   }
   Result<> add_entry(const char* name, std::uint64_t size) {
@@ -105,8 +106,8 @@ std::uint64_t payload_bytes(const Manifest& manifest) {
 }
 
 // Packs the files of `scratch` that the manifest names.
-Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const Path& file, std::string_view encryption_key,
-              const ProgressCallback& on_progress, const std::stop_token& stop) {
+Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const Path& file,
+              std::string_view encryption_key, const ProgressCallback& on_progress, const std::stop_token& stop) {
   TRY(EncryptedFileWriter writer, EncryptedFileWriter::create(file, encryption_key));
   TarWriter tar(writer, manifest.created_at);
   TRYV(tar.open());
@@ -170,7 +171,8 @@ Result<Manifest> collect_files(const CreateBackupOptions& options, const Scratch
 
 class TarReader {
  public:
-  TarReader(std::string location, EncryptedFileReader from) : location_(std::move(location)), reader_(std::move(from)) {}
+  TarReader(std::string location, EncryptedFileReader from)
+      : location_(std::move(location)), reader_(std::move(from)) {}
 
   Result<> open() {
     archive* const a = tar_.get();
@@ -259,8 +261,8 @@ Result<> discard_chunk(std::string_view) {
 
 // Passes each piece of the state, and of the dump if there is one, to the given functions, and reads the file to its
 // end.
-Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk, const ChunkCallback& on_dump_chunk,
-                          const ProgressCallback& on_progress) {
+Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk,
+                          const ChunkCallback& on_dump_chunk, const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));
   TRY(Manifest manifest, read_manifest_entry(*tar));
   std::uint64_t done = 0;
@@ -295,7 +297,9 @@ Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, 
 
 }  // namespace
 
-Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const Path& destination, std::string_view encryption_key, Timestamp now, const ProgressCallback& on_progress) {
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const Path& destination,
+                                         std::string_view encryption_key, Timestamp now,
+                                         const ProgressCallback& on_progress) {
   const auto require_absent = [](const Path& file) -> Result<> {
     std::error_code absent;
     if (!std::filesystem::exists(std::filesystem::symlink_status(file, absent))) return {};
@@ -319,13 +323,16 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, con
   return CreateBackupResult{.manifest = manifest, .file = make_local_file_ref(file), .size_bytes = bytes};
 }
 
-Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const std::shared_ptr<Storage>& destination, std::string_view encryption_key, Timestamp now,
-                       const ProgressCallback& on_progress, const ProgressCallback& on_upload_progress) {
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
+                                         const std::shared_ptr<Storage>& destination, std::string_view encryption_key,
+                                         Timestamp now, const ProgressCallback& on_progress,
+                                         const ProgressCallback& on_upload_progress) {
   TRY(const ScratchDirectory scratch, ScratchDirectory::create(options.scratch_dir));
   TRY(const Manifest manifest, collect_files(options, scratch, now));
   const FileRef file{destination, backup_file_name(manifest)};
   TRY(const auto existing, destination->list_files());
-  if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end()) return file_exists_error(file.location());
+  if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end())
+    return file_exists_error(file.location());
   TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, on_progress, options.stop));
   std::error_code error;
   const std::uint64_t bytes = std::filesystem::file_size(scratch.backup_file(), error);
@@ -345,8 +352,8 @@ Result<> require_archive_dump(const Manifest& manifest, const std::string& backu
   return fail(errors::BackupWithoutHistory{.backup = backup_name});
 }
 
-Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption_key, const Path& state_file, const ProgressCallback& on_progress,
-                         const Path& dump) {
+Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption_key, const Path& state_file,
+                                const ProgressCallback& on_progress, const Path& dump) {
   TRY(FileWriter state, FileWriter::create(state_file, 0600));
   const ChunkCallback on_state_chunk = [&](std::string_view chunk) { return state.write(chunk); };
   if (dump.empty()) {
@@ -355,30 +362,35 @@ Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption
     return manifest;
   }
   TRY(FileWriter dump_file, FileWriter::create(dump, 0600));
-  TRY(Manifest manifest,
-      read_all(file, encryption_key, on_state_chunk, [&](std::string_view chunk) { return dump_file.write(chunk); }, on_progress));
+  TRY(Manifest manifest, read_all(
+                             file, encryption_key, on_state_chunk,
+                             [&](std::string_view chunk) { return dump_file.write(chunk); }, on_progress));
   TRYV(require_archive_dump(manifest, file.location()));
   TRYV(state.finish());
   TRYV(dump_file.finish());
   return manifest;
 }
 
-Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encryption_key, const Path& dump_file, const ProgressCallback& on_progress) {
+Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encryption_key, const Path& dump_file,
+                                      const ProgressCallback& on_progress) {
   TRY(FileWriter out, FileWriter::create(dump_file, 0600));
   TRY(Manifest manifest,
-      read_all(file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, on_progress));
+      read_all(
+          file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, on_progress));
   TRYV(require_archive_dump(manifest, file.location()));
   TRYV(out.finish());
   return manifest;
 }
 
-Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key, const std::string& address_prefix,
-                                           const Path& scratch_dir, const ProgressCallback& on_progress) {
+Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key,
+                                             const std::string& address_prefix, const Path& scratch_dir,
+                                             const ProgressCallback& on_progress) {
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRY(const Manifest manifest, extract_backup(file, encryption_key, temp.state_file(), on_progress));
   TRY(auto found, state::read_configs_from_file(temp.state_file(), address_prefix));
   if (found.empty())
-    return fail(errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
+    return fail(
+        errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
   TRY(const std::string wrapped, state::read_keyring_from_file(temp.state_file()));
   if (wrapped.empty()) return found;
   TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
@@ -388,13 +400,15 @@ Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_vi
   return found;
 }
 
-Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_key, VerifyLevel level, const Path& scratch_dir,
-                        const ProgressCallback& on_progress, const DumpVerifier& dump_verifier, const std::stop_token& stop) {
+Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_key, VerifyLevel level,
+                               const Path& scratch_dir, const ProgressCallback& on_progress,
+                               const DumpVerifier& dump_verifier, const std::stop_token& stop) {
   if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, on_progress);
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRY(const Manifest header, read_manifest(file, encryption_key));
   const bool reads_dump = dump_verifier && header.archive && header.archive->has_dump();
-  TRY(Manifest manifest, extract_backup(file, encryption_key, temp.state_file(), on_progress, reads_dump ? temp.dump_file() : Path()));
+  TRY(Manifest manifest,
+      extract_backup(file, encryption_key, temp.state_file(), on_progress, reads_dump ? temp.dump_file() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(temp.state_file(), stop));
   if (!(contents == manifest.state_summary)) return corruption_error(file.location(), errors::DamageCounts{});
   if (reads_dump) TRYV(dump_verifier(manifest, temp.dump_file()));

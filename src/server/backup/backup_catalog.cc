@@ -31,8 +31,8 @@ bool is_file_error(const Error& error) {
 }
 
 // The recorded time; nothing if there is no record or it is unreadable.
-Result<std::optional<Timestamp>> read_marker_time(Storage& storage, const std::vector<FileInfo>& files, const FileInfo& file,
-                                     std::string_view suffix) {
+Result<std::optional<Timestamp>> read_marker_time(Storage& storage, const std::vector<FileInfo>& files,
+                                                  const FileInfo& file, std::string_view suffix) {
   const std::string name = marker_name(file.name, suffix);
   if (std::ranges::find(files, name, &FileInfo::name) == files.end()) return std::nullopt;
   const auto text = storage.read_range(name, 0, kMaxMarkerBytes);
@@ -53,7 +53,8 @@ Result<std::uint64_t> stored_file_size(const FileRef& file) {
 
 }  // namespace
 
-Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key, Timestamp now) {
+Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key,
+                                               Timestamp now) {
   TRY(const auto files, storage->list_files());
   std::vector<StoredBackup> backups;
   for (const FileInfo& file : files) {
@@ -85,14 +86,16 @@ bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& man
   const bool is_unchanged = backup_timeline.id.empty() && !backup_timeline.ancestors.empty();
   const std::string& id = is_unchanged ? backup_timeline.ancestors.back().id : backup_timeline.id;
   const Timestamp time = is_unchanged ? backup_timeline.ancestors.back().ended_at : manifest.created_at;
-  return id == timeline.id ||
-         std::ranges::any_of(timeline.ancestors, [&](const auto& entry) { return entry.id == id && time <= entry.ended_at; });
+  return id == timeline.id || std::ranges::any_of(timeline.ancestors, [&](const auto& entry) {
+           return entry.id == id && time <= entry.ended_at;
+         });
 }
 
 const StoredBackup* find_latest_backup(const std::vector<StoredBackup>& backups) {
   const auto latest = std::ranges::find_if(backups, [&](const StoredBackup& candidate) {
     return candidate.manifest && std::ranges::all_of(backups, [&](const StoredBackup& entry) {
-             return !entry.manifest || is_in_timeline_history(candidate.manifest->state_summary.timeline, *entry.manifest);
+             return !entry.manifest ||
+                    is_in_timeline_history(candidate.manifest->state_summary.timeline, *entry.manifest);
            });
   });
   return latest == backups.end() ? nullptr : &*latest;
@@ -104,7 +107,8 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
     const state::Timeline& backup_timeline = entry.manifest->state_summary.timeline;
     if (!backup_timeline.id.empty()) return backup_timeline.id != timeline.id;
     // It was made between a restore and the start of the nodes.
-    return backup_timeline.ancestors.size() != timeline.ancestors.size() || !is_in_timeline_history(timeline, *entry.manifest);
+    return backup_timeline.ancestors.size() != timeline.ancestors.size() ||
+           !is_in_timeline_history(timeline, *entry.manifest);
   });
 }
 
@@ -119,7 +123,8 @@ Result<> mark_restore_tested(const FileRef& file, Timestamp now) {
   return file.storage->put_text(marker_name(file.name, kRestoredSuffix), format_marker(bytes, now));
 }
 
-Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination, const ProgressCallback& on_progress) {
+Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination,
+                                      const ProgressCallback& on_progress) {
   TRY(const std::uint64_t bytes, stored_file_size(file));
   TRY(FileWriter out, FileWriter::create(destination, 0600));
   std::uint64_t done = 0;
@@ -134,7 +139,9 @@ Result<std::uint64_t> download_backup(const FileRef& file, const Path& destinati
   return done;
 }
 
-std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& get_revision_age) {
+std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups,
+                                                 const RetentionPolicy& retention,
+                                                 const RevisionAgeFn& get_revision_age) {
   std::vector<StoredBackup> out;
   std::size_t verified_count = 0;
   bool have_old = false;
@@ -170,7 +177,9 @@ Result<> remove_orphaned_files(Storage& storage) {
     for (const std::string_view suffix : {kVerifiedSuffix, kRestoredSuffix}) {
       if (!marker.name.ends_with(suffix)) continue;
       const std::string_view backup_name = std::string_view(marker.name).substr(0, marker.name.size() - suffix.size());
-      if (!backup_name.ends_with(kFileExtension) || std::ranges::find(files, backup_name, &FileInfo::name) != files.end()) continue;
+      if (!backup_name.ends_with(kFileExtension) ||
+          std::ranges::find(files, backup_name, &FileInfo::name) != files.end())
+        continue;
       TRYV(storage.remove(marker.name));
     }
   }

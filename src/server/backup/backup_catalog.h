@@ -23,17 +23,17 @@ struct StoredBackup {
   std::uint64_t size_bytes = 0;
   std::optional<Manifest> manifest;  // nothing if it is unreadable; then `read_error` has the reason
   std::string read_error;
-  bool is_incompatible = false;          // unreadable but not damaged: it has another key or another format
-  std::optional<Timestamp> verified_at;  // time of the last successful verification of every row
+  bool is_incompatible = false;                // unreadable but not corrupt: it has another key or another format
+  std::optional<Timestamp> verified_at;        // time of the last successful verification of every row
   std::optional<Timestamp> restore_tested_at;  // time of the last successful trial restore
   bool is_verified() const { return manifest.has_value() && verified_at.has_value(); }
 };
 
-// Lists all files with the name of a backup; empty if the storage was never used. The newest come first: those with
+// Lists all files with the name of a backup; empty if the storage was never used. The latest come first: those with
 // the highest revision, since clocks may be wrong. With the same revision, those with a time after `now` come last.
 // Unreadable ones are at the end. Fails if the storage does not respond.
 Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key,
-                                       Timestamp now = Timestamp::max());
+                                               Timestamp now = Timestamp::max());
 
 // Whether the backup is of `timeline`, or of one that it descends from and older than the restore that ended that one.
 // A backup that an original makes after a copy was restored from it is not in the history of the copy.
@@ -52,8 +52,10 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
 Result<> mark_verified(const FileRef& file, Timestamp now);
 Result<> mark_restore_tested(const FileRef& file, Timestamp now);
 
-// Downloads the file to `destination`, which must not exist. After an error there is no file `destination`. Returns its size.
-Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination, const ProgressCallback& on_progress = {});
+// Downloads the file to `destination`, which must not exist. After an error there is no file `destination`. Returns its
+// size.
+Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination,
+                                      const ProgressCallback& on_progress = {});
 
 struct RetentionPolicy {
   std::size_t max_backups = 7;
@@ -61,11 +63,13 @@ struct RetentionPolicy {
 };
 // How long there has been a revision newer than the given one.
 using RevisionAgeFn = std::function<std::chrono::milliseconds(Revision)>;
-// Selects the backups to delete from `backups`, which must be ordered from the newest. Keeps at most max_backups. Of the
-// backups older than max_age it keeps only the newest, so that a restore to that time is possible. Only verified
-// backups count, and the newest of them is always kept. An unverified backup is kept as long as a verified one would
-// be. A damaged one is deleted if there is a newer verified one.
-std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& get_revision_age);
+// Selects the backups to delete from `backups`, which must be ordered from the latest. Keeps at most max_backups. Of
+// the backups older than max_age it keeps only the latest, so that a restore to that time is possible. Only verified
+// backups count, and the latest of them is always kept. An unverified backup is kept as long as a verified one would
+// be. A corrupt one is deleted if there is a newer verified one.
+std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups,
+                                                 const RetentionPolicy& retention,
+                                                 const RevisionAgeFn& get_revision_age);
 
 // Also deletes the records of its verification.
 Result<> remove_backup(const StoredBackup& backup);

@@ -37,18 +37,21 @@ StoredBackup make_unreadable(int days_ago) {
 
 std::vector<std::string> removed(const std::vector<StoredBackup>& all, std::size_t max_backups, int max_days) {
   std::vector<std::string> names;
-  for (const StoredBackup& entry : select_expired_backups(all, {.max_backups = max_backups, .max_age = days(max_days)}, revision_age))
+  for (const StoredBackup& entry :
+       select_expired_backups(all, {.max_backups = max_backups, .max_age = days(max_days)}, revision_age))
     names.push_back(entry.file.name);
   return names;
 }
 
 TEST(Retention, KeepsTheConfiguredNumber) {
-  EXPECT_THAT(removed({make_verified(0), make_verified(1), make_verified(2), make_verified(3)}, 2, 100), ElementsAre("2", "3"));
+  EXPECT_THAT(removed({make_verified(0), make_verified(1), make_verified(2), make_verified(3)}, 2, 100),
+              ElementsAre("2", "3"));
   EXPECT_THAT(removed({make_verified(0), make_verified(1)}, 2, 100), IsEmpty());
 }
 
 TEST(Retention, KeepsOneExpiredBackupToCoverTheWholePeriod) {
-  EXPECT_THAT(removed({make_verified(1), make_verified(25), make_verified(35), make_verified(40)}, 10, 30), ElementsAre("40"));
+  EXPECT_THAT(removed({make_verified(1), make_verified(25), make_verified(35), make_verified(40)}, 10, 30),
+              ElementsAre("40"));
   EXPECT_THAT(removed({make_verified(1), make_verified(25)}, 10, 30), IsEmpty());
 }
 
@@ -58,16 +61,20 @@ TEST(Retention, NeverDeletesTheLatestGoodBackup) {
 }
 
 TEST(Retention, CountsOnlyGoodBackups) {
-  EXPECT_THAT(removed({not_verified(0), make_unreadable(0), make_verified(1), make_verified(2), make_verified(3)}, 2, 100), ElementsAre("3"));
+  EXPECT_THAT(
+      removed({not_verified(0), make_unreadable(0), make_verified(1), make_verified(2), make_verified(3)}, 2, 100),
+      ElementsAre("3"));
 }
 
 TEST(Retention, DeletesBrokenBackupsOnceANewerOneIsGood) {
-  EXPECT_THAT(removed({make_verified(1), not_verified(2), make_verified(3), make_unreadable(9)}, 7, 100), ElementsAre("9"));
+  EXPECT_THAT(removed({make_verified(1), not_verified(2), make_verified(3), make_unreadable(9)}, 7, 100),
+              ElementsAre("9"));
   EXPECT_THAT(removed({not_verified(1), not_verified(2)}, 1, 1), IsEmpty()) << "it may be all there is";
 }
 
 TEST(Retention, KeepsAnUnverifiedBackupAsLongAsAGoodOne) {
-  EXPECT_THAT(removed({make_verified(1), not_verified(2), make_verified(3), not_verified(4)}, 2, 100), ElementsAre("4"));
+  EXPECT_THAT(removed({make_verified(1), not_verified(2), make_verified(3), not_verified(4)}, 2, 100),
+              ElementsAre("4"));
   EXPECT_THAT(removed({make_verified(1), make_verified(31), not_verified(32)}, 7, 30), ElementsAre("32"));
 }
 
@@ -86,8 +93,12 @@ StoredBackup make_timeline_backup(int days_ago, const state::Timeline& timeline)
 TEST(Retention, IgnoresBackupsOfOtherClustersOfCopiesAndOfTheOriginal) {
   const state::Timeline original{.id = "original"}, own{.id = "own", .ancestors = {{"original", kNow}}},
       copy{.id = "copy", .ancestors = {{"original", kNow}, {"own", kNow}}}, not_started{.ancestors = own.ancestors};
-  std::vector<StoredBackup> all{make_timeline_backup(0, copy), make_timeline_backup(1, {.id = "another"}), make_timeline_backup(2, own),
-                                make_timeline_backup(3, own),  make_timeline_backup(4, not_started),       make_timeline_backup(5, original),
+  std::vector<StoredBackup> all{make_timeline_backup(0, copy),
+                                make_timeline_backup(1, {.id = "another"}),
+                                make_timeline_backup(2, own),
+                                make_timeline_backup(3, own),
+                                make_timeline_backup(4, not_started),
+                                make_timeline_backup(5, original),
                                 make_unreadable(9)};
   filter_by_timeline(all, own);
   EXPECT_THAT(removed(all, 1, 100), ElementsAre("3", "4", "9"));

@@ -6,10 +6,10 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
-#include "base/system/process.h"
 #include "base/error_matchers.h"
-#include "server/backup/local_storage.h"
+#include "base/system/process.h"
 #include "server/backup/encrypted_file.h"
+#include "server/backup/local_storage.h"
 #include "store/proto/command.pb.h"
 #include "store/state/state.h"
 
@@ -54,19 +54,22 @@ class BackupTest : public testing::Test {
     ASSERT_TRUE(state_->commit());
   }
   Result<CreateBackupResult> create_test_backup(const Path& to, std::string_view key = kKey) {
-    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7}, to, key, Timestamp(std::chrono::hours(24)));
+    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7}, to, key,
+                         Timestamp(std::chrono::hours(24)));
   }
   Result<Manifest> verified(const Path& file, VerifyLevel level = VerifyLevel::rows, std::string_view key = kKey) {
     return verify_backup(make_local_file_ref(file), key, level, scratch_);
   }
   // Creates a backup with a history, and includes `dump` if it is not empty.
-  Result<CreateBackupResult> backed_up_with(ArchiveSummary history, const std::string& dump = {}, std::string_view key = kKey) {
+  Result<CreateBackupResult> backed_up_with(ArchiveSummary history, const std::string& dump = {},
+                                            std::string_view key = kKey) {
     std::filesystem::remove(file_);
     const auto callback = [&](const Path&, const Path& to) -> Result<ArchiveSummary> {
       if (!dump.empty()) TRYV(write_file(to, dump));
       return history;
     };
-    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .dump_archive = callback}, file_, key, Timestamp());
+    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .dump_archive = callback},
+                         file_, key, Timestamp());
   }
   // Packs a tar with these names and adds the checksum of an unencrypted backup.
   void pack_by_hand(const std::vector<std::string>& names) {
@@ -109,7 +112,8 @@ TEST_F(BackupTest, ChoosesItsNameInAFolder) {
   const auto created = create_test_backup(directory_.path() / "backups");
   ASSERT_TRUE(created) << created.error().message;
   EXPECT_THAT(files(), ElementsAre("19700102T000000Z-r21.ccbackup"));
-  EXPECT_EQ(create_test_backup(directory_.path() / "backups").error().code, Code::already_exists) << "it overwrites nothing";
+  EXPECT_EQ(create_test_backup(directory_.path() / "backups").error().code, Code::already_exists)
+      << "it overwrites nothing";
 }
 
 TEST_F(BackupTest, IsWrittenToAStorage) {
@@ -157,8 +161,8 @@ TEST_F(BackupTest, LeavesNoFilesWhenItIsStopped) {
     std::stop_source stop;
     if (immediately) stop.request_stop();
     const auto stop_while_packing = [&](std::uint64_t, std::uint64_t) { stop.request_stop(); };
-    const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .stop = stop.get_token()}, file_, kKey, Timestamp(),
-                             stop_while_packing);
+    const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .stop = stop.get_token()},
+                                       file_, kKey, Timestamp(), stop_while_packing);
     ASSERT_FALSE(created);
     EXPECT_EQ(created.error().code, Code::unavailable);
     EXPECT_THAT(files(), IsEmpty());
@@ -170,7 +174,8 @@ TEST_F(BackupTest, StopsTheVerification) {
   ASSERT_TRUE(create_test_backup(file_));
   std::stop_source stop;
   const auto stop_while_reading = [&](std::uint64_t, std::uint64_t) { stop.request_stop(); };
-  const auto rows = verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, stop_while_reading, {}, stop.get_token());
+  const auto rows = verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, stop_while_reading, {},
+                                  stop.get_token());
   ASSERT_FALSE(rows);
   EXPECT_EQ(rows.error().code, Code::unavailable);
   const FileRef in_storage{make_local_storage(file_.parent_path(), stop.get_token()), file_.filename().string()};
@@ -180,7 +185,8 @@ TEST_F(BackupTest, StopsTheVerification) {
 
 TEST_F(BackupTest, NeedsItsEncryptionKey) {
   ASSERT_TRUE(create_test_backup(file_));
-  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "another key").error(), HasReason("backup_sealed_with_other_key"));
+  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "another key").error(),
+              HasReason("backup_sealed_with_other_key"));
   EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("backup_sealed"));
 }
 
@@ -231,8 +237,12 @@ TEST_F(BackupTest, RejectsNewerFormats) {
   EXPECT_EQ(Manifest::decode(manifest.encode()).error().code, Code::invalid_argument);
 }
 
-const ArchiveSummary kSomewhere{
-    .hosts = "db1,db2", .database = "history", .port = 5432, .revision = 20, .last_release_id = 19, .last_audit_id = 18};
+const ArchiveSummary kSomewhere{.hosts = "db1,db2",
+                                .database = "history",
+                                .port = 5432,
+                                .revision = 20,
+                                .last_release_id = 19,
+                                .last_audit_id = 18};
 
 TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
   ASSERT_TRUE(backed_up_with(kSomewhere));
@@ -245,7 +255,8 @@ TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
   EXPECT_EQ(manifest.archive->revision, 20u);
   EXPECT_EQ(manifest.archive->last_release_id, 19u);
   EXPECT_EQ(manifest.archive->last_audit_id, 18u);
-  EXPECT_EQ(extract_archive_dump(make_local_file_ref(file_), kKey, directory_.path() / "dump").error().code, Code::not_found);
+  EXPECT_EQ(extract_archive_dump(make_local_file_ref(file_), kKey, directory_.path() / "dump").error().code,
+            Code::not_found);
   EXPECT_FALSE(std::filesystem::exists(directory_.path() / "dump"));
 }
 
@@ -255,8 +266,11 @@ TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
 }
 
 TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {
-  const auto callback = [](const Path&, const Path&) { return Result<ArchiveSummary>(fail(Code::unavailable, "no database")); };
-  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .dump_archive = callback}, file_, kKey, Timestamp());
+  const auto callback = [](const Path&, const Path&) {
+    return Result<ArchiveSummary>(fail(Code::unavailable, "no database"));
+  };
+  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .dump_archive = callback},
+                                     file_, kKey, Timestamp());
   EXPECT_THAT(created.error().message, HasSubstr("no database"));
   EXPECT_THAT(files(), IsEmpty());
   EXPECT_FALSE(std::filesystem::exists(scratch_));
@@ -270,7 +284,8 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
     read = read_file(file).value();
     return {};
   };
-  const Manifest manifest = verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, callback).value();
+  const Manifest manifest =
+      verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, callback).value();
   EXPECT_EQ(read, dump);
   EXPECT_EQ(manifest.archive->dump_bytes, dump.size());
   EXPECT_EQ(manifest.archive->dump_sha256, sha256_hex(dump));
@@ -287,8 +302,10 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
 TEST_F(BackupTest, FailsVerificationIfTheDumpIsInvalid) {
   ASSERT_TRUE(backed_up_with(kSomewhere, "a dump"));
   const auto refuse = [](const Manifest&, const Path&) { return Result<>(fail(Code::corruption, "no dump")); };
-  EXPECT_EQ(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, refuse).error().message, "no dump");
-  EXPECT_TRUE(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::checksums, scratch_, {}, refuse)) << "it is not read";
+  EXPECT_EQ(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, refuse).error().message,
+            "no dump");
+  EXPECT_TRUE(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::checksums, scratch_, {}, refuse))
+      << "it is not read";
 }
 
 TEST_F(BackupTest, DetectsAnyChangedByteOfTheDump) {

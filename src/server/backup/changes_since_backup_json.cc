@@ -31,10 +31,10 @@ std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& i
   for (const json::value& item : items) {
     const json::object& grant = item.as_object();
     grants.insert(state::AccessSnapshot::RoleGrant{.grantee = string_member(grant, "user"),
-                                                .role = string_member(grant, "role"),
-                                                .environment = string_member(grant, "environment"),
-                                                .application = string_member(grant, "application"),
-                                                .team = string_member(grant, "team")});
+                                                   .role = string_member(grant, "role"),
+                                                   .environment = string_member(grant, "environment"),
+                                                   .application = string_member(grant, "application"),
+                                                   .team = string_member(grant, "team")});
   }
   return grants;
 }
@@ -43,10 +43,10 @@ json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>
   json::array items;
   for (const auto& grant : grants) {
     items.push_back(json::object{{"user", grant.grantee},
-                               {"role", grant.role},
-                               {"environment", grant.environment},
-                               {"application", grant.application},
-                               {"team", grant.team}});
+                                 {"role", grant.role},
+                                 {"environment", grant.environment},
+                                 {"application", grant.application},
+                                 {"team", grant.team}});
   }
   return items;
 }
@@ -55,12 +55,13 @@ state::AccessSnapshot read_access(const json::object& object) {
   state::AccessSnapshot access;
   for (const json::value& item : object.at("users").as_array()) {
     const json::object& user = item.as_object();
-    access.accounts_by_name[string_member(user, "name")] = {.created_at_ms = user.at("created_ms").to_number<std::int64_t>(),
-                                           .disabled = user.at("disabled").as_bool(),
-                                           .password_hash = base64_member(user, "sealed"),
-                                           .groups = string_member(user, "groups"),
-                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
-                                           .external_id = string_member(user, "account")};
+    access.accounts_by_name[string_member(user, "name")] = {
+        .created_at_ms = user.at("created_ms").to_number<std::int64_t>(),
+        .disabled = user.at("disabled").as_bool(),
+        .password_hash = base64_member(user, "sealed"),
+        .groups = string_member(user, "groups"),
+        .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
+        .external_id = string_member(user, "account")};
   }
   access.grants = read_role_grants(object.at("grants").as_array());
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
@@ -70,14 +71,14 @@ state::AccessSnapshot read_access(const json::object& object) {
   for (const json::value& item : object.at("team_members").as_array()) {
     const json::object& member = item.as_object();
     access.team_members.insert(state::AccessSnapshot::TeamMembership{.team = string_member(member, "team"),
-                                                          .is_group = member.at("is_group").as_bool(),
-                                                          .name = string_member(member, "name"),
-                                                          .is_admin = member.at("admin").as_bool()});
+                                                                     .is_group = member.at("is_group").as_bool(),
+                                                                     .name = string_member(member, "name"),
+                                                                     .is_admin = member.at("admin").as_bool()});
   }
   for (const json::value& item : object.at("keys").as_array()) {
     const json::object& key = item.as_object();
     access.access_keys_by_id[string_member(key, "id")] = {.encrypted_key = base64_member(key, "sealed"),
-                                       .applications = string_member(key, "applications")};
+                                                          .applications = string_member(key, "applications")};
   }
   for (const json::value& item : object.at("subscriptions").as_array())
     access.subscription_hashes.insert(std::string(item.as_string()));
@@ -109,7 +110,8 @@ json::object access_to_json(const state::AccessSnapshot& access) {
         {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.is_admin}});
   }
   for (const auto& [id, key] : access.access_keys_by_id)
-    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.encrypted_key)}, {"applications", key.applications}});
+    keys.push_back(
+        json::object{{"id", id}, {"sealed", to_base64(key.encrypted_key)}, {"applications", key.applications}});
   json::object out;
   out["users"] = std::move(users);
   out["grants"] = role_grants_to_json(access.grants);
@@ -130,34 +132,35 @@ json::object access_to_json(const state::AccessSnapshot& access) {
 
 state::ChangesSinceBackup read_changes(const json::object& object) {
   state::ChangesSinceBackup changes{.cluster_id = string_member(object, "cluster_id"),
-                            .backup_revision = uint_member(object, "from_revision"),
-                            .compared_at = time_member(object, "found"),
-                            .applied_index = uint_member(object, "applied"),
-                            .revision = uint_member(object, "revision"),
-                            .last_release_id = uint_member(object, "last_release"),
-                            .last_audit_id = uint_member(object, "last_audit"),
-                            .last_change_request_number = uint_member(object, "last_change_request"),
-                            .release_number_floor = uint_member(object, "version_floor"),
-                            .access_snapshot = read_access(object.at("access").as_object())};
+                                    .backup_revision = uint_member(object, "from_revision"),
+                                    .compared_at = time_member(object, "found"),
+                                    .applied_index = uint_member(object, "applied"),
+                                    .revision = uint_member(object, "revision"),
+                                    .last_release_id = uint_member(object, "last_release"),
+                                    .last_audit_id = uint_member(object, "last_audit"),
+                                    .last_change_request_number = uint_member(object, "last_change_request"),
+                                    .release_number_floor = uint_member(object, "version_floor"),
+                                    .access_snapshot = read_access(object.at("access").as_object())};
   if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
     const json::object& purged = member->as_object();
-    changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"), time_member(purged, "time")};
+    changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"),
+                               time_member(purged, "time")};
   }
   for (const json::value& item : object.at("configs").as_array()) {
     const json::object& config = item.as_object();
     changes.config_changes.push_back({.address = string_member(config, "key"),
-                             .release_number = uint_member(config, "version"),
-                             .deleted = config.at("deleted").as_bool(),
-                             .author = string_member(config, "author"),
-                             .time = time_member(config, "time"),
-                             .gray_only = config.at("only_gray").as_bool()});
+                                      .release_number = uint_member(config, "version"),
+                                      .deleted = config.at("deleted").as_bool(),
+                                      .author = string_member(config, "author"),
+                                      .time = time_member(config, "time"),
+                                      .gray_only = config.at("only_gray").as_bool()});
   }
   for (const json::value& item : object.at("others").as_array()) {
     const json::object& other = item.as_object();
     changes.non_config_changes.push_back({.action = string_member(other, "action"),
-                            .target = string_member(other, "target"),
-                            .actor = string_member(other, "actor"),
-                            .time = time_member(other, "time")});
+                                          .target = string_member(other, "target"),
+                                          .actor = string_member(other, "actor"),
+                                          .time = time_member(other, "time")});
   }
   return changes;
 }

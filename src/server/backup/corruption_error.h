@@ -1,4 +1,4 @@
-// The error for a damaged backup. Inside src/server/backup.
+// The error for a corrupt backup. Inside src/server/backup.
 #pragma once
 
 #include <string>

@@ -33,12 +33,12 @@ const std::array<Field, 5>& fields() {
 }
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kAliases = {{{"@hourly", "0 * * * *"},
-                                                                                  {"@daily", "0 0 * * *"},
-                                                                                  {"@midnight", "0 0 * * *"},
-                                                                                  {"@weekly", "0 0 * * 0"},
-                                                                                  {"@monthly", "0 0 1 * *"},
-                                                                                  {"@yearly", "0 0 1 1 *"},
-                                                                                  {"@annually", "0 0 1 1 *"}}};
+                                                                                    {"@daily", "0 0 * * *"},
+                                                                                    {"@midnight", "0 0 * * *"},
+                                                                                    {"@weekly", "0 0 * * 0"},
+                                                                                    {"@monthly", "0 0 1 * *"},
+                                                                                    {"@yearly", "0 0 1 1 *"},
+                                                                                    {"@annually", "0 0 1 1 *"}}};
 
 std::optional<unsigned> parse_cron_value(const Field& field, std::string_view text) {
   std::string lower(text);

@@ -37,7 +37,7 @@ class CronSchedule {
   std::bitset<13> months_;
   std::bitset<7> weekdays_;
   bool any_hour_ = false, any_day_ = false, any_weekday_ = false;  // whether the field begins with "*"
-  std::string time_zone_;                                                 // empty for the machine's time zone
+  std::string time_zone_;                                          // empty for the machine's time zone
   std::string expression_;
 };
 

@@ -61,8 +61,8 @@ struct EncryptedFileWriter::Impl {
   Result<> encrypt_chunk(unsigned char tag) {
     std::string out(sizeof(std::uint32_t) + chunk.size() + kTagBytes, '\0');
     put_little_endian(out.data(), static_cast<std::uint32_t>(chunk.size() + kTagBytes));
-    crypto_secretstream_xchacha20poly1305_push(&state, as_uchars(out) + sizeof(std::uint32_t), nullptr, as_uchars(chunk),
-                                               chunk.size(), nullptr, 0, tag);
+    crypto_secretstream_xchacha20poly1305_push(&state, as_uchars(out) + sizeof(std::uint32_t), nullptr,
+                                               as_uchars(chunk), chunk.size(), nullptr, 0, tag);
     chunk.clear();
     return file.write(out);
   }
@@ -71,7 +71,7 @@ struct EncryptedFileWriter::Impl {
   const bool encrypted;
   State state{};
   std::string chunk;  // encrypted backups: not written yet
-  Sha256 checksum;         // unencrypted backups: the checksum so far
+  Sha256 checksum;    // unencrypted backups: the checksum so far
 };
 
 EncryptedFileWriter::EncryptedFileWriter(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -143,7 +143,7 @@ struct EncryptedFileReader::Impl {
   Result<std::string_view> next_plain();
 
   const FileRef file;
-  std::string fetched;    // bytes of the file up to `offset`
+  std::string fetched;       // bytes of the file up to `offset`
   std::size_t consumed = 0;  // number of these that were returned
   std::uint64_t offset = 0;
   std::size_t read_bytes = kInitialReadBytes;
@@ -170,10 +170,12 @@ Result<EncryptedFileReader> EncryptedFileReader::open(const FileRef& file, std::
   TRYV(impl->read(header, kKeyIdBytes + kHeaderBytes));
   if (header.size() < kKeyIdBytes + kHeaderBytes) return corruption_error(location, errors::DamageTruncated{});
   if (encryption_key.empty()) return fail(errors::BackupSealed{.backup = location});
-  if (header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key)) return fail(errors::BackupSealedWithOtherKey{.backup = location});
+  if (header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key))
+    return fail(errors::BackupSealedWithOtherKey{.backup = location});
   if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
   const StreamKey stream = derive_stream_key(encryption_key);
-  if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, as_uchars(header) + kKeyIdBytes, stream.data()) != 0)
+  if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, as_uchars(header) + kKeyIdBytes, stream.data()) !=
+      0)
     return corruption_error(location, errors::DamageBeginning{});
   header.clear();
   return EncryptedFileReader(std::move(impl));
@@ -189,14 +191,15 @@ Result<std::string_view> EncryptedFileReader::Impl::next_encrypted() {
   TRYV(read(in, sizeof(std::uint32_t)));
   if (in.size() < sizeof(std::uint32_t)) return corruption_error(file.location(), errors::DamageTruncated{});
   const std::size_t size = get_little_endian<std::uint32_t>(in);
-  if (size < kTagBytes || size > kChunkBytes + kTagBytes) return corruption_error(file.location(), errors::DamagePieceLength{});
+  if (size < kTagBytes || size > kChunkBytes + kTagBytes)
+    return corruption_error(file.location(), errors::DamagePieceLength{});
   in.clear();
   TRYV(read(in, size));
   if (in.size() < size) return corruption_error(file.location(), errors::DamageTruncated{});
   out.resize(size - kTagBytes);
   unsigned char tag = 0;
-  if (crypto_secretstream_xchacha20poly1305_pull(&state, as_uchars(out), nullptr, &tag, as_uchars(in), in.size(), nullptr,
-                                                 0) != 0) {
+  if (crypto_secretstream_xchacha20poly1305_pull(&state, as_uchars(out), nullptr, &tag, as_uchars(in), in.size(),
+                                                 nullptr, 0) != 0) {
     return corruption_error(file.location(), errors::DamagePieceChanged{});
   }
   if (tag == crypto_secretstream_xchacha20poly1305_TAG_FINAL) {

@@ -36,7 +36,8 @@ class LocalStorage final : public Storage {
       std::string name = it->path().filename().string();
       if (!entry_error && !name.ends_with(kTempSuffix)) files.push_back({.name = std::move(name), .size_bytes = bytes});
     }
-    if (error && error != std::errc::no_such_file_or_directory) return file_error<errors::BackupFileNotRead>(path_, error);
+    if (error && error != std::errc::no_such_file_or_directory)
+      return file_error<errors::BackupFileNotRead>(path_, error);
     return files;
   }
 
@@ -90,7 +91,8 @@ class LocalStorage final : public Storage {
     const auto now = std::filesystem::file_time_type::clock::now();
     for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
       std::error_code entry_error;
-      if (it->path().extension() == kTempSuffix && it->last_write_time(entry_error) + kTempFileTtl < now && !entry_error)
+      if (it->path().extension() == kTempSuffix && it->last_write_time(entry_error) + kTempFileTtl < now &&
+          !entry_error)
         std::filesystem::remove(it->path(), entry_error);
     }
     return {};
@@ -108,7 +110,8 @@ std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::st
 }
 
 FileRef make_local_file_ref(const Path& path) {
-  return {.storage = make_local_storage(path.has_parent_path() ? path.parent_path() : Path(".")), .name = path.filename().string()};
+  return {.storage = make_local_storage(path.has_parent_path() ? path.parent_path() : Path(".")),
+          .name = path.filename().string()};
 }
 
 }  // namespace cc::backup

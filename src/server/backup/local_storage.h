@@ -1,4 +1,4 @@
-// A folder as a storage of backups, and any local file as a file of a storage.
+// A directory as a storage of backups, and any local file as a file of a storage.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@ namespace cc::backup {
 
 inline constexpr std::string_view kTempSuffix = ".unfinished";  // suffix of a file while it is written
 
-// The folder is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
+// The directory is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
 // `stop`: see open_storage().
 std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::stop_token& stop = {});
 

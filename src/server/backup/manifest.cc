@@ -48,8 +48,8 @@ std::string get_string(const json::object& object, std::string_view name) {
 
 ArchiveSummary parse_archive_summary(const json::object& object) {
   ArchiveSummary out{.hosts = get_string(object, "hosts"),
-              .database = get_string(object, "database"),
-              .port = object.at("port").to_number<std::uint16_t>()};
+                     .database = get_string(object, "database"),
+                     .port = object.at("port").to_number<std::uint16_t>()};
   if (object.contains("trouble")) {
     out.error = get_string(object, "trouble");
     return out;
@@ -89,7 +89,8 @@ Result<Manifest> parse_manifest(const json::object& object) {
   summary.draft_count = get_uint(object, "drafts");
   summary.user_count = get_uint(object, "users");
   summary.audit_record_count = get_uint(object, "audit_records");
-  if (const json::value* archive = object.if_contains("archive")) manifest.archive = parse_archive_summary(archive->as_object());
+  if (const json::value* archive = object.if_contains("archive"))
+    manifest.archive = parse_archive_summary(archive->as_object());
   return manifest;
 }
 
@@ -134,7 +135,9 @@ std::string Manifest::encode() const {
 }
 
 Result<Manifest> Manifest::decode(std::string_view text) {
-  const auto corrupt = [](const LocalizedMessage& detail) { return fail(errors::BackupManifestDamaged{.how = detail}); };
+  const auto corrupt = [](const LocalizedMessage& detail) {
+    return fail(errors::BackupManifestDamaged{.how = detail});
+  };
   const auto at = text.rfind(kChecksumField);
   if (at == std::string_view::npos) return corrupt(errors::DamageNoChecksum{});
   if (text.substr(at + kChecksumField.size()) != sha256_hex(text.substr(0, at)) + "\"}\n")

@@ -22,9 +22,9 @@ inline constexpr std::int64_t kFormatVersion = 3;
 struct ArchiveSummary {
   std::string hosts, database;  // as in the settings of the node
   std::uint16_t port = 0;
-  std::string error;                               // why its position could not be read; then the position is unknown
-  Revision revision = 0;                           // the archive was complete up to this revision
-  std::uint64_t last_release_id = 0, last_audit_id = 0;  // the numbers of the newest rows
+  std::string error;      // why its position could not be read; then the position is unknown
+  Revision revision = 0;  // the archive was complete up to this revision
+  std::uint64_t last_release_id = 0, last_audit_id = 0;  // the numbers of the latest rows
   std::uint64_t dump_bytes = 0;
   std::string dump_sha256;  // hex, of archive.dump; empty if the backup refers to the history without including it
   bool has_dump() const { return !dump_sha256.empty(); }
@@ -33,7 +33,7 @@ struct ArchiveSummary {
 struct Manifest {
   std::int64_t format_version = kFormatVersion;
   std::string product_version;  // version of the program that created it
-  Timestamp created_at{};          // time of creation
+  Timestamp created_at{};       // time of creation
   NodeId node_id;
   state::StateSummary state_summary;  // without the position in the log
   std::uint64_t state_bytes = 0;

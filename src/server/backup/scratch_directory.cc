@@ -10,10 +10,10 @@
 namespace cc::backup {
 namespace {
 
-// Not shorter: in temp_dir, others may have folders such as "backup-2026-11", which must not be deleted.
+// Not shorter: in temp_dir, others may have directories such as "backup-2026-11", which must not be deleted.
 constexpr std::string_view kPrefix = "config-center-backup-";
 
-// Locks the folder until the descriptor is closed; -1 if another process has locked it.
+// Locks the directory until the descriptor is closed; -1 if another process has locked it.
 int try_lock_directory(const Path& directory) {
   const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (fd >= 0 && ::flock(fd, LOCK_EX | LOCK_NB) == 0) return fd;

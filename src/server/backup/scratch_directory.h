@@ -1,5 +1,5 @@
-// A temporary folder in which a backup is created or verified. Each new one deletes the folders that killed processes
-// have left.
+// A temporary directory in which a backup is created or verified. Each new one deletes the directories that killed
+// processes have left.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace cc::backup {
 
-// Calls `callback` for each folder that no running process uses, and locks the folder meanwhile.
+// Calls `callback` for each directory that no running process uses, and locks the directory meanwhile.
 void for_each_abandoned_directory(const Path& parent, const std::function<void(const Path&)>& callback);
 
 // Movable.
@@ -30,7 +30,7 @@ class ScratchDirectory {
  private:
   ScratchDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
   Path path_;
-  int lock_fd_;  // lock of the folder, which shows that it is in use
+  int lock_fd_;  // lock of the directory, which shows that it is in use
 };
 
 }  // namespace cc::backup

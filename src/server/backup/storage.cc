@@ -35,9 +35,9 @@ Result<S3SigningKey> parse_signing_key(const StorageOptions& options) {
   const std::vector<std::string> fields = split_whitespace(options.credentials);
   if (fields.size() != 2 && fields.size() != 3) return fail(errors::S3CredentialsInvalid{});
   return S3SigningKey{.access_key_id = fields[0],
-                    .secret_access_key = fields[1],
-                    .session_token = fields.size() == 3 ? fields[2] : std::string(),
-                    .region = options.region};
+                      .secret_access_key = fields[1],
+                      .session_token = fields.size() == 3 ? fields[2] : std::string(),
+                      .region = options.region};
 }
 
 Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Options store_options, const Clock& clock) {
@@ -51,7 +51,8 @@ Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Option
   TRY(store_options.endpoint,
       parse_endpoint(has_endpoint ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
   if (!store_options.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
-  store_options.use_virtual_host = options.addressing_style == "virtual" || (options.addressing_style == "automatic" && !has_endpoint);
+  store_options.use_virtual_host =
+      options.addressing_style == "virtual" || (options.addressing_style == "automatic" && !has_endpoint);
   return make_s3_storage(std::move(store_options), clock);
 }
 

@@ -1,4 +1,4 @@
-// A storage for backups: a folder, or part of a bucket of an object store. It contains files by name; an incomplete
+// A storage for backups: a directory, or part of a bucket of an object store. It contains files by name; an incomplete
 // file is never visible.
 //
 // All functions that read or write a backup use a File; a local file is one, too (local_storage.h). Failed requests
@@ -54,14 +54,14 @@ struct FileRef {
 
 // The settings backup.storage.
 struct StorageOptions {
-  std::string type = "local";                 // or s3, azure, gcs
-  std::string path;                           // a folder; or a bucket, with /prefix or without
-  std::string endpoint;                       // http://… or https://…; empty for the provider's default
-  std::string region;                         // for S3
-  std::string addressing_style = "automatic";       // for S3: path, virtual, or automatic (path if there is an endpoint)
-  std::string credentials;                    // docs/operators/backup.md; empty: the identity of the pod
-  std::string ca_file;                        // PEM; empty for the system's CA certificates
-  std::chrono::milliseconds timeout{30'000};  // for a response without progress
+  std::string type = "local";                  // or s3, azure, gcs
+  std::string path;                            // a directory; or a bucket, with /prefix or without
+  std::string endpoint;                        // http://… or https://…; empty for the provider's default
+  std::string region;                          // for S3
+  std::string addressing_style = "automatic";  // for S3: path, virtual, or automatic (path if there is an endpoint)
+  std::string credentials;                     // docs/operators/backup.md; empty: the identity of the pod
+  std::string ca_file;                         // PEM; empty for the system's CA certificates
+  std::chrono::milliseconds timeout{30'000};   // for a response without progress
 };
 // Does not connect yet. invalid_argument if an option is missing or invalid. Reading and writing of backups ends early,
 // with `unavailable`, once `stop` is requested. The clock must outlive the storage.

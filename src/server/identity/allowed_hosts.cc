@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/text/text.h"
-#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
+#include "server/identity/ip_address.h"
 
 namespace cc::identity {
 namespace {
@@ -23,7 +23,8 @@ bool has_domain_suffix(std::string_view name, std::string_view suffix) {
 }
 
 bool matches_host_pattern(std::string_view pattern, std::string_view name) {
-  return pattern == "*" || (pattern.starts_with('.') ? has_domain_suffix(name, pattern) : equals_ignore_case(pattern, name));
+  return pattern == "*" ||
+         (pattern.starts_with('.') ? has_domain_suffix(name, pattern) : equals_ignore_case(pattern, name));
 }
 
 bool is_host_name(std::string_view name) {
@@ -38,9 +39,10 @@ bool is_host_name(std::string_view name) {
 
 bool is_allowed_host(std::string_view host, const std::vector<std::string>& allowed_hosts) {
   const std::string_view name = extract_host_name(host);
-  return !name.contains('.') || is_ip_address(name) || has_domain_suffix(name, ".localhost") || has_domain_suffix(name, ".local") ||
-         has_domain_suffix(name, ".internal") || has_domain_suffix(name, ".svc") ||
-         std::ranges::any_of(allowed_hosts, [&](const std::string& pattern) { return matches_host_pattern(pattern, name); });
+  return !name.contains('.') || is_ip_address(name) || has_domain_suffix(name, ".localhost") ||
+         has_domain_suffix(name, ".local") || has_domain_suffix(name, ".internal") || has_domain_suffix(name, ".svc") ||
+         std::ranges::any_of(allowed_hosts,
+                             [&](const std::string& pattern) { return matches_host_pattern(pattern, name); });
 }
 
 Result<std::vector<std::string>> parse_allowed_hosts(std::string_view list) {

@@ -84,8 +84,8 @@ Role min_role(Permission permission) {
 template <class Predicate>
 bool has_grant(const Caller& caller, Permission permission, const Predicate& applies) {
   const auto is_granted = [&](Permission required) {
-    return std::ranges::any_of(caller.grants,
-                               [&](const Grant& grant) { return role_allows(grant.role, required) && applies(grant.scope); });
+    return std::ranges::any_of(
+        caller.grants, [&](const Grant& grant) { return role_allows(grant.role, required) && applies(grant.scope); });
   };
   if (permission != Permission::reveal) return is_granted(permission);
   return is_granted(Permission::read) && (caller.can_read_secrets || is_granted(Permission::reveal));
@@ -94,7 +94,7 @@ bool has_grant(const Caller& caller, Permission permission, const Predicate& app
 // Whether a grant for a team gives the permission for a config of the application that this team owns. `config`: "" for
 // any.
 bool has_owner_grant(const Caller& caller, Permission permission, std::string_view environment,
-                       std::string_view application, const std::string& config) {
+                     std::string_view application, const std::string& config) {
   if (!caller.config_teams || application != caller.shared_application || !applies_to_owned_configs(permission))
     return false;
   const auto owns = [&](const std::string& team) {
@@ -196,7 +196,8 @@ bool Caller::has_permission(Permission permission, const ConfigAddress& address)
          has_owner_grant(*this, permission, address.environment, address.application, address.name);
 }
 
-bool Caller::has_permission_anywhere(Permission permission, std::string_view environment, std::string_view application) const {
+bool Caller::has_permission_anywhere(Permission permission, std::string_view environment,
+                                     std::string_view application) const {
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && is_public_anywhere(*this, environment, application)) return true;
   if (has_owner_grant(*this, permission, environment, application, {})) return true;
@@ -210,8 +211,8 @@ bool Caller::has_permission_in_entire_scope(Permission permission, const Scope& 
   if (kind == Kind::system) return true;
   const std::string_view team = scope.team.empty() ? application_team(scope.application) : scope.team;
   return has_grant(*this, permission, [&](const Scope& granted) {
-    return grant_covers(granted.environment, scope.environment) && grant_covers(granted.application, scope.application) &&
-           grant_covers(granted.team, team);
+    return grant_covers(granted.environment, scope.environment) &&
+           grant_covers(granted.application, scope.application) && grant_covers(granted.team, team);
   });
 }
 
@@ -220,7 +221,8 @@ bool Caller::has_permission_anywhere_in_scope(Permission permission, const Scope
   if (scope.team.empty()) return has_permission_anywhere(permission, scope.environment, scope.application);
   return has_grant(*this, permission, [&](const Scope& granted) {
     if (!grant_overlaps(granted.environment, scope.environment)) return false;
-    return granted.application.empty() ? grant_covers(granted.team, scope.team) : application_team(granted.application) == scope.team;
+    return granted.application.empty() ? grant_covers(granted.team, scope.team)
+                                       : application_team(granted.application) == scope.team;
   });
 }
 
@@ -230,7 +232,8 @@ ErrorValue Caller::describe_scope(const Scope& scope) const {
   return errors::SharedApplicationIn{.environment = scope.environment};
 }
 
-Result<> Caller::require_permission(Permission permission, std::string_view environment, std::string_view application) const {
+Result<> Caller::require_permission(Permission permission, std::string_view environment,
+                                    std::string_view application) const {
   if (has_permission(permission, environment, application)) return {};
   const Scope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
   const bool is_global = scope == Scope{};
@@ -277,15 +280,19 @@ Caller merge_key_callers(std::vector<CallerPtr> key_callers) {
 void narrow_to_authorized_keys(CallerPtr& caller, Permission permission, std::string_view environment,
                                std::string_view application) {
   if (caller->key_callers.size() < 2 || !is_write_permission(permission)) return;
-  const auto is_denied = [&](const CallerPtr& key) { return !key->has_permission(permission, environment, application); };
-  if (std::ranges::none_of(caller->key_callers, is_denied) || std::ranges::all_of(caller->key_callers, is_denied)) return;
+  const auto is_denied = [&](const CallerPtr& key) {
+    return !key->has_permission(permission, environment, application);
+  };
+  if (std::ranges::none_of(caller->key_callers, is_denied) || std::ranges::all_of(caller->key_callers, is_denied))
+    return;
   Caller narrowed = *caller;
   std::erase_if(narrowed.key_callers, is_denied);
   narrowed.name = narrowed.key_callers.front()->name;
   narrowed.grants = merge_grants(narrowed.key_callers);
   for (const Grant& grant : caller->grants) {
     if (grant.role == Role::secrets) narrowed.grants.push_back(grant);
-    if (role_allows(grant.role, Permission::read)) narrowed.grants.push_back({.role = Role::viewer, .scope = grant.scope});
+    if (role_allows(grant.role, Permission::read))
+      narrowed.grants.push_back({.role = Role::viewer, .scope = grant.scope});
   }
   narrowed.narrowed_from = caller;
   caller = std::make_shared<const Caller>(std::move(narrowed));

@@ -27,22 +27,22 @@ struct Caller {
   // Of a user: its own and those of its teams. Of an access key: its role in each scope, then viewer of the shared
   // application.
   std::vector<Grant> grants;
-  std::string token_id;     // id of the JWT, for revoking it
-  Timestamp expires_at{};           // expiry of the credential; the caller must not be used after it
-  Timestamp renewable_until{};   // of a token: TokenClaims::renewable_until
+  std::string token_id;            // id of the JWT, for revoking it
+  Timestamp expires_at{};          // expiry of the credential; the caller must not be used after it
+  Timestamp renewable_until{};     // of a token: TokenClaims::renewable_until
   std::string token_public_key{};  // of a token: TokenClaims::public_key
   std::shared_ptr<const ApplicationTeams> application_teams;
-  bool allow_anonymous_read = false;     // setting security.anonymous_read; not for secret configs
-  bool can_read_secrets = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
-  std::string workload_description{};              // the pod or job whose token stands for the access key: Workload::description
+  bool allow_anonymous_read = false;   // setting security.anonymous_read; not for secret configs
+  bool can_read_secrets = false;       // AccessKey::secrets, unless it is delegated: then it has grants of secrets
+  std::string workload_description{};  // the pod or job whose token stands for the access key: Workload::description
   std::string shared_application{};    // setting security.shared_application
-  std::string workload_source{};                // Workload::workload_source
+  std::string workload_source{};       // Workload::workload_source
   std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
   // Of a workload that several access keys accept: the caller of each, by priority. It has the name of the first, and
   // the grants of all.
   std::vector<std::shared_ptr<const Caller>> key_callers{};
-  std::shared_ptr<const Caller> narrowed_from{};              // what narrow_to_authorized_keys() has made this one from
-  std::vector<std::string> access_key_names{};           // of a workload: all that accept it, also those that add no right
+  std::shared_ptr<const Caller> narrowed_from{};  // what narrow_to_authorized_keys() has made this one from
+  std::vector<std::string> access_key_names{};    // of a workload: all that accept it, also those that add no right
   std::shared_ptr<const TeamByConfigName> config_teams{};  // of a user: those of the shared application; may be null
   std::shared_ptr<const PublicApplications> public_applications{};  // null: none
 
@@ -62,18 +62,21 @@ struct Caller {
   std::string_view sole_application() const;
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
-  bool has_permission(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
+  bool has_permission(Permission permission, std::string_view environment = {},
+                      std::string_view application = {}) const;
   // For one config. Unlike the other form, it knows that a team can own a config of the shared application.
   bool has_permission(Permission permission, const ConfigAddress& address) const;
   // Whether the caller has the permission anywhere within the given place: for lists, and for seeing the place itself.
-  bool has_permission_anywhere(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
+  bool has_permission_anywhere(Permission permission, std::string_view environment = {},
+                               std::string_view application = {}) const;
   // Whether the caller has the permission everywhere within the scope: for granting roles there.
   bool has_permission_in_entire_scope(Permission permission, const Scope& scope) const;
   // Whether the caller has the permission anywhere within the scope, by its grants.
   bool has_permission_anywhere_in_scope(Permission permission, const Scope& scope) const;
-  // Like has_permission(), with an error: permission_denied names the permission, the place and the role that includes it;
-  // unauthenticated for the anonymous caller.
-  Result<> require_permission(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
+  // Like has_permission(), with an error: permission_denied names the permission, the place and the role that includes
+  // it; unauthenticated for the anonymous caller.
+  Result<> require_permission(Permission permission, std::string_view environment = {},
+                              std::string_view application = {}) const;
   // A scope without a team, for an error. The shared application is named by what it is.
   ErrorValue describe_scope(const Scope& scope) const;
 };

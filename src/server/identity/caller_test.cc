@@ -27,7 +27,8 @@ Caller user_with(std::vector<Grant> grants) {
 TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
   Caller ann = user_with({grant(Role::admin, "dev", "", "sales")});
   ann.shared_application = "common";
-  ann.config_teams = std::make_shared<const TeamByConfigName>(TeamByConfigName{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
+  ann.config_teams =
+      std::make_shared<const TeamByConfigName>(TeamByConfigName{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
   const ConfigAddress owned{"dev", "common", "east", "a.yaml"};
   EXPECT_TRUE(ann.has_permission(Permission::publish, owned));
   EXPECT_TRUE(ann.has_permission_anywhere(Permission::read_draft, "dev", "common"));
@@ -36,7 +37,8 @@ TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
   EXPECT_FALSE(ann.has_permission_anywhere(Permission::manage_keys, "dev", "common"));
   for (const char* other :
        {"dev/common/east/b.yaml", "prod/common/east/a.yaml", "dev/ledger/east/a.yaml", "dev/common/"})
-    EXPECT_FALSE(ann.has_permission(Permission::publish, ConfigAddress::from_parts(split_config_address(other)))) << other;
+    EXPECT_FALSE(ann.has_permission(Permission::publish, ConfigAddress::from_parts(split_config_address(other))))
+        << other;
 }
 
 TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {
@@ -101,7 +103,8 @@ TEST(Caller, SeesPlacesThatContainOneWithPermission) {
 TEST(Caller, HasAPermissionThroughoutAScopeOnlyIfAGrantCoversAllOfIt) {
   const Caller shop_user = user_with({grant(Role::admin, "", "shop")});
   EXPECT_TRUE(shop_user.has_permission_in_entire_scope(Permission::manage_users, {.application = "shop"}));
-  EXPECT_TRUE(shop_user.has_permission_in_entire_scope(Permission::manage_users, {.environment = "prod", .application = "shop"}));
+  EXPECT_TRUE(shop_user.has_permission_in_entire_scope(Permission::manage_users,
+                                                       {.environment = "prod", .application = "shop"}));
   EXPECT_FALSE(shop_user.has_permission_in_entire_scope(Permission::manage_users, {}));
   EXPECT_FALSE(shop_user.has_permission_in_entire_scope(Permission::manage_users, {.environment = "prod"}));
   EXPECT_FALSE(shop_user.has_permission_in_entire_scope(Permission::manage_users, {.team = "sales"}));
@@ -130,9 +133,9 @@ TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
   const ErrorValue publish = errors::ActionPublish{};
   EXPECT_EQ(refused.error().message, english_message(errors::UserLacksPermissionInScope{
                                          .name = "ann", .action = publish, .scope = shop, .role = "publisher"}));
-  EXPECT_EQ(
-      user_with({}).require_permission(Permission::manage_users).error().message,
-      english_message(errors::UserLacksPermission{.name = "ann", .action = errors::ActionManageUsers{}, .role = "admin"}));
+  EXPECT_EQ(user_with({}).require_permission(Permission::manage_users).error().message,
+            english_message(
+                errors::UserLacksPermission{.name = "ann", .action = errors::ActionManageUsers{}, .role = "admin"}));
   const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .application_teams = {}};
   EXPECT_THAT(key.require_permission(Permission::publish, "prod", "shop").error().message,
               HasReason("access_key_lacks_permission",

@@ -34,9 +34,10 @@ Result<Timestamp> claim_time(const json::object& claims, std::string_view name) 
 
 Result<> check_claims(const json::object& claims, const IdTokenExpectations& expected) {
   if (get_string_member(claims, "iss") != expected.issuer)
-    return id_token_error(
-        errors::IdTokenOtherIssuer{.issuer = escape_unprintable(get_string_member(claims, "iss"), 200), .expected = expected.issuer});
-  if (!audience_contains(claims.if_contains("aud"), expected.client_id)) return id_token_error(errors::IdTokenOtherAudience{});
+    return id_token_error(errors::IdTokenOtherIssuer{
+        .issuer = escape_unprintable(get_string_member(claims, "iss"), 200), .expected = expected.issuer});
+  if (!audience_contains(claims.if_contains("aud"), expected.client_id))
+    return id_token_error(errors::IdTokenOtherAudience{});
   const json::value* const party = claims.if_contains("azp");
   if (party != nullptr && get_string_member(claims, "azp") != expected.client_id)
     return id_token_error(errors::IdTokenOtherParty{});
@@ -51,15 +52,17 @@ Result<> check_claims(const json::object& claims, const IdTokenExpectations& exp
 
 }  // namespace
 
-Result<json::object> verify_id_token(std::string_view token, std::string_view jwks, const IdTokenExpectations& expected) {
+Result<json::object> verify_id_token(std::string_view token, std::string_view jwks,
+                                     const IdTokenExpectations& expected) {
   const auto header = decode_jwt_segment(token, 0);
   if (!header) return id_token_error(errors::IdTokenNotJwt{});
   const std::string_view algorithm = get_string_member(*header, "alg"), id = get_string_member(*header, "kid");
   if (!is_public_key_algorithm(algorithm))
     return id_token_error(errors::IdTokenOtherAlgorithm{.algorithm = escape_unprintable(algorithm, 20)});
   std::vector<PublicKey> candidates = PublicKey::parse_jwks(jwks).value_or(std::vector<PublicKey>());
-  std::erase_if(candidates,
-                [&](const PublicKey& key) { return !key.supports_algorithm(algorithm) || (!id.empty() && key.id() != id); });
+  std::erase_if(candidates, [&](const PublicKey& key) {
+    return !key.supports_algorithm(algorithm) || (!id.empty() && key.id() != id);
+  });
   if (candidates.empty()) return fail(errors::IdTokenKeyNotFound{});
   if (std::ranges::none_of(candidates, [&](const PublicKey& key) { return key.verify_signature(token); }))
     return id_token_error(errors::IdTokenWrongSignature{});

@@ -88,7 +88,8 @@ Result<IpRanges> IpRanges::parse(std::string_view list) {
     const std::string_view range = trim(item);
     TRYV(validate_ip_range(range));
     const auto parsed = parse_range(range);
-    ranges.ranges_.push_back({.base = parsed->base.bytes, .prefix_bits = parsed->prefix_bits, .is_v4 = parsed->base.is_v4});
+    ranges.ranges_.push_back(
+        {.base = parsed->base.bytes, .prefix_bits = parsed->prefix_bits, .is_v4 = parsed->base.is_v4});
   }
   return ranges;
 }
@@ -97,7 +98,8 @@ bool IpRanges::contains(std::string_view ip) const noexcept {
   if (ranges_.empty()) return false;
   const auto parsed_ip = parse_ip_address(ip);
   return parsed_ip && std::ranges::any_of(ranges_, [&](const Range& range) {
-           return is_within(*parsed_ip, {.base = {.bytes = range.base, .is_v4 = range.is_v4}, .prefix_bits = range.prefix_bits});
+           return is_within(*parsed_ip,
+                            {.base = {.bytes = range.base, .is_v4 = range.is_v4}, .prefix_bits = range.prefix_bits});
          });
 }
 

@@ -7,14 +7,14 @@
 
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
-#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
+#include "server/identity/ip_address.h"
 
 namespace cc::identity {
 namespace {
 
 constexpr std::size_t kAccountPrefixLength = 32;  // length of the common prefix of all hashes of an account
-constexpr unsigned kDoublings = 6;      // from the shortest wait to the longest
+constexpr unsigned kDoublings = 6;                // from the shortest wait to the longest
 
 std::string account_key(std::string_view user) {
   return sha256_hex(fmt::format("account {}", user));
@@ -86,10 +86,11 @@ void Lockout::record_failure(std::string_view user, std::string_view client_ip) 
   const MutexLock lock(mutex_);
   const std::string account = account_key(user), login_key = account_network_key(user, client_ip);
   const Entry* account_entry = counters_.find(account);
-  const bool under_attack =
-      account_entry != nullptr && !is_expired(*account_entry) && account_entry->failure_count >= options_.max_total_failures;
+  const bool under_attack = account_entry != nullptr && !is_expired(*account_entry) &&
+                            account_entry->failure_count >= options_.max_total_failures;
   increment_counter(account, CounterKind::account, 0);
-  increment_counter(login_key, CounterKind::account_in_network, under_attack && known_logins_.find(login_key) == nullptr ? 1 : options_.max_failures);
+  increment_counter(login_key, CounterKind::account_in_network,
+                    under_attack && known_logins_.find(login_key) == nullptr ? 1 : options_.max_failures);
   increment_counter(network_key(client_ip), CounterKind::network, options_.max_total_failures);
   counters_.trim(options_.max_entries);
 }
@@ -151,7 +152,8 @@ Lockout::Status Lockout::get_status(std::string_view user) {
   const Entry* entry = counters_.find(account_key(user));
   if (entry == nullptr) return {};
   const auto remaining = std::chrono::ceil<milliseconds>(entry->locked_until - clock_.now());
-  return {.failure_count = is_expired(*entry) ? 0 : entry->failure_count, .lock_remaining = std::max(remaining, milliseconds(0))};
+  return {.failure_count = is_expired(*entry) ? 0 : entry->failure_count,
+          .lock_remaining = std::max(remaining, milliseconds(0))};
 }
 
 void Lockout::increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures) {
@@ -172,7 +174,8 @@ void Lockout::apply_backoff(Entry& entry) {
   if (entry.kind == CounterKind::network) {
     wait = options_.max_lock_duration / options_.max_total_failures;
   } else {
-    wait = options_.max_lock_duration / (1u << (kDoublings - std::min(kDoublings, entry.failure_count - entry.allowed_failures)));
+    wait = options_.max_lock_duration /
+           (1u << (kDoublings - std::min(kDoublings, entry.failure_count - entry.allowed_failures)));
   }
   const SteadyTime until = clock_.now() + wait;
   if (until <= entry.locked_until) return;
@@ -181,8 +184,9 @@ void Lockout::apply_backoff(Entry& entry) {
   if (entry.kind == CounterKind::network) return;
   // Also sets the status of the account, which has the same hash prefix.
   const std::string_view prefix = std::string_view(entry.counter_key).substr(0, kAccountPrefixLength);
-  const auto account = std::ranges::find_if(
-      counters_.entries(), [&](const Entry& candidate) { return candidate.kind == CounterKind::account && candidate.counter_key.starts_with(prefix); });
+  const auto account = std::ranges::find_if(counters_.entries(), [&](const Entry& candidate) {
+    return candidate.kind == CounterKind::account && candidate.counter_key.starts_with(prefix);
+  });
   if (account == counters_.entries().end()) return;
   account->locked_until = std::max(account->locked_until, until);
   if (listener_.on_lock) listener_.on_lock(account->counter_key, wait);

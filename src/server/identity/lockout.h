@@ -30,16 +30,16 @@ class Lockout {
   using milliseconds = std::chrono::milliseconds;
 
   struct Options {
-    unsigned max_failures = 5;        // failures of an account in one network before it must wait there
+    unsigned max_failures = 5;         // failures of an account in one network before it must wait there
     unsigned max_total_failures = 50;  // failures of an account in all networks, and of a network with all accounts
     milliseconds max_lock_duration{std::chrono::minutes(10)};  // the longest wait
-    std::size_t max_entries = 10'000;          // counters, and the same number of known logins
+    std::size_t max_entries = 10'000;                          // counters, and the same number of known logins
   };
   explicit Lockout(const Clock& clock) : Lockout(clock, Options{}) {}
   Lockout(const Clock& clock, Options options) : clock_(clock), options_(options) {}
 
-  // Callbacks for sharing the counters with other nodes. They must not call the Lockout. `counter_key`: a hash, since people
-  // sometimes type their password into the field for the user name.
+  // Callbacks for sharing the counters with other nodes. They must not call the Lockout. `counter_key`: a hash, since
+  // people sometimes type their password into the field for the user name.
   struct Listener {
     // A failed login. The counter expires `ttl` after the last failure, or, with `fixed_window`, after the first one.
     std::function<void(const std::string& counter_key, milliseconds ttl, bool fixed_window)> on_failure;
@@ -64,7 +64,7 @@ class Lockout {
   void unlock(std::string_view user);
 
   struct Status {
-    unsigned failure_count = 0;   // recent failures in all networks, as far as this node knows
+    unsigned failure_count = 0;      // recent failures in all networks, as far as this node knows
     milliseconds lock_remaining{0};  // remaining wait in at least one network
   };
   Status get_status(std::string_view user);
@@ -80,14 +80,14 @@ class Lockout {
     std::string counter_key;
     CounterKind kind = CounterKind::account_in_network;
     unsigned failure_count = 0, allowed_failures = 0;  // `allowed_failures`: failures without a wait
-    SteadyTime window_start{};                     // time of the last failure; for a network, of the first
+    SteadyTime window_start{};                         // time of the last failure; for a network, of the first
     SteadyTime locked_until{};
   };
   // Sorted by last use.
   class LruEntries {
    public:
     Entry* find(const std::string& counter_key);
-    Entry& find_or_insert(const std::string& counter_key);  // adds it if necessary, and makes it the newest
+    Entry& find_or_insert(const std::string& counter_key);  // adds it if necessary, and makes it the latest
     void erase(const std::string& counter_key);
     void trim(std::size_t max_entries);
     std::list<Entry>& entries() { return entries_; }
@@ -101,7 +101,9 @@ class Lockout {
   void record_login(const std::string& login_key, std::string_view client_ip) REQUIRES(mutex_);
   void increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures) REQUIRES(mutex_);
   void apply_backoff(Entry& entry) REQUIRES(mutex_);
-  milliseconds counter_ttl(CounterKind kind) const { return kind == CounterKind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration; }
+  milliseconds counter_ttl(CounterKind kind) const {
+    return kind == CounterKind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration;
+  }
   bool is_expired(const Entry& entry) const { return clock_.now() - entry.window_start >= counter_ttl(entry.kind); }
 
   const Clock& clock_;

@@ -14,7 +14,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Lockout::Options kOptions{.max_failures = 3, .max_total_failures = 20, .max_lock_duration = 64min, .max_entries = 100};
+constexpr Lockout::Options kOptions{
+    .max_failures = 3, .max_total_failures = 20, .max_lock_duration = 64min, .max_entries = 100};
 
 class LockoutTest : public testing::Test {
  protected:
@@ -171,8 +172,8 @@ class SharedLockoutTest : public LockoutTest {
  protected:
   SharedLockoutTest() {
     lockout.set_listener({.on_failure = [this](const std::string& who, auto, bool) { failed.push_back(who); },
-                     .on_reset = [this](const std::string& who) { reset_keys.insert(who); },
-                     .on_lock = [this](const std::string& who, auto left) { locks.emplace_back(who, left); }});
+                          .on_reset = [this](const std::string& who) { reset_keys.insert(who); },
+                          .on_lock = [this](const std::string& who, auto left) { locks.emplace_back(who, left); }});
   }
   void sync_to_other() {
     for (const auto& [who, left] : locks)

@@ -30,8 +30,8 @@ bool is_code_challenge(std::string_view text) {
 
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret) {
   // The server is last, because a request chooses it.
-  const std::string content =
-      fmt::format("{}\n{}\n{}\n{}", code.token_epoch, code.issued_at.time_since_epoch().count(), code.user, code.server_url);
+  const std::string content = fmt::format("{}\n{}\n{}\n{}", code.token_epoch, code.issued_at.time_since_epoch().count(),
+                                          code.user, code.server_url);
   return append_code_signature(to_base64url(content), challenge, secret);
 }
 
@@ -49,9 +49,10 @@ std::optional<LoginCode> parse_login_code(std::string_view signed_code) {
                    .issued_at = Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(*issued_at)))};
 }
 
-std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier, std::string_view secret,
-                                           Timestamp now) {
-  const std::string expected = append_code_signature(signed_code.substr(0, signed_code.find('.')), compute_code_challenge(verifier), secret);
+std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier,
+                                           std::string_view secret, Timestamp now) {
+  const std::string expected =
+      append_code_signature(signed_code.substr(0, signed_code.find('.')), compute_code_challenge(verifier), secret);
   if (secret.empty() || !constant_time_equals(signed_code, expected)) return std::nullopt;
   auto code = parse_login_code(signed_code);
   if (code && code->issued_at + kLoginCodeLifetime <= now) return std::nullopt;

@@ -29,8 +29,8 @@ bool is_code_challenge(std::string_view text);
 
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
 // nullopt unless it was signed with this secret for the challenge of this verifier, and is valid now.
-std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier, std::string_view secret,
-                                           Timestamp now);
+std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier,
+                                           std::string_view secret, Timestamp now);
 // What the code claims, for a client. nullopt if the text is no code.
 std::optional<LoginCode> parse_login_code(std::string_view signed_code);
 

@@ -8,8 +8,8 @@ namespace {
 class LoginCodeTest : public testing::Test {
  protected:
   std::string sign(const std::string& user, const std::string& server = "https://config.example") const {
-    return sign_login_code({.server_url = server, .user = user, .token_epoch = 7, .issued_at = now}, compute_code_challenge("mine"),
-                           "secret");
+    return sign_login_code({.server_url = server, .user = user, .token_epoch = 7, .issued_at = now},
+                           compute_code_challenge("mine"), "secret");
   }
   const Timestamp now{std::chrono::seconds(1'700'000'000)};
 };

@@ -9,14 +9,17 @@ namespace cc::identity {
 namespace {
 
 TEST(Owner, OfADelegatedKeyIsItsCreator) {
-  EXPECT_EQ(Owner::from_access_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}), Owner::from_user("ann"));
-  EXPECT_EQ(Owner::from_access_key({.environment = "dev", .created_by = "ann", .delegated = true}), Owner::from_user("ann"));
+  EXPECT_EQ(Owner::from_access_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}),
+            Owner::from_user("ann"));
+  EXPECT_EQ(Owner::from_access_key({.environment = "dev", .created_by = "ann", .delegated = true}),
+            Owner::from_user("ann"));
 }
 
 TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
-  const Owner shop = Owner::from_access_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
-  EXPECT_EQ(shop,
-            Owner::from_access_key({.id = "ck_2", .applications = {"shop", "till"}, .environment = "dev", .created_by = "bob"}));
+  const Owner shop =
+      Owner::from_access_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
+  EXPECT_EQ(shop, Owner::from_access_key(
+                      {.id = "ck_2", .applications = {"shop", "till"}, .environment = "dev", .created_by = "bob"}));
   EXPECT_NE(shop, Owner::from_access_key({.applications = {"bill"}, .environment = "dev", .created_by = "ann"}));
   EXPECT_NE(shop, Owner::from_user("shop"));
   EXPECT_NE(shop, Owner::from_access_key({.environment = "shop"}));

@@ -77,7 +77,7 @@ double estimate_entropy_bits(std::string_view secret) {
 Result<std::string> hash_password(std::string_view password) {
   std::array<char, crypto_pwhash_STRBYTES> out{};
   if (!init_sodium() || crypto_pwhash_str_alg(out.data(), password.data(), password.size(), kPasses, kMemoryBytes,
-                                               crypto_pwhash_ALG_ARGON2ID13) != 0) {
+                                              crypto_pwhash_ALG_ARGON2ID13) != 0) {
     return fail(errors::PasswordHashOutOfMemory{});
   }
   return std::string(out.data());

@@ -44,7 +44,8 @@ Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, s
 
 void PasswordChecker::evict_expired() {
   const SteadyTime now = clock_.now();
-  while (!expiry_queue_.empty() && (expiry_queue_.front().expires_at <= now || expiry_queue_.size() > kMaxCacheEntries)) {
+  while (!expiry_queue_.empty() &&
+         (expiry_queue_.front().expires_at <= now || expiry_queue_.size() > kMaxCacheEntries)) {
     verified_digests_.erase(expiry_queue_.front().digest);
     expiry_queue_.pop_front();
   }

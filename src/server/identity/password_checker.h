@@ -35,7 +35,8 @@ class PasswordChecker {
 
   // Blocks for the time of a hash: use a worker thread. The errors of Lockout::check(), also for a remembered password.
   // `client_id`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
-  Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash, std::string_view password);
+  Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash,
+                        std::string_view password);
 
  private:
   struct CacheEntry {

@@ -17,7 +17,8 @@ const boost::json::value* find_claim(const boost::json::object& claims, std::str
 std::vector<std::string> get_claim_strings(const boost::json::object& claims, std::string_view name);
 
 // invalid_argument if the provider only says where to ask for the groups of the user, as Microsoft Entra ID does for
-// users in more than 200 groups. Without their groups, they would lose all roles. `claim_name`: the claim with the groups.
+// users in more than 200 groups. Without their groups, they would lose all roles. `claim_name`: the claim with the
+// groups.
 Result<> check_groups_claim(const boost::json::object& claims, std::string_view claim_name);
 
 // The values of a setting, which are separated by commas.

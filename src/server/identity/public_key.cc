@@ -80,9 +80,8 @@ std::optional<std::vector<PublicKey>> PublicKey::parse_jwks(std::string_view tex
       if (const std::string_view value = get_string_member(*jwk, name); !value.empty()) material[name] = value;
     }
     key.jwk_ = json::serialize(material);
-    Impl impl{
-        .key = {cjose_jwk_import(key.jwk_.data(), key.jwk_.size(), nullptr), &cjose_jwk_release},
-        .signature_bytes = 0};
+    Impl impl{.key = {cjose_jwk_import(key.jwk_.data(), key.jwk_.size(), nullptr), &cjose_jwk_release},
+              .signature_bytes = 0};
     if (!impl.key) continue;
     const std::size_t bits = cjose_jwk_get_keysize(impl.key.get(), nullptr);
     if (is_rsa && bits < kMinRsaBits) continue;

@@ -28,7 +28,8 @@ const AccessKey* find_signing_key(const SignedRequest& request, std::span<const 
   for (const AccessKey* key : keys) {
     if (key->token.empty()) continue;
     for (const std::string& target : request.targets) {
-      if (constant_time_equals(sign_request_target(key->token, request.timestamp, target), request.signature)) return key;
+      if (constant_time_equals(sign_request_target(key->token, request.timestamp, target), request.signature))
+        return key;
     }
   }
   return nullptr;

@@ -14,7 +14,8 @@ const Timestamp kSigned = Timestamp(1'700'000'000'000ms);
 
 class SignedRequestTest : public testing::Test {
  protected:
-  const AccessKey* signer(const std::string& signature, Timestamp now = kSigned, std::string_view timestamp = kTimestamp) {
+  const AccessKey* signer(const std::string& signature, Timestamp now = kSigned,
+                          std::string_view timestamp = kTimestamp) {
     return find_signing_key({.timestamp = timestamp, .signature = signature, .targets = targets}, keys, now);
   }
 
@@ -27,7 +28,7 @@ class SignedRequestTest : public testing::Test {
 
 TEST_F(SignedRequestTest, SignsLikeApollo) {
   EXPECT_EQ(sign_request_target("0123456789abcdef0123456789abcdef", kTimestamp,
-                        "/apollo/prod/configs/shop/default/application?ip=10.0.0.1&label=a+b"),
+                                "/apollo/prod/configs/shop/default/application?ip=10.0.0.1&label=a+b"),
             "m16OkoeJtu/jlxclOUVjojmPPHE=");
 }
 

@@ -78,12 +78,13 @@ std::string issue_token(const TokenClaims& claims, std::string_view secret) {
 }
 
 Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
-                            std::chrono::milliseconds lifetime, Timestamp now) {
+                                 std::chrono::milliseconds lifetime, Timestamp now) {
   const auto invalid = fail(errors::TokenInvalid{});
   if (token.size() > kMaxTokenBytes || std::ranges::count(token, '.') != 2) return invalid;
   const std::string_view signed_part = strip_signature(token);
   const auto key = std::ranges::find_if(public_keys, [&](const std::string& public_key) {
-    return token.starts_with(make_jwt_header(public_key)) && verify_signature(public_key, signed_part, token.substr(signed_part.size() + 1));
+    return token.starts_with(make_jwt_header(public_key)) &&
+           verify_signature(public_key, signed_part, token.substr(signed_part.size() + 1));
   });
   // Only tokens with our signature are parsed.
   if (key == public_keys.end()) return invalid;
@@ -97,14 +98,15 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
   if (*issued_at > now + std::max<std::chrono::milliseconds>(lifetime, kVoterClockSkew)) return invalid;
   const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + lifetime);
   if (expires_at <= now) return invalid;
-  return TokenClaims{.user = *user,
-                .token_id = *id,
-                .token_epoch = *epoch,
-                .issued_at = *issued_at,
-                .expires_at = expires_at,
-                .renewable_until = std::clamp<Timestamp>(find_time_claim(*body, "renewable_until").value_or(Timestamp{}), expires_at,
-                                                    *issued_at + kMaxTokenLifetimesPerLogin * lifetime),
-                .public_key = *key};
+  return TokenClaims{
+      .user = *user,
+      .token_id = *id,
+      .token_epoch = *epoch,
+      .issued_at = *issued_at,
+      .expires_at = expires_at,
+      .renewable_until = std::clamp<Timestamp>(find_time_claim(*body, "renewable_until").value_or(Timestamp{}),
+                                               expires_at, *issued_at + kMaxTokenLifetimesPerLogin * lifetime),
+      .public_key = *key};
 }
 
 std::string_view strip_signature(std::string_view token) {
@@ -115,7 +117,8 @@ bool key_id_matches_secret(std::string_view unsigned_token, std::string_view sec
   return !secret.empty() && unsigned_token.starts_with(make_jwt_header(derive_public_key(secret)));
 }
 
-Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret, std::string_view challenge) {
+Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret,
+                                         std::string_view challenge) {
   const std::size_t dot = unsigned_token.find('.');
   if (secret.empty() || unsigned_token.size() > kMaxTokenBytes || dot == std::string_view::npos ||
       !decode_json_segment(unsigned_token.substr(0, dot)) || !decode_json_segment(unsigned_token.substr(dot + 1))) {

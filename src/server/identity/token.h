@@ -28,8 +28,8 @@ struct TokenClaims {
   Revision token_epoch = 0;  // User::token_epoch when the token was issued
   Timestamp issued_at{};
   Timestamp expires_at{};
-  Timestamp renewable_until{};    // the end of the login: no renewed token expires later
-  std::string public_key{};  // that has verified the token; not part of it
+  Timestamp renewable_until{};  // the end of the login: no renewed token expires later
+  std::string public_key{};     // that has verified the token; not part of it
 };
 
 std::string issue_token(const TokenClaims& claims, std::string_view secret);
@@ -37,12 +37,13 @@ std::string issue_token(const TokenClaims& claims, std::string_view secret);
 // valid now. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
 // kMaxTokenLifetimesPerLogin times as long.
 Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
-                            std::chrono::milliseconds lifetime, Timestamp now);
+                                 std::chrono::milliseconds lifetime, Timestamp now);
 
 // Lets a server prove to a client that it has the secret with which the client's token was signed. Neither reveals
-// its part. `unsigned_token`: the token without its signature. The client compares the result with expected_secret_proof(). Each
-// proof is valid for one `challenge` only.
-Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret, std::string_view challenge);
+// its part. `unsigned_token`: the token without its signature. The client compares the result with
+// expected_secret_proof(). Each proof is valid for one `challenge` only.
+Result<std::string> compute_secret_proof(std::string_view unsigned_token, std::string_view secret,
+                                         std::string_view challenge);
 std::string expected_secret_proof(std::string_view token, std::string_view challenge);
 std::string_view strip_signature(std::string_view token);
 // Whether the claims say that their token was signed with this secret. They may lie.

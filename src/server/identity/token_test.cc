@@ -37,8 +37,7 @@ bool refused(std::string_view token, std::string_view secret = kSecret, Timestam
   return true;
 }
 
-const std::string kHeader =
-    R"({"alg":"EdDSA","typ":"JWT","kid":")" + derive_public_key(kSecret).substr(0, 8) + "\"}";
+const std::string kHeader = R"({"alg":"EdDSA","typ":"JWT","kid":")" + derive_public_key(kSecret).substr(0, 8) + "\"}";
 constexpr std::string_view kBody = R"({"sub":"zhang","jti":"t-1","epoch":17,"iat":1767225600,"exp":1767312000})";
 
 TEST(Token, ContainsItsClaimsWithMilliseconds) {

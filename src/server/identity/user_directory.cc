@@ -7,8 +7,8 @@
 
 #include "base/text/text.h"
 #include "model/workload_rule.h"
-#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/token.h"
 #include "server/identity/workload_rules.h"
 #include "server/identity/workload_token.h"
@@ -169,7 +169,8 @@ Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, st
   return resolve_caller(credential, client_ip, now);
 }
 
-Result<Credential> UserDirectory::parse_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const {
+Result<Credential> UserDirectory::parse_credential(std::string_view authorization, std::string_view client_ip,
+                                                   Timestamp now) const {
   if (authorization.empty()) return Credential{};
   if (authorization.size() > kMaxAuthorizationBytes || !is_bearer(authorization)) return unauthenticated_error();
   std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
@@ -185,11 +186,11 @@ Result<Credential> UserDirectory::parse_credential(std::string_view authorizatio
 }
 
 Result<CallerPtr> UserDirectory::resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
-                                             const RevokedTokens& recently_revoked) const {
+                                                const RevokedTokens& recently_revoked) const {
   if (credential.workload) return resolve_workload(*credential.workload, client_ip, now);
   if (!credential.token_claims && credential.access_key_hash.empty()) return anonymous_;
   CallerPtr caller = credential.token_claims ? resolve_token(*credential.token_claims, now, recently_revoked)
-                                      : resolve_access_key(credential.access_key_hash, client_ip, now);
+                                             : resolve_access_key(credential.access_key_hash, client_ip, now);
   if (!caller) return unauthenticated_error();
   return caller;
 }
@@ -202,7 +203,7 @@ CallerPtr UserDirectory::resolve_access_key(const std::string& hash, std::string
 }
 
 Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std::string_view client_ip,
-                                                    Timestamp now) const {
+                                                  Timestamp now) const {
   TRYV(workload.validate(now));
   const auto is_usable = [&](std::size_t index) { return is_usable_from(workload_keys_.at(index), client_ip, now); };
   TRY(const std::vector<std::size_t> found, workload_rules_->find_matching_keys(workload, is_usable));
@@ -224,7 +225,8 @@ Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std:
   }
   Caller caller = merge_key_callers(std::move(keys));
   caller.access_key_names = std::move(names);
-  if (caller.expires_at == Timestamp{} || workload.expires_at < caller.expires_at) caller.expires_at = workload.expires_at;
+  if (caller.expires_at == Timestamp{} || workload.expires_at < caller.expires_at)
+    caller.expires_at = workload.expires_at;
   caller.workload_description = workload.description;
   caller.workload_source = workload.release_source;
   return std::make_shared<const Caller>(std::move(caller));
@@ -257,8 +259,10 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
           .public_applications = organization_->public_applications};
 }
 
-CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now, const RevokedTokens& recently_revoked) const {
-  if (claims.expires_at <= now || revoked_tokens_->contains(claims.token_id) || recently_revoked.contains(claims.token_id))
+CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now,
+                                       const RevokedTokens& recently_revoked) const {
+  if (claims.expires_at <= now || revoked_tokens_->contains(claims.token_id) ||
+      recently_revoked.contains(claims.token_id))
     return nullptr;
   // The keys of an observer change while it runs.
   if (std::ranges::count(policy_.token_public_keys, claims.public_key) == 0) return nullptr;
@@ -322,8 +326,8 @@ CallerPtr UserDirectory::find_caller_by_name(std::string_view name, Timestamp no
   return std::make_shared<const Caller>(make_caller(*user));
 }
 
-std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view environment, std::string_view application,
-                                                        Timestamp now) const {
+std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view environment,
+                                                               std::string_view application, Timestamp now) const {
   std::vector<const AccessKey*> valid;
   for (const auto& entry :
        std::ranges::equal_range(keys_by_application_, application, {}, &KeyIndex::value_type::first)) {
@@ -342,7 +346,8 @@ bool UserDirectory::allows_anonymous_read(std::string_view environment, std::str
 }
 
 std::string_view UserDirectory::canonical_application_name(std::string_view name) const {
-  const auto matches = std::ranges::equal_range(*applications_, lower_case_name(name), {}, &NameIndex::value_type::first);
+  const auto matches =
+      std::ranges::equal_range(*applications_, lower_case_name(name), {}, &NameIndex::value_type::first);
   if (matches.empty()) return {};
   const auto exact = std::ranges::find(matches, name, &NameIndex::value_type::second);
   return exact != matches.end() ? exact->second : matches.front().second;
@@ -354,7 +359,7 @@ const Team* UserDirectory::find_team(std::string_view name) const {
 }
 
 bool UserDirectory::requires_rollout(const std::string& environment, const std::string& application,
-                                const std::string& config) const {
+                                     const std::string& config) const {
   const auto required = organization_->content_rules.rollout_teams_by_environment.find(environment);
   if (required == organization_->content_rules.rollout_teams_by_environment.end()) return false;
   const auto owner = organization_->application_teams->find(application);

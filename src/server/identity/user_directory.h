@@ -48,7 +48,7 @@ struct ContentRules {
 // up again.
 struct Credential {
   std::optional<TokenClaims> token_claims;
-  std::string access_key_hash;                        // of an access key
+  std::string access_key_hash;                 // of an access key
   std::shared_ptr<const Workload> workload{};  // with none of the three, the caller is anonymous
 };
 
@@ -58,9 +58,9 @@ struct AuthPolicy {
   std::vector<std::string> token_public_keys{};
   std::chrono::milliseconds token_lifetime = std::chrono::hours(24);  // the setting security.jwt_expiration
   bool allow_anonymous_read = false;
-  std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
-  std::string shared_application{};          // readable with every access key; empty if there is none
-  WorkloadVerifier* workload_verifier = nullptr;     // must outlive its use; null: their tokens are not accepted
+  std::vector<std::string> allowed_hosts{};       // host names for anonymous reads, see is_allowed_host()
+  std::string shared_application{};               // readable with every access key; empty if there is none
+  WorkloadVerifier* workload_verifier = nullptr;  // must outlive its use; null: their tokens are not accepted
 };
 
 class UserDirectory {
@@ -71,9 +71,9 @@ class UserDirectory {
     RevokedTokens revoked_tokens;
     std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
     ContentRules content_rules{};
-    std::vector<Team> teams{};                                    // ordered by name
-    std::shared_ptr<const TeamByConfigName> config_teams{};            // of the shared application; null if it has none
-    std::vector<std::string> applications{};                      // without those that a publish has created since
+    std::vector<Team> teams{};                                        // ordered by name
+    std::shared_ptr<const TeamByConfigName> config_teams{};           // of the shared application; null if it has none
+    std::vector<std::string> applications{};                          // without those that a publish has created since
     std::shared_ptr<const PublicApplications> public_applications{};  // null: none
   };
   // `previous`: the directory that it replaces, whose parsed rules of workloads it shares.
@@ -95,10 +95,10 @@ class UserDirectory {
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
   // WorkloadVerifier::verify() and WorkloadRules::find_matching_keys().
   Result<Credential> parse_credential(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
-  // `client_ip`: the client's, for keys that are limited to addresses. `recently_revoked`: tokens that were revoked after
-  // this directory was created.
+  // `client_ip`: the client's, for keys that are limited to addresses. `recently_revoked`: tokens that were revoked
+  // after this directory was created.
   Result<CallerPtr> resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
-                                const RevokedTokens& recently_revoked = {}) const;
+                                   const RevokedTokens& recently_revoked = {}) const;
   Result<CallerPtr> authenticate(std::string_view authorization, std::string_view client_ip, Timestamp now) const;
 
   // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
@@ -118,7 +118,8 @@ class UserDirectory {
   // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
   // address ranges are not checked. With the application "": the keys for all applications, which are not among those
   // of any other.
-  std::vector<const AccessKey*> find_signing_keys(std::string_view environment, std::string_view application, Timestamp now) const;
+  std::vector<const AccessKey*> find_signing_keys(std::string_view environment, std::string_view application,
+                                                  Timestamp now) const;
   const Users& users() const { return users_; }
   const AccessKeys& access_keys() const { return keys_; }
   const std::shared_ptr<const ApplicationTeams>& application_teams() const { return organization_->application_teams; }
@@ -127,7 +128,8 @@ class UserDirectory {
   bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
   const ContentRules& content_rules() const { return organization_->content_rules; }
   // By ContentRules::rollout_teams_by_environment. `config`: its name.
-  bool requires_rollout(const std::string& environment, const std::string& application, const std::string& config) const;
+  bool requires_rollout(const std::string& environment, const std::string& application,
+                        const std::string& config) const;
   const AuthPolicy& policy() const { return policy_; }
 
  private:
@@ -149,7 +151,7 @@ class UserDirectory {
     MembershipIndex memberships{teams};  // points into `teams`
   };
   using KeyIndex = std::vector<std::pair<std::string_view, const AccessKey*>>;  // sorted by text, then by id
-  using NameIndex = std::vector<std::pair<std::string, std::string>>;               // in lower case, and as it is; sorted
+  using NameIndex = std::vector<std::pair<std::string, std::string>>;           // in lower case, and as it is; sorted
 
   std::shared_ptr<const Organization> organization_;
   Users users_;
@@ -158,7 +160,7 @@ class UserDirectory {
   std::shared_ptr<const RevokedTokens> revoked_tokens_;
   std::shared_ptr<const NameIndex> applications_ = std::make_shared<const NameIndex>();
   std::shared_ptr<const WorkloadRules> workload_rules_;
-  AccessKeys workload_keys_;   // keys_, when workload_rules_ were made: these have indexes into it
+  AccessKeys workload_keys_;        // keys_, when workload_rules_ were made: these have indexes into it
   std::uint64_t update_count_ = 0;  // since organization_ was made
   std::set<std::string, std::less<>> updated_users_, updated_keys_;  // by the last Update
   CallerPtr anonymous_;

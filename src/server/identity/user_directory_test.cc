@@ -70,8 +70,10 @@ TEST_F(DirectoryTest, ResolvesATokenToItsUserWithCurrentGrants) {
   EXPECT_EQ(ann->expires_at, kRequestTime + 1h);
   EXPECT_TRUE(ann->has_permission(Permission::publish, "prod", "shop"));
   content.users[0].grants.clear();
-  EXPECT_FALSE(
-      directory().authenticate(token("ann"), "10.0.0.1", kRequestTime).value()->has_permission(Permission::publish, "prod", "shop"));
+  EXPECT_FALSE(directory()
+                   .authenticate(token("ann"), "10.0.0.1", kRequestTime)
+                   .value()
+                   ->has_permission(Permission::publish, "prod", "shop"));
 }
 
 TEST_F(DirectoryTest, AcceptsTheBearerSchemeInAnyCase) {
@@ -90,8 +92,8 @@ TEST_F(DirectoryTest, RejectsARevokedTokenButNotOthersOfTheUser) {
   expect_refused(token("ann"));
   EXPECT_TRUE(directory().authenticate(token("ann", 3, "t-2"), "", kRequestTime));
   const UserDirectory found = directory();
-  EXPECT_FALSE(
-      found.resolve_caller(found.parse_credential(token("ann", 3, "t-2"), "", kRequestTime).value(), "", kRequestTime, {{"t-2", kRequestTime + 1h}}))
+  EXPECT_FALSE(found.resolve_caller(found.parse_credential(token("ann", 3, "t-2"), "", kRequestTime).value(), "",
+                                    kRequestTime, {{"t-2", kRequestTime + 1h}}))
       << "revoked since";
 }
 
@@ -151,7 +153,8 @@ TEST_F(DirectoryTest, AcceptsAnAccessKeyOnlyFromItsAddresses) {
 
 TEST_F(DirectoryTest, RejectsExpiredAndRevokedAccessKeys) {
   add_key().expires_at = kRequestTime + 1h;
-  EXPECT_EQ(directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->expires_at, kRequestTime + 1h);
+  EXPECT_EQ(directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->expires_at,
+            kRequestTime + 1h);
   expect_refused("Bearer " + key.plaintext, "", kRequestTime + 1h);
   content.access_keys[0].revoked = true;
   expect_refused("Bearer " + key.plaintext);
@@ -177,7 +180,8 @@ TEST_F(DirectoryTest, AllowsAnonymousReadsOnlyIfConfigured) {
   EXPECT_TRUE(on->has_permission(Permission::read, "prod", "shop"));
   EXPECT_TRUE(on->has_permission_anywhere(Permission::read));
   EXPECT_FALSE(on->has_permission(Permission::publish, "prod", "shop"));
-  EXPECT_TRUE(open.authenticate(token("ann"), "", kRequestTime).value()->has_permission(Permission::read, "dev", "shop"))
+  EXPECT_TRUE(
+      open.authenticate(token("ann"), "", kRequestTime).value()->has_permission(Permission::read, "dev", "shop"))
       << "who is logged in may not do less than who is not";
 }
 
@@ -191,7 +195,9 @@ TEST_F(DirectoryTest, ResolvesTheCallerOfAScheduledActionWithCurrentRights) {
   content.users = {{.name = "ann", .grants = {{.role = Role::publisher}}}};
   add_key().role = Role::developer;
   EXPECT_TRUE(directory().find_caller_by_name("ann", kRequestTime)->has_permission(Permission::publish));
-  EXPECT_TRUE(directory().find_caller_by_name("key:" + key.id, kRequestTime)->has_permission(Permission::edit_draft, "dev", "shop"));
+  EXPECT_TRUE(directory()
+                  .find_caller_by_name("key:" + key.id, kRequestTime)
+                  ->has_permission(Permission::edit_draft, "dev", "shop"));
   EXPECT_EQ(directory().find_caller_by_name("bob", kRequestTime), nullptr);
   content.users[0].disabled = true;
   content.access_keys[0].revoked = true;
@@ -210,7 +216,10 @@ TEST_F(DirectoryTest, LetsAKeyWithARoleOnlyReadTheSharedApplication) {
 TEST_F(DirectoryTest, ShowsSecretConfigsToKeysOfApplicationsButNotOfPipelines) {
   AccessKey& added = add_key();
   const auto can_reveal = [&] {
-    return directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->has_permission(Permission::reveal, "prod", "shop");
+    return directory()
+        .authenticate("Bearer " + key.plaintext, "", kRequestTime)
+        .value()
+        ->has_permission(Permission::reveal, "prod", "shop");
   };
   EXPECT_TRUE(can_reveal());
   added.can_read_secrets = false;
@@ -232,8 +241,10 @@ TEST_F(DirectoryTest, FindsTheKeysThatAnApplicationHasInAnEnvironment) {
   content.access_keys[0].role = Role::viewer;
   content.access_keys[0].revoked = true;
   EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty());
-  add_key().secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
-  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty()) << "a key without a secret cannot sign";
+  add_key().secret_hash =
+      boost::json::serialize(encode_workload_rule({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
+  EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty())
+      << "a key without a secret cannot sign";
 }
 
 }  // namespace

@@ -87,7 +87,8 @@ LocalizedMessage explain_mismatch(const std::string& claim, const WorkloadClaims
 Result<> validate_workload_rule(const WorkloadRule& rule, std::string_view owner_claim) {
   std::size_t count = 0;
   for (const auto& [name, values] : rule.claims) {
-    if (!is_valid_rule_text(name) || name.contains('*') || values.empty() || !std::ranges::all_of(values, is_valid_rule_text))
+    if (!is_valid_rule_text(name) || name.contains('*') || values.empty() ||
+        !std::ranges::all_of(values, is_valid_rule_text))
       return fail(errors::WorkloadRuleClaimInvalid{.claim = name, .limit = kMaxRuleTextBytes});
     for (const std::string& value : values) {
       if (std::ranges::count(value, '*') > 1) return fail(errors::WorkloadRulePatternInvalid{.value = value});
@@ -137,7 +138,8 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const Workl
   }
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto old = known.find(keys[i]->id);
-    auto parsed = old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse_rule(*keys[i]);
+    auto parsed =
+        old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse_rule(*keys[i]);
     if (parsed) entries_.push_back({.parsed = std::move(parsed), .key_index = i});
   }
   // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
@@ -174,8 +176,8 @@ std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload
   return found;
 }
 
-Result<std::vector<std::size_t>> WorkloadRules::find_matching_keys(const Workload& workload,
-                                                          const std::function<bool(std::size_t)>& is_usable) const {
+Result<std::vector<std::size_t>> WorkloadRules::find_matching_keys(
+    const Workload& workload, const std::function<bool(std::size_t)>& is_usable) const {
   std::vector<std::size_t> keys;
   const std::string* mismatched_claim = nullptr;
   bool matches_unusable = false;
@@ -187,7 +189,7 @@ Result<std::vector<std::size_t>> WorkloadRules::find_matching_keys(const Workloa
     } else if (mismatch == nullptr) {
       keys.push_back(entry.key_index);
     } else {
-      mismatched_claim = mismatch;  // of the newest key, which is probably the one that is being tried
+      mismatched_claim = mismatch;  // of the latest key, which is probably the one that is being tried
     }
   }
   if (!keys.empty()) return keys;

@@ -35,7 +35,7 @@ class WorkloadRules {
   // last. The error is unauthenticated. It names a claim that does not match only if the rule names the owner of this
   // workload, and never the values of a rule.
   Result<std::vector<std::size_t>> find_matching_keys(const Workload& workload,
-                                             const std::function<bool(std::size_t)>& is_usable) const;
+                                                      const std::function<bool(std::size_t)>& is_usable) const;
 
  private:
   struct ParsedRule;
@@ -51,7 +51,7 @@ class WorkloadRules {
   static std::shared_ptr<const ParsedRule> parse_rule(const AccessKey& key);
   std::vector<std::size_t> find_candidates(const Workload& workload) const;
 
-  std::vector<Entry> entries_;          // in order of priority
+  std::vector<Entry> entries_;                // in order of priority
   std::vector<OwnerIndexEntry> owner_index_;  // sorted by hash
 };
 

@@ -20,8 +20,9 @@ std::string_view reason_against(RuleClaims claims) {
 }
 
 AccessKey key_with_rule(RuleClaims claims, int created = 0) {
-  return {.secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "github", .claims = std::move(claims)})),
-          .created_at = Timestamp(std::chrono::seconds(created))};
+  return {
+      .secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "github", .claims = std::move(claims)})),
+      .created_at = Timestamp(std::chrono::seconds(created))};
 }
 
 std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
@@ -34,8 +35,9 @@ std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
 Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, WorkloadClaims claims,
                                           std::string issuer = "github", std::string owner_claim = "") {
   return WorkloadRules(pointers_to(keys))
-      .find_matching_keys({.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
-                 [&](std::size_t key) { return !keys[key].revoked; });
+      .find_matching_keys(
+          {.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
+          [&](std::size_t key) { return !keys[key].revoked; });
 }
 
 TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
@@ -45,8 +47,8 @@ TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
   keys.insert(keys.begin(), key_with_rule({{"repository", {"acme/bill"}}}));
   const WorkloadRules after(pointers_to(keys), before.get());
   before.reset();
-  const auto found =
-      after.find_matching_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}}, [](std::size_t) { return true; });
+  const auto found = after.find_matching_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}},
+                                              [](std::size_t) { return true; });
   EXPECT_EQ(found.value(), std::vector<std::size_t>{1});
 }
 

@@ -10,8 +10,8 @@
 #include "base/mutex.h"
 #include "base/text/text.h"
 #include "model/release_source.h"
-#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
+#include "server/identity/ip_address.h"
 
 namespace cc::identity {
 namespace {
@@ -70,17 +70,18 @@ std::string ci_job_source(const WorkloadClaims& claims) {
   std::string site = claim("iss");
   site = site.substr(0, site.find("/_services/token"));
   if (constexpr std::string_view kGitHubPrefix = "https://token.actions."; site.starts_with(kGitHubPrefix)) {
-    const std::string host = site.substr(kGitHubPrefix.size(), site.find('/', kGitHubPrefix.size()) - kGitHubPrefix.size());
+    const std::string host =
+        site.substr(kGitHubPrefix.size(), site.find('/', kGitHubPrefix.size()) - kGitHubPrefix.size());
     site = "https://" + (host == "githubusercontent.com" ? "github.com" : host);
   }
   const std::string repository = site + "/" + claim(is_gitlab ? "project_path" : "repository");
   const std::string run = claim(is_gitlab ? "job_id" : "run_id");
-  return serialize_release_source(
-      sanitize_release_source({.repository = repository,
-               .commit = claim("sha"),
-               .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
-               .user = claim(is_gitlab ? "user_login" : "actor"),
-               .verified = true}));
+  return serialize_release_source(sanitize_release_source(
+      {.repository = repository,
+       .commit = claim("sha"),
+       .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
+       .user = claim(is_gitlab ? "user_login" : "actor"),
+       .verified = true}));
 }
 
 // Nothing if the claim is missing.
@@ -100,7 +101,7 @@ Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::str
 }
 
 Result<WorkloadPtr> parse_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
-                                  std::shared_ptr<const IssuerKey> key, const std::vector<std::string>& audiences) {
+                                   std::shared_ptr<const IssuerKey> key, const std::vector<std::string>& audiences) {
   Workload workload{.issuer = issuer.name,
                     .owner_claim = issuer.owner_claim,
                     .max_lifetime = issuer.max_lifetime,
@@ -130,7 +131,8 @@ std::size_t workload_bytes(const Workload& workload) {
 }  // namespace
 
 Result<> Workload::validate(Timestamp now) const {
-  if (expires_at <= now) return workload_token_error(errors::WorkloadTokenExpired{.time = format_timestamp(expires_at)});
+  if (expires_at <= now)
+    return workload_token_error(errors::WorkloadTokenExpired{.time = format_timestamp(expires_at)});
   if (not_before - kIssuerClockSkew > now) return workload_token_error(errors::IdTokenNotValidYet{});
   if (expires_at - std::min(issued_at.value_or(now), now) > max_lifetime + kIssuerClockSkew)
     return workload_token_error(errors::WorkloadTokenLivesTooLong{.limit = format_duration(max_lifetime)});
@@ -200,7 +202,8 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     if (issuers_[i].url != issuer_url) continue;
     for (const auto& entry : key_sets_[i].keys) {
-      if (entry->key.id() == key_id && entry->key.supports_algorithm(algorithm)) signers.push_back({.issuer_index = i, .key = entry});
+      if (entry->key.id() == key_id && entry->key.supports_algorithm(algorithm))
+        signers.push_back({.issuer_index = i, .key = entry});
     }
   }
   if (!signers.empty()) return signers;
@@ -215,7 +218,8 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
 bool WorkloadVerifier::is_key_pending(std::size_t issuer_index, std::string_view key_id) {
   IssuerKeySet& key_set = key_sets_[issuer_index];
   if (key_set.unknown_key_ids.size() >= kMaxUnknownKeys) key_set.unknown_key_ids.clear();
-  const std::uint64_t first_seen = key_set.unknown_key_ids.try_emplace(sha256(key_id), key_set.fetches_started).first->second;
+  const std::uint64_t first_seen =
+      key_set.unknown_key_ids.try_emplace(sha256(key_id), key_set.fetches_started).first->second;
   request_key_refresh_(issuer_index);  // also for a key that counts as wrong: it may be published later
   return key_set.fetches_done <= first_seen;
 }

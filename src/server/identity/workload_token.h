@@ -37,9 +37,9 @@ using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
 struct Workload {
   std::string issuer;  // its name
   WorkloadClaims claims;
-  std::string description;    // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string release_source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
-  std::string owner_claim{};  // WorkloadVerifier::Issuer::owner_claim
+  std::string description;       // for audit records: the issuer and the claims that name the pod or job; printable
+  std::string release_source{};  // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
+  std::string owner_claim{};     // WorkloadVerifier::Issuer::owner_claim
   Timestamp not_before{}, expires_at{};
   std::optional<Timestamp> issued_at{};
   std::chrono::milliseconds max_lifetime{};
@@ -81,7 +81,8 @@ class WorkloadVerifier {
   struct IssuerKeySet {
     std::vector<std::shared_ptr<IssuerKey>> keys;
     std::uint64_t fetches_started = 0, fetches_done = 0;
-    std::map<std::string, std::uint64_t> unknown_key_ids;  // hash of a key's id → fetches_started when a token first named it
+    std::map<std::string, std::uint64_t>
+        unknown_key_ids;  // hash of a key's id → fetches_started when a token first named it
   };
   struct Signer {
     std::size_t issuer_index;
@@ -95,13 +96,14 @@ class WorkloadVerifier {
 
   Result<std::vector<Signer>> find_signers(std::string_view issuer_url, const boost::json::object& header);
   bool is_key_pending(std::size_t issuer_index, std::string_view key_id) REQUIRES(mutex_);
-  Result<Signer> check_signature(std::string_view token, std::string_view issuer_url, std::string_view client_ip, Timestamp now);
+  Result<Signer> check_signature(std::string_view token, std::string_view issuer_url, std::string_view client_ip,
+                                 Timestamp now);
 
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
-  Mutex mutex_;                         // not held while a signature is verified
-  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);  // as issuers_
+  Mutex mutex_;                                                   // not held while a signature is verified
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);         // as issuers_
   LruCache<Result<WorkloadPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
   std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };

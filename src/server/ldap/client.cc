@@ -21,15 +21,18 @@ constexpr std::size_t kMaxRejectedPasswords = 10'000;
 
 std::string describe_certificate(const std::optional<CertificateInfo>& certificate) {
   if (!certificate) return "ldap.plain_text: true";
-  const std::string names =
-      certificate->alt_names.empty() ? certificate->common_name : fmt::format("{}", fmt::join(certificate->alt_names, ", "));
+  const std::string names = certificate->alt_names.empty() ? certificate->common_name
+                                                           : fmt::format("{}", fmt::join(certificate->alt_names, ", "));
   return certificate->not_after ? fmt::format("{} ({})", names, format_timestamp(*certificate->not_after)) : names;
 }
 
 }  // namespace
 
 Client::Client(Options options, const Clock& clock)
-    : options_(apply_defaults(std::move(options))), clock_(clock), hmac_key_(random_bytes(32)), ordered_servers_(options_.servers) {}
+    : options_(apply_defaults(std::move(options))),
+      clock_(clock),
+      hmac_key_(random_bytes(32)),
+      ordered_servers_(options_.servers) {}
 
 // A server that hangs leaves time for the others.
 Result<std::unique_ptr<Connection>> Client::open_connection(const Server& server, const Deadline& deadline) const {
@@ -44,7 +47,8 @@ Result<> Client::bind_service_account(Connection& connection, const Server& serv
 }
 
 UserSearcher Client::make_searcher(Connection& connection) const {
-  return UserSearcher(options_, [&connection](const SearchRequest& query) { return connection.search(query); }, clock_.wall_time());
+  return UserSearcher(
+      options_, [&connection](const SearchRequest& query) { return connection.search(query); }, clock_.wall_time());
 }
 
 Result<> Client::with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback) {
@@ -92,7 +96,7 @@ Result<> Client::check_password(const Server& server, const UserEntry& user, std
 }
 
 Result<AuthResult> Client::authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
-                                           const std::function<Result<>(const UserEntry&)>& pre_bind_check) {
+                                        const std::function<Result<>(const UserEntry&)>& pre_bind_check) {
   AuthResult result;
   TRYV(with_failover(deadline, [&](const Server& server) -> Result<> {
     TRY(const auto connection, open_connection(server, deadline));

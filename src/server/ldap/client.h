@@ -33,7 +33,7 @@ struct AuthResult {
 // What a login of a person would find, up to the first error.
 struct Diagnosis {
   struct Step {
-    std::string name;     // "server", "certificate", "service_account", "entry", "groups"
+    std::string name;      // "server", "certificate", "service_account", "entry", "groups"
     std::string detail{};  // addresses, names and numbers
     std::optional<Error> error{};
   };
@@ -48,13 +48,13 @@ class Client {
 
   std::chrono::milliseconds timeout() const { return options_.timeout; }
 
-  // `pre_bind_check` is called when the person is found; its error ends the login before the directory sees the password.
-  // unauthenticated, with the reason, if the person is refused; unavailable if no server could decide.
+  // `pre_bind_check` is called when the person is found; its error ends the login before the directory sees the
+  // password. unauthenticated, with the reason, if the person is refused; unavailable if no server could decide.
   //
   // A wrong password is not sent again for an hour, if the directory tells when a password changes. So a program with
   // an old password does not lock the account in the directory.
   Result<AuthResult> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
-                                     const std::function<Result<>(const UserEntry&)>& pre_bind_check);
+                                  const std::function<Result<>(const UserEntry&)>& pre_bind_check);
 
   // Calls `callback` with one server after the other, until it succeeds.
   Result<> with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback);
@@ -75,7 +75,8 @@ class Client {
   const std::string hmac_key_;  // of the digests in `rejected_passwords_`
   Mutex mutex_;
   std::vector<Server> ordered_servers_ GUARDED_BY(mutex_);
-  std::map<std::string, SteadyTime> rejected_passwords_ GUARDED_BY(mutex_);  // digest of a wrong password → until when it is not sent
+  std::map<std::string, SteadyTime> rejected_passwords_
+      GUARDED_BY(mutex_);  // digest of a wrong password → until when it is not sent
 };
 
 }  // namespace cc::ldap

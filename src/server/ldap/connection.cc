@@ -29,7 +29,8 @@ constexpr std::chrono::milliseconds kDeadlinePollInterval{50};
 constexpr std::size_t kMaxPassword = 1024, kMaxDiagnostic = 300;
 
 // A blocking socket, or the number of the error.
-std::expected<UniqueFd, int> connect_to_address(const addrinfo& address, const Deadline& deadline, SteadyTime connect_deadline) {
+std::expected<UniqueFd, int> connect_to_address(const addrinfo& address, const Deadline& deadline,
+                                                SteadyTime connect_deadline) {
   UniqueFd socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.get() < 0) return std::unexpected(errno);
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) != 0 && errno != EINPROGRESS)
@@ -61,7 +62,8 @@ Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts)
   for (const addrinfo* address = found; address != nullptr; address = address->ai_next) {
     const SteadyTime now = steady_now();
     auto socket =
-        connect_to_address(*address, timeouts.deadline, address->ai_next != nullptr ? now + (connect_deadline - now) / 2 : connect_deadline);
+        connect_to_address(*address, timeouts.deadline,
+                           address->ai_next != nullptr ? now + (connect_deadline - now) / 2 : connect_deadline);
     if (socket) return *std::move(socket);
     last_error = socket.error();
   }
@@ -107,7 +109,7 @@ Error bind_error(std::string_view diagnostic) {
   return errors::LdapBindRefused{.cause = escape_unprintable(diagnostic, kMaxDiagnostic)};
 }
 
-// Nothing if the message is damaged.
+// Nothing if the message is corrupt.
 std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::vector<std::string>& attributes) {
   const std::unique_ptr<char, decltype(&ldap_memfree)> dn(ldap_get_dn(handle, message), ldap_memfree);
   if (!dn) return std::nullopt;
@@ -160,7 +162,8 @@ std::string Connection::describe_result(int result_code) const {
 
 std::optional<Error> Connection::connection_error(int result_code) const {
   if (timed_out_) return Error(errors::LdapTooSlow{.server = server_.url()});
-  if (result_code != LDAP_SERVER_DOWN && result_code != LDAP_TIMEOUT && result_code != LDAP_DECODING_ERROR) return std::nullopt;
+  if (result_code != LDAP_SERVER_DOWN && result_code != LDAP_TIMEOUT && result_code != LDAP_DECODING_ERROR)
+    return std::nullopt;
   return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe_result(result_code)});
 }
 
@@ -207,8 +210,8 @@ Result<> Connection::start_tls(const Options& options, bool verify_certificate) 
       return fail(errors::LdapCaFileUnusable{.file = ca_file});
     }
   }
-  const int result =
-      run_with_timeout([&] { return server_.use_ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
+  const int result = run_with_timeout(
+      [&] { return server_.use_ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
   if (timed_out_) return fail(errors::LdapTooSlow{.server = server_.url()});
   if (result == LDAP_SUCCESS && ldap_tls_inplace(handle_) != 0) return {};
   return fail(errors::LdapTlsFailed{.server = server_.url(), .cause = describe_result(result)});
@@ -276,11 +279,13 @@ Result<std::vector<Entry>> Connection::search(const SearchRequest& query) {
     if (const auto error = connection_error(code)) return *error;
     return errors::LdapSearchFailed{.base = query.base_dn, .server = server_.url(), .cause = describe_result(code)};
   };
-  if (result != LDAP_SUCCESS && !(query.first_match_only && result == LDAP_SIZELIMIT_EXCEEDED)) return fail(search_error(result));
+  if (result != LDAP_SUCCESS && !(query.first_match_only && result == LDAP_SIZELIMIT_EXCEEDED))
+    return fail(search_error(result));
   if (response == nullptr) return fail(search_error(LDAP_DECODING_ERROR));
   std::vector<Entry> entries;
   // This skips the references to other partitions.
-  for (LDAPMessage* message = ldap_first_entry(handle_, response); message != nullptr; message = ldap_next_entry(handle_, message)) {
+  for (LDAPMessage* message = ldap_first_entry(handle_, response); message != nullptr;
+       message = ldap_next_entry(handle_, message)) {
     std::optional<Entry> entry = read_entry(handle_, message, query.attributes);
     if (!entry) return fail(search_error(LDAP_DECODING_ERROR));
     entries.push_back(*std::move(entry));

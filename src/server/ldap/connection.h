@@ -23,7 +23,7 @@ struct ldap;  // LDAP of libldap
 namespace cc::ldap {
 
 struct Timeouts {
-  Deadline deadline;               // of the connection
+  Deadline deadline;                            // of the connection
   std::chrono::milliseconds operation_timeout;  // for the connect, the handshake, each bind and each search
 };
 
@@ -40,7 +40,7 @@ class Connection {
   // unauthenticated if the server refuses it, and for a password that a server could take for an anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
   Result<std::vector<Entry>> search(const SearchRequest& query);  // a Search
-  std::optional<CertificateInfo> certificate() const;     // nothing without TLS
+  std::optional<CertificateInfo> certificate() const;             // nothing without TLS
 
  private:
   Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);

@@ -9,7 +9,7 @@ Options apply_defaults(Options options) {
     if (value.empty()) value = options.active_directory ? ad_default : openldap_default;
   };
   set_default(options.user_filter, "(&(objectCategory=person)(objectClass=user))",
-         "(|(objectClass=person)(objectClass=posixAccount))");
+              "(|(objectClass=person)(objectClass=posixAccount))");
   set_default(options.name_attribute, "sAMAccountName", "uid");
   set_default(options.id_attribute, "objectGUID", "entryUUID");
   set_default(options.display_name_attribute, "displayName", "cn");

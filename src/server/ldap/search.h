@@ -14,13 +14,14 @@ namespace cc::ldap {
 struct SearchRequest {
   std::string base_dn, filter;
   std::vector<std::string> attributes{};
-  bool base_scope_only = false;  // instead of the whole tree below it
-  bool first_match_only = false;    // one entry is enough
+  bool base_scope_only = false;   // instead of the whole tree below it
+  bool first_match_only = false;  // one entry is enough
 };
 
 struct Entry {
   std::string dn;
-  std::map<std::string, std::vector<std::string>, std::less<>> attributes{};  // by the names in SearchRequest::attributes
+  std::map<std::string, std::vector<std::string>, std::less<>>
+      attributes{};  // by the names in SearchRequest::attributes
 
   // Empty if there is none.
   std::string first_value(std::string_view attribute) const {

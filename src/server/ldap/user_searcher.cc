@@ -87,9 +87,9 @@ Result<UserEntry> UserSearcher::parse_user(const Entry& entry) const {
   const std::string id = entry.first_value(options_.id_attribute);
   if (id.empty()) return fail(errors::LdapAttributeMissing{.dn = entry.dn, .attribute = options_.id_attribute});
   UserEntry user{.account_id = std::string(kAccountPrefix) + to_base64url(id),
-                .dn = entry.dn,
-                .name = entry.first_value(options_.name_attribute),
-                .display_name = entry.first_value(options_.display_name_attribute)};
+                 .dn = entry.dn,
+                 .name = entry.first_value(options_.name_attribute),
+                 .display_name = entry.first_value(options_.display_name_attribute)};
   if (is_expired(entry, now_)) user.inactive_reason = Error(errors::LdapAccountExpired{.dn = entry.dn});
   if (is_disabled(entry)) user.inactive_reason = Error(errors::LdapAccountDisabled{.dn = entry.dn});
   if (entry.first_value("pwdAccountLockedTime").empty())
@@ -111,7 +111,8 @@ Result<UserEntry> UserSearcher::find_by_name(std::string_view name) const {
   return user;
 }
 
-Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(const std::vector<std::string>& account_ids) const {
+Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(
+    const std::vector<std::string>& account_ids) const {
   std::vector<std::string> conditions;
   for (const std::string& account : account_ids) {
     if (const auto id = from_base64url(std::string_view(account).substr(kAccountPrefix.size())))
@@ -146,7 +147,8 @@ Result<std::vector<Entry>> UserSearcher::find_groups(const std::vector<std::stri
 // Unlike memberOf, tokenGroups has nested groups and the primary group. So it is never empty.
 Result<std::vector<Entry>> UserSearcher::find_token_groups(const UserEntry& user) const {
   const std::string attribute = "tokenGroups";
-  const SearchRequest query{.base_dn = user.dn, .filter = "(objectClass=*)", .attributes = {attribute}, .base_scope_only = true};
+  const SearchRequest query{
+      .base_dn = user.dn, .filter = "(objectClass=*)", .attributes = {attribute}, .base_scope_only = true};
   TRY(const std::vector<Entry> entries, search_(query));
   if (entries.empty() || entries.front().first_value(attribute).empty())
     return fail(errors::LdapAttributeMissing{.dn = user.dn, .attribute = attribute});
@@ -174,7 +176,8 @@ Result<std::vector<Entry>> UserSearcher::find_nested_groups(const UserEntry& use
 }
 
 Result<std::vector<std::string>> UserSearcher::list_groups(const UserEntry& user) const {
-  TRY(const std::vector<Entry> entries, options_.group_filter.empty() ? find_token_groups(user) : find_nested_groups(user));
+  TRY(const std::vector<Entry> entries,
+      options_.group_filter.empty() ? find_token_groups(user) : find_nested_groups(user));
   std::set<std::string> groups;
   for (const Entry& entry : entries) {
     if (const auto dn = normalize_dn(entry.dn)) groups.insert(*dn);

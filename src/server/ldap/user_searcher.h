@@ -31,7 +31,8 @@ bool is_ldap_account(std::string_view account_id);
 class UserSearcher {
  public:
   // requires: `options` are from apply_defaults(), and outlive this object
-  UserSearcher(const Options& options, SearchFunction search, Timestamp now) : options_(options), search_(std::move(search)), now_(now) {}
+  UserSearcher(const Options& options, SearchFunction search, Timestamp now)
+      : options_(options), search_(std::move(search)), now_(now) {}
 
   // The only person with this login name.
   Result<UserEntry> find_by_name(std::string_view name) const;

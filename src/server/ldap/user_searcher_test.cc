@@ -95,7 +95,8 @@ TEST_F(UserSearcherTest, HaveNestedGroupsWithOneSearchForEachLevel) {
 TEST_F(UserSearcherTest, DoNotLoseTheirGroupsIfActiveDirectoryHidesThem) {
   options = apply_defaults({.active_directory = true, .base_dn = "dc=test"});
   responses.emplace_back(Entries{Entry{.dn = "cn=anna,dc=test"}});
-  EXPECT_TRUE(people().list_groups({.account_id = "", .dn = "cn=anna,dc=test"}).error().is<errors::LdapAttributeMissing>());
+  EXPECT_TRUE(
+      people().list_groups({.account_id = "", .dn = "cn=anna,dc=test"}).error().is<errors::LdapAttributeMissing>());
 }
 
 }  // namespace

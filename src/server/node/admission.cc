@@ -25,12 +25,11 @@ constexpr std::chrono::seconds kAdmissionTimeout{5};
 
 bool can_admit(const consensus::Status& status) {
   const auto self = std::ranges::find(status.members, status.node_id, &consensus::Status::MemberStatus::id);
-  return service::accepts_writes(status) && self != status.members.end() &&
-         self->type == consensus::MemberType::voter;
+  return service::accepts_writes(status) && self != status.members.end() && self->type == consensus::MemberType::voter;
 }
 
 Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRequest& request, consensus::Log& log,
-                       const std::stop_token& stop) {
+                    const std::stop_token& stop) {
   TRY(consensus::MembershipChange change, evaluate_join_request(rules, request, log.status().members.size()));
   LogFuture<void> added;
   log.change_membership(std::move(change), kAdmissionTimeout, added.callback());
@@ -39,8 +38,9 @@ Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRe
 
 }  // namespace
 
-Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules, const consensus::Status::JoinRequest& request,
-                                std::size_t member_count) {
+Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules,
+                                                          const consensus::Status::JoinRequest& request,
+                                                          std::size_t member_count) {
   using Kind = consensus::MembershipChange::Kind;
   const bool is_voter = request.member_type == consensus::MemberType::voter;
   if (!matches_node_pattern(is_voter ? rules.voter_patterns : rules.observer_patterns, request.id)) {
@@ -54,8 +54,8 @@ Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& 
       .kind = is_voter ? Kind::add_voter : Kind::add_observer, .node_id = request.id, .address = request.address};
 }
 
-void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
-                 const std::stop_token& stop) {
+void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
+                        const Clock& clock, const std::stop_token& stop) {
   std::map<NodeId, std::string> rejection_reasons;  // the reason that was logged last, for the nodes that still ask
   while (!stop.stop_requested()) {
     interruptible_sleep(kJoinRequestPollInterval, stop);

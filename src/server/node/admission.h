@@ -16,12 +16,13 @@ struct AdmissionRules {
 };
 
 // The change that adds the applicant to a cluster of so many members, or why it is not added.
-Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules, const consensus::Status::JoinRequest& request,
-                                std::size_t member_count);
+Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules,
+                                                          const consensus::Status::JoinRequest& request,
+                                                          std::size_t member_count);
 
 // Runs until `stop` is requested. Any voter adds the nodes that are connected to it, because they may not know the
 // address of the leader.
-void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
-                 const std::stop_token& stop);
+void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit,
+                        const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::node

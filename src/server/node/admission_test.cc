@@ -7,10 +7,11 @@ namespace {
 
 // The reason of the refusal; empty if the node is added.
 std::string rejection_reason(const std::string& name, consensus::MemberType membership, bool can_vote = true,
-                       std::size_t members = 3) {
-  const auto change =
-      evaluate_join_request({.voter_patterns = "cc-[0-9], cc-[0-9][0-9]", .observer_patterns = "paris-*"},
-            {.id = NodeId::from_unchecked(name), .address = "host:7848", .member_type = membership, .can_vote = can_vote}, members);
+                             std::size_t members = 3) {
+  const auto change = evaluate_join_request(
+      {.voter_patterns = "cc-[0-9], cc-[0-9][0-9]", .observer_patterns = "paris-*"},
+      {.id = NodeId::from_unchecked(name), .address = "host:7848", .member_type = membership, .can_vote = can_vote},
+      members);
   return change ? "" : std::string(change.error().reason);
 }
 

@@ -65,7 +65,8 @@ void AuditFileWriter::run(const std::stop_token& stop) {
 // Returns whether there are more records.
 Result<bool> AuditFileWriter::write_next_batch() {
   constexpr std::uint64_t kAfterAllReleases = std::numeric_limits<std::int64_t>::max();
-  TRY(state::FeedBatch batch, feed_.read_batch({.release_id = kAfterAllReleases, .audit_id = last_written_id_}, {}, {}));
+  TRY(state::FeedBatch batch,
+      feed_.read_batch({.release_id = kAfterAllReleases, .audit_id = last_written_id_}, {}, {}));
   if (batch.cluster_id.empty()) return false;
   if (batch.cluster_id != cluster_id_) {
     cluster_id_ = batch.cluster_id;

@@ -1,6 +1,6 @@
 // Appends each audit record of the cluster to a file, as a line of JSON, for a log shipper: the setting log.audit_file.
 //
-// It follows the state of this node. A file in the data folder has the id of the last record that was written, so a
+// It follows the state of this node. A file in the data directory has the id of the last record that was written, so a
 // restart loses none; after a crash some are written twice.
 #pragma once
 

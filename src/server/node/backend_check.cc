@@ -19,7 +19,8 @@ Result<std::vector<BackendCheckResult>> check_backends(const Settings& settings,
   TRY(const auto servers, make_redis_options(settings));
   if (servers) {
     const auto checked = redis::check_access(*servers, settings.cache.key_prefix, clock);
-    checked ? usable.push_back({.name = "Redis", .primary_endpoint = checked->primary_endpoint, .warning = checked->warning})
+    checked ? usable.push_back(
+                  {.name = "Redis", .primary_endpoint = checked->primary_endpoint, .warning = checked->warning})
             : problems.push_back(checked.error());
   }
   if (problems.size() == 1) return fail(Code::conflict, problems[0]);

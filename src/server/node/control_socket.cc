@@ -37,11 +37,12 @@ constexpr std::size_t kMaxPacketBytes = 64u << 10;
 constexpr std::chrono::seconds kControlCommitTimeout{30}, kControlSendTimeout{5};
 
 std::unexpected<Error> socket_error(const LocalizedMessage& operation, const Path& data_dir) {
-  return fail(errors::ControlSocketFailed{
-      .operation = operation, .path = (data_dir / kSocketName).string(), .cause = std::system_category().message(errno)});
+  return fail(errors::ControlSocketFailed{.operation = operation,
+                                          .path = (data_dir / kSocketName).string(),
+                                          .cause = std::system_category().message(errno)});
 }
 
-// A socket address has room for 107 bytes. For a longer path, it refers to the open folder through /proc.
+// A socket address has room for 107 bytes. For a longer path, it refers to the open directory through /proc.
 sockaddr_un control_socket_address(const Path& data_dir, const UniqueFd& directory) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   std::string path = data_dir / kSocketName;
@@ -51,7 +52,8 @@ sockaddr_un control_socket_address(const Path& data_dir, const UniqueFd& directo
 }
 
 void set_timeouts(int socket, std::chrono::seconds receive, std::chrono::seconds send) {
-  const timeval receive_timeout{.tv_sec = receive.count(), .tv_usec = 0}, send_timeout{.tv_sec = send.count(), .tv_usec = 0};
+  const timeval receive_timeout{.tv_sec = receive.count(), .tv_usec = 0},
+      send_timeout{.tv_sec = send.count(), .tv_usec = 0};
   ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &receive_timeout, sizeof receive_timeout);
   ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof send_timeout);
 }
@@ -74,7 +76,7 @@ struct ControlContext {
 };
 
 Result<> handle_password_reset(const ControlContext& context, std::string_view user, std::string_view password,
-                         const std::stop_token& stop) {
+                               const std::stop_token& stop) {
   TRYV(identity::validate_password(password));
   log::Command command = make_system_command(context.clock.wall_time());
   command.set_client_ip(fmt::format("local user {}", context.peer_uid));
@@ -153,9 +155,12 @@ void ControlSocket::run(const std::stop_token& stop) {
     set_timeouts(connection.get(), kControlSendTimeout, kControlSendTimeout);
     const auto request = receive_packet(connection.get());
     if (!request) continue;
-    const auto result =
-        handle_control_request({.log = log_, .state_machine = state_machine_, .clock = clock_, .check_health = check_health_, .peer_uid = peer.uid},
-                  *request, stop);
+    const auto result = handle_control_request({.log = log_,
+                                                .state_machine = state_machine_,
+                                                .clock = clock_,
+                                                .check_health = check_health_,
+                                                .peer_uid = peer.uid},
+                                               *request, stop);
     const std::string response = result ? "ok" : boost::json::serialize(error_to_json(result.error()));
     ::send(connection.get(), response.data(), response.size(), MSG_NOSIGNAL);
   }
@@ -192,7 +197,8 @@ Result<> send_control_request(const Path& data_dir, const std::string& request) 
 }  // namespace
 
 Result<> reset_password(const Path& data_dir, const ResetPasswordRequest& request) {
-  return send_control_request(data_dir, fmt::format("{1}{0}{2}{0}{3}", '\0', kResetPassword, request.user, request.password));
+  return send_control_request(data_dir,
+                              fmt::format("{1}{0}{2}{0}{3}", '\0', kResetPassword, request.user, request.password));
 }
 
 Result<> check_node_health(const Path& data_dir, HealthProbe probe) {

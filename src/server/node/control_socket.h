@@ -1,7 +1,7 @@
-// Requests to a running node from its own machine, without a login, for an operator who can read its data folder: reset
-// a password, write the state file, and check its health.
+// Requests to a running node from its own machine, without a login, for an operator who can read its data directory:
+// reset a password, write the state file, and check its health.
 //
-// File permissions protect it: the socket is in the data folder, which other users cannot open, and the node accepts
+// File permissions protect it: the socket is in the data directory, which other users cannot open, and the node accepts
 // only its own user and root. These can read the secrets that sign tokens anyway. No secret is sent over a network,
 // and the audit log records the change.
 #pragma once
@@ -39,8 +39,8 @@ class ControlSocket {
   ControlSocket& operator=(const ControlSocket&) = delete;
 
  private:
-  ControlSocket(int socket_fd, Path socket_path, consensus::Log& log, const StateMachine& state_machine, const Clock& clock,
-                HealthCheckHandler check_health);
+  ControlSocket(int socket_fd, Path socket_path, consensus::Log& log, const StateMachine& state_machine,
+                const Clock& clock, HealthCheckHandler check_health);
   void run(const std::stop_token& stop);
 
   const int socket_fd_;
@@ -52,15 +52,15 @@ class ControlSocket {
   std::jthread thread_;
 };
 
-// The client: sends the request to the node that runs on this data folder, and waits for the result. unavailable if
+// The client: sends the request to the node that runs on this data directory, and waits for the result. unavailable if
 // no node runs.
 Result<> reset_password(const Path& data_dir, const ResetPasswordRequest& request);
 
-// Asks the node that runs on this data folder. An error says why it is not healthy.
+// Asks the node that runs on this data directory. An error says why it is not healthy.
 Result<> check_node_health(const Path& data_dir, HealthProbe probe);
 
-// If a node runs on this data folder, waits until its state file contains every change that it has acknowledged. Under
-// load, it commits to that file up to 250 ms later.
+// If a node runs on this data directory, waits until its state file contains every change that it has acknowledged.
+// Under load, it commits to that file up to 250 ms later.
 Result<> flush_running_node(const Path& data_dir);
 
 }  // namespace cc::node

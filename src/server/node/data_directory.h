@@ -1,5 +1,5 @@
-// The data folder of a node. One process at a time holds its lock, and only that process may read, migrate, repair or
-// replace what is in the folder.
+// The data directory of a node. One process at a time holds its lock, and only that process may read, migrate, repair
+// or replace what is in the directory.
 #pragma once
 
 #include <chrono>
@@ -14,15 +14,16 @@ namespace cc::node {
 // Call it before any other access: even taking the lock or reading the state with SQLite writes to the directory.
 Result<> check_data_directory_version(const Path& path);
 
-// Movable. Must outlive everything that uses the folder.
+// Movable. Must outlive everything that uses the directory.
 class DataDirectory {
  public:
-  // Creates the folder with access for its owner only if it does not exist, and locks it. Waits up to `timeout` while
-  // another process holds the lock, such as one that was just killed. After that: conflict, with the id of that
-  // process. unavailable if the folder cannot be created or written to.
+  // Creates the directory with access for its owner only if it does not exist, and locks it. Waits up to `timeout`
+  // while another process holds the lock, such as one that was just killed. After that: conflict, with the id of that
+  // process. unavailable if the directory cannot be created or written to.
   static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds timeout = {});
   ~DataDirectory();
-  DataDirectory(DataDirectory&& other) noexcept : path_(std::move(other.path_)), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
+  DataDirectory(DataDirectory&& other) noexcept
+      : path_(std::move(other.path_)), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
   DataDirectory& operator=(DataDirectory&&) = delete;
 
   const Path& path() const { return path_; }

@@ -7,7 +7,7 @@
 namespace cc::node {
 namespace {
 
-constexpr std::uint64_t kStartupReserveBytes = 16u << 20;      // the log allocates 8 MiB at a time
+constexpr std::uint64_t kStartupReserveBytes = 16u << 20;   // the log allocates 8 MiB at a time
 constexpr std::uint64_t kDeletionReserveBytes = 20u << 20;  // the log refuses deletions below 16 MiB
 
 Path startup_reserve_path(const Path& data_dir) {
@@ -34,9 +34,11 @@ bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes) {
   std::error_code error;
   if (!free) return false;
   if (*free < kStartupReserveBytes) return std::filesystem::remove(startup_reserve_path(data_dir), error);
-  if (*free >= min_free_bytes + 2 * kStartupReserveBytes) allocate_reserve_file(startup_reserve_path(data_dir), kStartupReserveBytes);
+  if (*free >= min_free_bytes + 2 * kStartupReserveBytes)
+    allocate_reserve_file(startup_reserve_path(data_dir), kStartupReserveBytes);
   // Small disks get no reserve for deletions.
-  if (*free >= min_free_bytes + 4 * kDeletionReserveBytes) allocate_reserve_file(deletion_reserve_path(data_dir), kDeletionReserveBytes);
+  if (*free >= min_free_bytes + 4 * kDeletionReserveBytes)
+    allocate_reserve_file(deletion_reserve_path(data_dir), kDeletionReserveBytes);
   return false;
 }
 

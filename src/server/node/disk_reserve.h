@@ -1,5 +1,5 @@
 // Disk space that a node reserves for the case that something else fills the disk: with it the node can still start,
-// serve what is published, and accept deletions, which free space. It is allocated to files in the data folder that
+// serve what is published, and accept deletions, which free space. It is allocated to files in the data directory that
 // hold no data.
 #pragma once
 

@@ -22,9 +22,9 @@ std::string failure_counter_key(const std::string& subject) {
 
 }  // namespace
 
-DistributedLimits::DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings, identity::Lockout& lockout,
-                           service::RateLimiterRegistry& rate_limiters, std::function<void(const identity::RevokedTokens&)> on_revoked,
-                           const Clock& clock)
+DistributedLimits::DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings,
+                                     identity::Lockout& lockout, service::RateLimiterRegistry& rate_limiters,
+                                     std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock)
     : lockout_(lockout),
       rate_limiters_(rate_limiters),
       on_revoked_(std::move(on_revoked)),
@@ -36,11 +36,13 @@ DistributedLimits::DistributedLimits(const redis::ConnectOptions& redis, const S
                  .on_notice = [this](const redis::Notice& notice) { on_redis_notice(notice); }},
                 clock) {
   lockout_.set_listener(
-      {.on_failure = [this](const std::string& subject, milliseconds ttl, bool fixed_window) { on_login_failed(subject, ttl, fixed_window); },
+      {.on_failure = [this](const std::string& subject, milliseconds ttl,
+                            bool fixed_window) { on_login_failed(subject, ttl, fixed_window); },
        .on_reset = [this](const std::string& subject) { counters_.reset(failure_counter_key(subject)); },
        .on_lock =
            [this](const std::string& subject, milliseconds remaining) {
-             counters_.broadcast({.list_name = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
+             counters_.broadcast(
+                 {.list_name = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
            }});
 }
 
@@ -51,25 +53,29 @@ void DistributedLimits::broadcast_revocations(const identity::RevokedTokens& rev
 
 void DistributedLimits::on_login_failed(const std::string& subject, milliseconds ttl, bool fixed_window) {
   counters_.increment(failure_counter_key(subject), 1, ttl, fixed_window,
-                  [this, subject](std::uint64_t total) { lockout_.set_failure_count(subject, total); });
+                      [this, subject](std::uint64_t total) { lockout_.set_failure_count(subject, total); });
 }
 
 void DistributedLimits::sync_request_counts() {
-  rate_limiters_.for_each([this](const std::string& name, service::RateLimiter& limiter) { sync_request_count(name, limiter); });
-  std::erase_if(last_samples_, [now = clock_.now()](const auto& entry) { return now - entry.second.sampled_at > kRequestCounterTtl; });
+  rate_limiters_.for_each(
+      [this](const std::string& name, service::RateLimiter& limiter) { sync_request_count(name, limiter); });
+  std::erase_if(last_samples_,
+                [now = clock_.now()](const auto& entry) { return now - entry.second.sampled_at > kRequestCounterTtl; });
 }
 
 void DistributedLimits::sync_request_count(const std::string& limiter_name, service::RateLimiter& limiter) {
   const std::uint64_t admitted = limiter.take_admitted_count();
   if (admitted == 0) return;
   counters_.increment("requests:" + sha256_hex(limiter_name), admitted, kRequestCounterTtl, false,
-                  [this, limiter_name, admitted](std::uint64_t total) {
-                    const SteadyTime now = clock_.now();
-                    const auto [it, is_new] = last_samples_.try_emplace(limiter_name, CounterSample{.total = total, .sampled_at = now});
-                    const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
-                    if (is_new || total < before.total + admitted) return;
-                    rate_limiters_.add_remote_requests(limiter_name, total - before.total - admitted, before.sampled_at);
-                  });
+                      [this, limiter_name, admitted](std::uint64_t total) {
+                        const SteadyTime now = clock_.now();
+                        const auto [it, is_new] =
+                            last_samples_.try_emplace(limiter_name, CounterSample{.total = total, .sampled_at = now});
+                        const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
+                        if (is_new || total < before.total + admitted) return;
+                        rate_limiters_.add_remote_requests(limiter_name, total - before.total - admitted,
+                                                           before.sampled_at);
+                      });
 }
 
 void DistributedLimits::on_redis_notice(const redis::Notice& notice) {

@@ -20,8 +20,8 @@ class DistributedLimits {
   // `on_revoked` is called for tokens that any node has revoked, on any thread. Arguments passed by reference must
   // outlive this object.
   DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings, identity::Lockout& lockout,
-               service::RateLimiterRegistry& rate_limiters, std::function<void(const identity::RevokedTokens&)> on_revoked,
-               const Clock& clock);
+                    service::RateLimiterRegistry& rate_limiters,
+                    std::function<void(const identity::RevokedTokens&)> on_revoked, const Clock& clock);
 
   void broadcast_revocations(const identity::RevokedTokens& revoked);  // thread-safe; does not block
 
@@ -40,7 +40,7 @@ class DistributedLimits {
     SteadyTime sampled_at{};
   };
   std::map<std::string, CounterSample> last_samples_;  // requests by client; used only on the thread of counters_
-  redis::SharedCounters counters_;    // last member: its thread uses all of the above
+  redis::SharedCounters counters_;                     // last member: its thread uses all of the above
 };
 
 }  // namespace cc::node

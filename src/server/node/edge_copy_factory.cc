@@ -25,15 +25,15 @@ Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& 
   const bool uses_sentinels = !trim(cache.sentinels).empty();
   if (cache.host.empty() && !uses_sentinels) return std::nullopt;
   redis::ConnectOptions servers{.address = {.host = cache.host, .port = cache.port},
-                         .sentinels = {},
-                         .sentinel_primary_name = cache.sentinel_primary,
-                         .password = cache.password,
-                         .sentinel_password = cache.sentinel_password,
-                         .tls = {.enabled = cache.tls_enabled,
-                                 .ca_file = cache.tls_ca_file,
-                                 .certificate_file = cache.tls_certificate_file,
-                                 .key_file = cache.tls_key_file},
-                         .username = cache.username};
+                                .sentinels = {},
+                                .sentinel_primary_name = cache.sentinel_primary,
+                                .password = cache.password,
+                                .sentinel_password = cache.sentinel_password,
+                                .tls = {.enabled = cache.tls_enabled,
+                                        .ca_file = cache.tls_ca_file,
+                                        .certificate_file = cache.tls_certificate_file,
+                                        .key_file = cache.tls_key_file},
+                                .username = cache.username};
   if (!uses_sentinels) return servers;
   for (const std::string_view endpoint : split(cache.sentinels, ',')) {
     TRY(auto sentinel, parse_host_and_port(trim(endpoint)));
@@ -43,10 +43,11 @@ Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& 
 }
 
 std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
-                                           const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
-                                           const Clock& clock) {
-  const redis::EdgeCopyWriter::StateSource source{
-      .state_file = state_file, .commit_notifier = commit_notifier, .wait_until_caught_up = [&log] { return catch_up(log); }};
+                                                const Path& state_file, EventNotifier& commit_notifier,
+                                                consensus::Log& log, const Clock& clock) {
+  const redis::EdgeCopyWriter::StateSource source{.state_file = state_file,
+                                                  .commit_notifier = commit_notifier,
+                                                  .wait_until_caught_up = [&log] { return catch_up(log); }};
   return std::make_unique<redis::EdgeCopy>(redis, settings.cache.key_prefix, source, clock);
 }
 

@@ -20,7 +20,7 @@ Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& 
 
 // Arguments passed by reference must outlive the result.
 std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
-                                           const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
-                                           const Clock& clock);
+                                                const Path& state_file, EventNotifier& commit_notifier,
+                                                consensus::Log& log, const Clock& clock);
 
 }  // namespace cc::node

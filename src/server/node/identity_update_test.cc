@@ -79,7 +79,8 @@ std::string access_summary(const identity::UserDirectory& directory) {
   }
   for (const AccessKey& key : directory.access_keys()) {
     const identity::Credential credential{.token_claims = {}, .access_key_hash = key.secret_hash};
-    text += fmt::format("{} {} {}\n", key.id, key.paused, directory.resolve_caller(credential, "10.0.0.1", Timestamp{}).has_value());
+    text += fmt::format("{} {} {}\n", key.id, key.paused,
+                        directory.resolve_caller(credential, "10.0.0.1", Timestamp{}).has_value());
   }
   for (const std::string application : {"app0", "app1", "app2"}) {
     text += fmt::format("{} {}:", directory.canonical_application_name(application),
@@ -129,7 +130,8 @@ TEST_F(IdentityUpdateTest, HaveTheDirectoryThatAFullLoadGives) {
   };
   auto directory = deliver({commands_.put_team("sales")})->user_directory;
   for (int round = 0; round < 400; ++round) {
-    if (const StateUpdatePtr message = deliver({random_command()}); message->user_directory) directory = message->user_directory;
+    if (const StateUpdatePtr message = deliver({random_command()}); message->user_directory)
+      directory = message->user_directory;
     ASSERT_EQ(access_summary(*directory),
               access_summary(*service::make_user_directory(state_->read_identity().value(), {})));
   }
@@ -155,12 +157,13 @@ TEST_F(IdentityUpdateTest, IncludeALogoutInTheDirectoryOfAnotherChange) {
   const StateUpdatePtr message = deliver({revoke_token("t1"), put_user("li")});
   ASSERT_TRUE(message->user_directory);
   EXPECT_THAT(message->revoked_tokens, IsEmpty());
-  const std::string token = identity::issue_token({.user = "admin",
-                                                   .token_id = "t1",
-                                                   .token_epoch = message->user_directory->find_user("admin")->token_epoch,
-                                                   .issued_at = Timestamp{},
-                                                   .expires_at = Timestamp{} + std::chrono::hours(1)},
-                                                  "a secret that is long enough for tests");
+  const std::string token =
+      identity::issue_token({.user = "admin",
+                             .token_id = "t1",
+                             .token_epoch = message->user_directory->find_user("admin")->token_epoch,
+                             .issued_at = Timestamp{},
+                             .expires_at = Timestamp{} + std::chrono::hours(1)},
+                            "a secret that is long enough for tests");
   EXPECT_FALSE(message->user_directory->authenticate("Bearer " + token, "", Timestamp{}));
 }
 

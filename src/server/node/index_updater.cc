@@ -23,7 +23,7 @@ constexpr double kRebuildPauseFactor = 1;
 }  // namespace
 
 void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& index_lag,
-                  const std::stop_token& stop) {
+                       const std::stop_token& stop) {
   using std::chrono::steady_clock;
   using Seconds = std::chrono::duration<double>;
   state::IndexWriter writer(settings.state_file());
@@ -55,7 +55,8 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
     const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
     const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
     revision = progress->revision;
-    const double pause_factor = rate / kHalfDutyCommitRate + (progress->pending_entry_count == 0 ? kRebuildPauseFactor : 0);
+    const double pause_factor =
+        rate / kHalfDutyCommitRate + (progress->pending_entry_count == 0 ? kRebuildPauseFactor : 0);
     const Seconds pause = std::min<Seconds>(Seconds(now - started_at) * pause_factor, kMaxIndexPause);
     interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
     if (progress->pending_entry_count != 0 || progress->is_rebuilding) continue;

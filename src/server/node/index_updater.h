@@ -14,6 +14,6 @@ namespace cc::node {
 // Runs until `stop` is requested. `commit_notifier`: notified after each commit to the state. `index_lag` gets
 // IndexWriter::Progress::index_lag.
 void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& index_lag,
-                  const std::stop_token& stop);
+                       const std::stop_token& stop);
 
 }  // namespace cc::node

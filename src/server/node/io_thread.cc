@@ -14,6 +14,7 @@
 #include "base/system/resources.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
 #include "server/api/forwarding.h"
@@ -22,13 +23,12 @@
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
 #include "server/api/protocol.h"
-#include "server/api/cached_response.h"
 #include "server/api/spring/routes.h"
 #include "server/api/sso/routes.h"
 #include "server/identity/ip_address.h"
 #include "server/node/errors.h"
-#include "server/node/settings/allowed_hosts.h"
 #include "server/node/not_ready.h"
+#include "server/node/settings/allowed_hosts.h"
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/change_requests/change_requests.h"
 #include "server/service/cluster/status.h"
@@ -55,8 +55,9 @@ Result<std::function<bool(std::string_view)>> make_proxy_matcher(const Settings&
 
 bool is_enabled(const api::Protocol& protocol, const Settings& settings) {
   const std::string name = "protocols." + std::string(protocol.name);
-  return std::ranges::any_of(all_settings(),
-                             [&](const SettingDescriptor& setting) { return setting.name == name && setting.get(settings) == "true"; });
+  return std::ranges::any_of(all_settings(), [&](const SettingDescriptor& setting) {
+    return setting.name == name && setting.get(settings) == "true";
+  });
 }
 
 }  // namespace
@@ -64,41 +65,43 @@ bool is_enabled(const api::Protocol& protocol, const Settings& settings) {
 IoThread::IoThread(const IoThreadDependencies& dependencies)
     : dependencies_(dependencies),
       services_{{.limits = {.max_content_bytes = dependencies.settings.server.max_content,
-                           .max_transfer_bytes = 8 * std::min<std::uint64_t>(dependencies.settings.server.max_body, 1ull << 60)},
-                .jwt_secret = dependencies.settings.security.jwt_secret,
-                .previous_jwt_secret = dependencies.settings.security.previous_jwt_secret,
-                .encryption_key = dependencies.settings.security.encryption_key,
-                .request_timeout = dependencies.settings.server.timeout,
-                .token_lifetime = dependencies.settings.security.jwt_expiration,
-                .node_version = CC_VERSION,
-                .has_ldap = !dependencies.settings.ldap.servers.empty(),
-                .allow_local_passwords = dependencies.settings.security.local_passwords,
-                .is_development = !dependencies.settings.is_production()},
-               {.clock = dependencies.clock,
-                .log = dependencies.log,
-                .queries = dependencies.queries,
-                .workers = dependencies.workers,
-                .response_cache = dependencies.response_cache,
-                .lockout = dependencies.lockout,
-                .password_checker = dependencies.password_checker,
-                .login_queue = dependencies.login_queue,
-                .audit = dependencies.audit,
-                .archive = dependencies.archive,
-                .edge_copy = dependencies.edge_copy,
-                .instances = &dependencies.instances,
-                .recent_metrics = &dependencies.recent_metrics,
-                .backups = &dependencies.backup_catalog,
-                .notification_options = &dependencies.notification_options,
-                .has_retired_keys = dependencies.has_retired_keys,
-                .ldap = dependencies.ldap,
-                .ldap_login_queue = dependencies.ldap_login_queue},
-               io_,
-               view_,
-               service::make_user_directory({}, make_auth_policy(dependencies.settings))} {
+                            .max_transfer_bytes =
+                                8 * std::min<std::uint64_t>(dependencies.settings.server.max_body, 1ull << 60)},
+                 .jwt_secret = dependencies.settings.security.jwt_secret,
+                 .previous_jwt_secret = dependencies.settings.security.previous_jwt_secret,
+                 .encryption_key = dependencies.settings.security.encryption_key,
+                 .request_timeout = dependencies.settings.server.timeout,
+                 .token_lifetime = dependencies.settings.security.jwt_expiration,
+                 .node_version = CC_VERSION,
+                 .has_ldap = !dependencies.settings.ldap.servers.empty(),
+                 .allow_local_passwords = dependencies.settings.security.local_passwords,
+                 .is_development = !dependencies.settings.is_production()},
+                {.clock = dependencies.clock,
+                 .log = dependencies.log,
+                 .queries = dependencies.queries,
+                 .workers = dependencies.workers,
+                 .response_cache = dependencies.response_cache,
+                 .lockout = dependencies.lockout,
+                 .password_checker = dependencies.password_checker,
+                 .login_queue = dependencies.login_queue,
+                 .audit = dependencies.audit,
+                 .archive = dependencies.archive,
+                 .edge_copy = dependencies.edge_copy,
+                 .instances = &dependencies.instances,
+                 .recent_metrics = &dependencies.recent_metrics,
+                 .backups = &dependencies.backup_catalog,
+                 .notification_options = &dependencies.notification_options,
+                 .has_retired_keys = dependencies.has_retired_keys,
+                 .ldap = dependencies.ldap,
+                 .ldap_login_queue = dependencies.ldap_login_queue},
+                io_,
+                view_,
+                service::make_user_directory({}, make_auth_policy(dependencies.settings))} {
   for (const std::string& secret : {dependencies.settings.raft.secret, dependencies.settings.raft.previous_secret}) {
     if (!secret.empty()) services_.node_public_keys.push_back(derive_public_key(secret));
   }
-  services_.flat_config_cache = service::FlatConfigCache(per_thread_cache_bytes(service::FlatConfigCache::kDefaultMaxBytes));
+  services_.flat_config_cache =
+      service::FlatConfigCache(per_thread_cache_bytes(service::FlatConfigCache::kDefaultMaxBytes));
   if (dependencies.settings.limits.requests_per_user != 0 || dependencies.settings.limits.requests_per_address != 0)
     services_.sessions.set_rate_limiters(dependencies.rate_limiters);
   services_.sessions.set_key_usage_tracker(dependencies.key_usage);
@@ -148,7 +151,8 @@ Result<> IoThread::admit_request(const http::Request& request) {
   return fail(service::mask_stale_auth_error(services_, std::move(admitted).error()));
 }
 
-Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting_name,
+Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port,
+                                                                  std::string_view port_setting_name,
                                                                   bool should_listen) {
   const Settings& settings = dependencies_.settings;
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
@@ -165,16 +169,17 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
                  .idle_timeout = settings.server.idle_timeout,
                  .max_long_poll_timeout = settings.server.max_wait},
       .compression_enabled = true,
-      .release_compressor = [this](
-                              const http::Request& request,
-                              http::Response& response) { return api::compress_response(services_, request, response); },
+      .release_compressor =
+          [this](const http::Request& request, http::Response& response) {
+            return api::compress_response(services_, request, response);
+          },
       .secret_guard = [this](const http::Request& request,
-                              http::Response& response) { return api::guard_secrets(services_, request, response); },
+                             http::Response& response) { return api::guard_secrets(services_, request, response); },
       .tls = dependencies_.tls,
       .admit_large_body = [this](const http::Request& request) { return admit_request(request); },
       .on_response =
           [this, should_listen](std::string_view route, http::Method method, unsigned status,
-                          std::optional<std::chrono::nanoseconds> elapsed) {
+                                std::optional<std::chrono::nanoseconds> elapsed) {
             request_stats_.record(route, http::to_string(method), status, elapsed);
             const SteadyTime now = dependencies_.clock.now();
             if (elapsed) preemption_policy_.record_request(now, *elapsed);
@@ -186,8 +191,10 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
       .external_url = std::move(url),
       .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   if (!should_listen)
-    return http::Server::create_background_server(io_, std::move(options), not_ready_router_, dependencies_.resource_usage, dependencies_.clock);
-  return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.resource_usage, dependencies_.clock);
+    return http::Server::create_background_server(io_, std::move(options), not_ready_router_,
+                                                  dependencies_.resource_usage, dependencies_.clock);
+  return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.resource_usage,
+                              dependencies_.clock);
 }
 
 Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
@@ -196,12 +203,14 @@ Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
   const auto& protocols = dependencies_.settings.protocols;
   if (protocols.apollo_port != 0) {
     ProtocolListener& listener = protocol_listeners_.emplace_back();
-    api::apollo::add_routes(listener.router, services_, api::RoutePrefix::for_environment(protocols.apollo_environment));
+    api::apollo::add_routes(listener.router, services_,
+                            api::RoutePrefix::for_environment(protocols.apollo_environment));
     TRY(listener.server, create_api_server(protocols.apollo_port, "protocols.apollo_port", should_listen));
   }
   if (protocols.spring_port != 0) {
     ProtocolListener& listener = protocol_listeners_.emplace_back();
-    api::spring::add_routes(listener.router, services_, api::RoutePrefix::for_environment(protocols.spring_environment));
+    api::spring::add_routes(listener.router, services_,
+                            api::RoutePrefix::for_environment(protocols.spring_environment));
     TRY(listener.server, create_api_server(protocols.spring_port, "protocols.spring_port", should_listen));
   }
   return {};
@@ -226,17 +235,18 @@ Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_vie
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
   nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
   TRY(nacos_server_,
-      grpc::Server::listen(io_,
-                           {.host = settings.server.host,
-                            .port = port,
-                            .port_setting_name = port_setting_name,
-                            .unary_methods = {"/Request/request"},
-                            .streaming_methods = {"/BiRequestStream/requestBiStream"},
-                            .limits = {.receive_timeout = settings.server.timeout, .write_timeout = settings.server.timeout},
-                            .tls = dependencies_.tls,
-                            .is_trusted_proxy = std::move(trusts_proxy),
-                            .make_service = [this](grpc::Peer& peer) { return nacos_clients_->accept_client(peer); }},
-                           dependencies_.resource_usage, dependencies_.clock));
+      grpc::Server::listen(
+          io_,
+          {.host = settings.server.host,
+           .port = port,
+           .port_setting_name = port_setting_name,
+           .unary_methods = {"/Request/request"},
+           .streaming_methods = {"/BiRequestStream/requestBiStream"},
+           .limits = {.receive_timeout = settings.server.timeout, .write_timeout = settings.server.timeout},
+           .tls = dependencies_.tls,
+           .is_trusted_proxy = std::move(trusts_proxy),
+           .make_service = [this](grpc::Peer& peer) { return nacos_clients_->accept_client(peer); }},
+          dependencies_.resource_usage, dependencies_.clock));
   return nacos_server_->port();
 }
 
@@ -250,24 +260,25 @@ void IoThread::add_metrics_probe_route(const std::string& path) {
 Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Router&)>& add_routes,
                                                http::ResourceUsage& resource_usage, IoThread& background_thread) {
   const auto& monitoring = dependencies_.settings.monitoring;
-  const http::Server::Options options{.host = monitoring.host.empty() ? dependencies_.settings.server.host : monitoring.host,
-                                      .port = monitoring.prometheus_port,
-                                      .port_setting_name = "monitoring.prometheus_port",
-                                      .limits = {},
-                                      .compression_enabled = true,
-                                      .tls = monitoring.tls ? dependencies_.tls : nullptr,
-                                      .admit_large_body = {},
-                                      .on_response = {},
-                                      .health_probe_paths = {"/livez", "/readyz"},
-                                      .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
+  const http::Server::Options options{
+      .host = monitoring.host.empty() ? dependencies_.settings.server.host : monitoring.host,
+      .port = monitoring.prometheus_port,
+      .port_setting_name = "monitoring.prometheus_port",
+      .limits = {},
+      .compression_enabled = true,
+      .tls = monitoring.tls ? dependencies_.tls : nullptr,
+      .admit_large_body = {},
+      .on_response = {},
+      .health_probe_paths = {"/livez", "/readyz"},
+      .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   for (IoThread* const thread : {this, &background_thread}) {
     add_routes(thread->metrics_router_);
     for (const std::string& path : options.health_probe_paths)
       thread->add_metrics_probe_route(path);
   }
   TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, resource_usage, dependencies_.clock));
-  background_thread.metrics_server_ =
-      http::Server::create_background_server(background_thread.io_, options, background_thread.metrics_router_, resource_usage, dependencies_.clock);
+  background_thread.metrics_server_ = http::Server::create_background_server(
+      background_thread.io_, options, background_thread.metrics_router_, resource_usage, dependencies_.clock);
   metrics_server_->set_background_servers(*background_thread.metrics_server_, *background_thread.metrics_server_);
   return metrics_server_->port();
 }
@@ -302,22 +313,25 @@ void IoThread::publish_scheduled_change(state::DueChangeRequest change_request, 
   });
 }
 
-void IoThread::post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond) {
+void IoThread::post_forwarded_request(const NodeId& observer, std::string request,
+                                      consensus::Log::ResponseCallback respond) {
   asio::post(io_, [this, from = observer.text(), request = std::move(request), respond = std::move(respond)]() mutable {
     constexpr std::size_t kMaxTasks = 16'384;
     if (!serving_ || shutdown_tasks_ || (tasks_ && tasks_->size() >= kMaxTasks))
       return respond(fail(errors::NodeNotReady{}, std::string(consensus::kNotAppliedErrorDetails)));
-    spawn_task("request of an observer", handle_forwarded_request(std::move(from), std::move(request), std::move(respond)));
+    spawn_task("request of an observer",
+               handle_forwarded_request(std::move(from), std::move(request), std::move(respond)));
   });
 }
 
-Task<> IoThread::handle_forwarded_request(std::string observer, std::string request, consensus::Log::ResponseCallback respond) {
+Task<> IoThread::handle_forwarded_request(std::string observer, std::string request,
+                                          consensus::Log::ResponseCallback respond) {
   const Settings& settings = dependencies_.settings;
   api::ForwardedRequestOptions routes{.router = router_,
-                          .grpc_handler = nullptr,
-                          .resource_usage = dependencies_.resource_usage,
-                          .max_body_bytes = settings.server.max_body,
-                          .deny_cluster_admin = !settings.raft.tls_certificate_file.empty()};
+                                      .grpc_handler = nullptr,
+                                      .resource_usage = dependencies_.resource_usage,
+                                      .max_body_bytes = settings.server.max_body,
+                                      .deny_cluster_admin = !settings.raft.tls_certificate_file.empty()};
   if (settings.protocols.nacos) {
     if (!nacos_clients_) nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
     routes.grpc_handler = [this](http::Request& change) { return nacos_clients_->handle_forwarded(change); };
@@ -330,8 +344,10 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
   }
 }
 
-void IoThread::check_gray_step(std::string address, std::string gray_release_name, std::function<void(Result<Revision>)> on_done) {
-  asio::post(io_, [this, address = std::move(address), gray_release_name = std::move(gray_release_name), on_done = std::move(on_done)] {
+void IoThread::check_gray_step(std::string address, std::string gray_release_name,
+                               std::function<void(Result<Revision>)> on_done) {
+  asio::post(io_, [this, address = std::move(address), gray_release_name = std::move(gray_release_name),
+                   on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
     const auto task = [](service::ServiceContext& services, std::string config, std::string gray,
                          std::function<void(Result<Revision>)> done) -> Task<> {
@@ -370,7 +386,8 @@ void IoThread::start() {
 }
 
 void IoThread::post_state_update(StateUpdatePtr update, std::function<void()> on_handled) {
-  asio::post(io_, [this, update = std::move(update), on_handled = std::move(on_handled), committed_at = dependencies_.clock.now()] {
+  asio::post(io_, [this, update = std::move(update), on_handled = std::move(on_handled),
+                   committed_at = dependencies_.clock.now()] {
     apply_state_update(*update, committed_at);
     if (on_handled) on_handled();
   });
@@ -471,11 +488,11 @@ void IoThread::stop(SteadyTime deadline, std::function<void()> on_stopped) {
 
 IoThread::Stats IoThread::stats() const {
   const std::size_t nacos_waiters = nacos_clients_ ? nacos_clients_->waiter_count() : 0;
-  return {
-      .watcher_count = view_.waiter_count() - std::min(nacos_waiters, view_.waiter_count()) + (nacos_clients_ ? nacos_clients_->client_count() : 0),
-      .config_count = view_.config_count(),
-      .content_bytes = view_.content_bytes(),
-      .revision = view_.revision()};
+  return {.watcher_count = view_.waiter_count() - std::min(nacos_waiters, view_.waiter_count()) +
+                           (nacos_clients_ ? nacos_clients_->client_count() : 0),
+          .config_count = view_.config_count(),
+          .content_bytes = view_.content_bytes(),
+          .revision = view_.revision()};
 }
 
 }  // namespace cc::node

@@ -16,22 +16,22 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/async/task.h"
+#include "monitoring/request_stats.h"
 #include "net/grpc/server.h"
 #include "net/http/router.h"
 #include "net/http/server.h"
-#include "monitoring/request_stats.h"
 #include "server/api/nacos/grpc_clients.h"
 #include "server/api/probe/proxy_probe.h"
 #include "server/api/sso/routes.h"
 #include "server/node/control_socket.h"
+#include "server/node/preemption_policy.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
-#include "server/node/preemption_policy.h"
 #include "server/notifications/options.h"
 #include "server/service/access/key_usage.h"
-#include "server/service/storage/backup_catalog.h"
 #include "server/service/cluster/recent_metrics.h"
 #include "server/service/context.h"
+#include "server/service/storage/backup_catalog.h"
 #include "store/view/config_view.h"
 
 namespace cc::node {
@@ -53,8 +53,8 @@ struct IoThreadDependencies {
   archive::Archive* archive;  // null without an archive
   http::ResourceUsage& resource_usage;
   std::shared_ptr<http::TlsContext> tls;
-  std::function<LocalizedMessage()> get_not_ready_reason;      // the reason why there is no cluster yet; thread-safe
-  const redis::EdgeCopy* edge_copy = nullptr;  // null without Redis
+  std::function<LocalizedMessage()> get_not_ready_reason;  // the reason why there is no cluster yet; thread-safe
+  const redis::EdgeCopy* edge_copy = nullptr;              // null without Redis
   service::RateLimiterRegistry& rate_limiters;
   service::InstanceRegistry& instances;
   service::KeyUsageTracker& key_usage;
@@ -82,9 +82,10 @@ class IoThread {
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting_name);
   // Opens the listening socket for metrics. This thread answers /livez and /readyz there, so that they do not wait for
-  // expensive requests; `background_thread` handles the routes of `add_routes`. Call it before start(), on one I/O thread.
-  Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes, http::ResourceUsage& resource_usage,
-                                       IoThread& background_thread);
+  // expensive requests; `background_thread` handles the routes of `add_routes`. Call it before start(), on one I/O
+  // thread.
+  Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes,
+                                       http::ResourceUsage& resource_usage, IoThread& background_thread);
   // Runs a task on this thread until the thread stops. Call it before start(), or on this thread.
   void spawn_task(std::string_view name, Task<> task);
   void start();  // starts the thread
@@ -94,7 +95,8 @@ class IoThread {
   // Thread-safe. A consensus::Log::ForwardHandler; do not call it after stop().
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
   // Thread-safe. Runs service::check_gray_step(); `on_done` as above.
-  void check_gray_step(std::string address, std::string gray_release_name, std::function<void(Result<Revision>)> on_done);
+  void check_gray_step(std::string address, std::string gray_release_name,
+                       std::function<void(Result<Revision>)> on_done);
 
   // Answers as /livez or /readyz would. Blocks, for a few seconds at most; call it on another thread.
   Result<> check_health(HealthProbe probe);
@@ -160,7 +162,7 @@ class IoThread {
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<ProtocolListener> protocol_listeners_;
   std::optional<api::nacos::GrpcClientRegistry> nacos_clients_;  // must outlive nacos_server_
-  std::unique_ptr<grpc::Server> nacos_server_;        // null if Nacos is disabled
+  std::unique_ptr<grpc::Server> nacos_server_;                   // null if Nacos is disabled
   std::optional<TaskGroup> tasks_, shutdown_tasks_;
   std::thread thread_;
 };

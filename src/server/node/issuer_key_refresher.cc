@@ -28,9 +28,9 @@ std::vector<identity::WorkloadVerifier::Issuer> to_verifier_issuers(const std::v
   result.reserve(issuers.size());
   for (const IssuerSettings& issuer : issuers)
     result.push_back({.name = issuer.name,
-                   .url = issuer.url,
-                   .owner_claim = issuer.owner_claim,
-                   .max_lifetime = issuer.max_lifetime});
+                      .url = issuer.url,
+                      .owner_claim = issuer.owner_claim,
+                      .max_lifetime = issuer.max_lifetime});
   return result;
 }
 
@@ -41,7 +41,8 @@ Result<std::string> get_from_issuer(const IssuerSettings& issuer, const std::str
     TRY(const std::string token, read_file(issuer.token_file));
     request.headers.emplace_back("Authorization", fmt::format("Bearer {}", trim(token)));
   }
-  curl::TransferOptions options{.ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body_bytes = kMaxKeySetBytes, .stop = stop};
+  curl::TransferOptions options{
+      .ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body_bytes = kMaxKeySetBytes, .stop = stop};
   if (issuer.is_in_cluster) options.proxy = "";
   TRY(curl::Response response, curl::Client().send(request, options));
   if (response.status != 200) return fail(errors::IssuerAnswered{.url = url, .status = response.status});
@@ -75,11 +76,13 @@ Result<> save_key_set(const Path& file, const std::string& text) {
 
 }  // namespace
 
-IssuerKeyRefresher::IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path cache_dir)
+IssuerKeyRefresher::IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences,
+                                       Path cache_dir)
     : issuers_(std::move(issuers)),
       cache_dir_(std::move(cache_dir)),
       refresh_requested_(issuers_.size()),
-      verifier_(to_verifier_issuers(issuers_), std::move(audiences), [this](std::size_t issuer) { request_refresh(issuer); }) {
+      verifier_(to_verifier_issuers(issuers_), std::move(audiences),
+                [this](std::size_t issuer) { request_refresh(issuer); }) {
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     const IssuerSettings& issuer = issuers_[i];
     const auto text = read_file(issuer.jwks_file.empty() ? cache_path(issuer) : Path(issuer.jwks_file));
@@ -119,8 +122,9 @@ void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer_index, const std::s
     failing = !result;
     if (failing || was_requested) interruptible_sleep(kMinFetchInterval, stop);
     MutexLock lock(mutex_);
-    was_requested =
-        failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() REQUIRES(mutex_) -> bool { return refresh_requested_[issuer_index]; });
+    was_requested = failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() REQUIRES(mutex_) -> bool {
+      return refresh_requested_[issuer_index];
+    });
     refresh_requested_[issuer_index] = false;
   }
 }

@@ -1,7 +1,7 @@
 // Keeps the public keys of the issuers of workloads up to date, with one thread for each issuer. Only addresses from
 // the settings and from an issuer's discovery document are requested.
 //
-// The last keys stay in use while an issuer does not respond. They are also kept in a folder, for the next start.
+// The last keys stay in use while an issuer does not respond. They are also kept in a directory, for the next start.
 #pragma once
 
 #include <cstddef>

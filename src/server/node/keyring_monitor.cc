@@ -10,8 +10,8 @@
 #include "server/node/errors.h"
 #include "server/node/log_future.h"
 #include "server/node/logger.h"
-#include "store/proto/command.pb.h"
 #include "store/encryption/errors.h"
+#include "store/proto/command.pb.h"
 #include "store/state/sqlite/maintenance.h"
 
 namespace cc::node {
@@ -23,7 +23,8 @@ constexpr const char* kOldestKeyFile = "only-key";
 
 }  // namespace
 
-KeyringMonitor::KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log, const Clock& clock)
+KeyringMonitor::KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log,
+                               const Clock& clock)
     : data_dir_(std::move(data_dir)),
       state_machine_(state_machine),
       log_(log),

@@ -44,7 +44,8 @@ class LogFuture {
   Result<T> get(const std::stop_token& stop, std::chrono::milliseconds timeout) {
     constexpr std::chrono::seconds kGrace{1};  // the error of the log has the reason
     MutexLock lock(shared_->mutex);
-    if (shared_->ready.wait_for(lock, stop, timeout + kGrace, [&]() REQUIRES(shared_->mutex) { return shared_->result.has_value(); }))
+    if (shared_->ready.wait_for(lock, stop, timeout + kGrace,
+                                [&]() REQUIRES(shared_->mutex) { return shared_->result.has_value(); }))
       return *std::move(shared_->result);
     return fail(stop.stop_requested() ? Error(errors::NodeNoLongerLeads{}) : Error(errors::LogNotAnsweredInTime{}));
   }

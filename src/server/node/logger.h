@@ -1,4 +1,4 @@
-// The loggers of this folder.
+// The loggers of this directory.
 #pragma once
 
 #include "base/log.h"

@@ -13,9 +13,9 @@
 #include "server/backup/cron.h"
 #include "server/backup/scratch_directory.h"
 #include "server/node/backup/restore.h"
-#include "server/node/state_quarantine.h"
 #include "server/node/errors.h"
 #include "server/node/schedule.h"
+#include "server/node/state_quarantine.h"
 #include "store/state/cluster_clock.h"
 
 namespace cc::node {
@@ -27,7 +27,7 @@ const Logger kMaintenanceLog{"maintenance"};
 
 constexpr std::chrono::milliseconds kReclaimCooldown = 1min;
 constexpr auto kDiskCheckInterval = 20s;  // the check may open the state
-constexpr auto kAbandonedFileAge = 24h;             // no backup or restore runs longer than this
+constexpr auto kAbandonedFileAge = 24h;   // no backup or restore runs longer than this
 
 std::optional<Timestamp> modification_time(const Path& path) {
   struct stat found{};
@@ -42,8 +42,7 @@ std::uint64_t disk_usage(const Path& path) {
     return error ? 0 : size;
   }
   std::uint64_t bytes = 0;
-  for (std::filesystem::recursive_directory_iterator it(path, error), end; !error && it != end;
-       it.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator it(path, error), end; !error && it != end; it.increment(error)) {
     std::error_code ignored;
     if (it->is_regular_file(ignored)) bytes += it->file_size(ignored);
   }
@@ -51,13 +50,15 @@ std::uint64_t disk_usage(const Path& path) {
 }
 
 // How long the data have been set aside. Measured by the cluster clock, since the clock of this machine may be wrong
-// and these data may be the last copy. The time starts when they are first found; `write_marker` stores it in their folder.
+// and these data may be the last copy. The time starts when they are first found; `write_marker` stores it in their
+// directory.
 std::chrono::milliseconds set_aside_age(const Path& directory, std::chrono::milliseconds now, bool write_marker) {
   const Path marker_path = directory / "set-aside-at";
   const auto text = read_file(marker_path);
   const auto marked_at = text ? parse_uint(trim(*text), "elapsed") : fail(text.error());
   if (marked_at) return now - std::chrono::milliseconds(*marked_at);
-  if (write_marker) static_cast<void>(write_file(marker_path, fmt::format("{}\n", now.count()), 0600));  // or at the next run
+  if (write_marker)
+    static_cast<void>(write_file(marker_path, fmt::format("{}\n", now.count()), 0600));  // or at the next run
   return std::chrono::milliseconds(0);
 }
 
@@ -69,14 +70,16 @@ bool should_reclaim_space(const Settings& settings) {
   return space && space->should_vacuum();
 }
 
-std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestamp now, std::chrono::milliseconds elapsed, bool write_marker) {
+std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestamp now,
+                                              std::chrono::milliseconds elapsed, bool write_marker) {
   std::vector<ObsoleteFile> found;
   const auto add_old = [&](const Path& path, std::chrono::milliseconds age, const LocalizedMessage& reason) {
     const auto changed = modification_time(path);
-    if (changed && *changed <= now - age) found.push_back({.path = path, .size_bytes = disk_usage(path), .reason = reason});
+    if (changed && *changed <= now - age)
+      found.push_back({.path = path, .size_bytes = disk_usage(path), .reason = reason});
   };
-  backup::for_each_abandoned_directory(settings.temp_dir,
-                             [&](const Path& path) { add_old(path, kAbandonedFileAge, errors::LeftoverOfBackup{}); });
+  backup::for_each_abandoned_directory(
+      settings.temp_dir, [&](const Path& path) { add_old(path, kAbandonedFileAge, errors::LeftoverOfBackup{}); });
   std::error_code error;
   for (std::filesystem::directory_iterator it(settings.data_dir, error), end; !error && it != end;
        it.increment(error)) {
@@ -86,7 +89,8 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
     if (set_aside_age(path, elapsed, write_marker) >= settings.maintenance.keep)
       found.push_back({.path = path,
                        .size_bytes = disk_usage(path),
-                       .reason = corrupt ? LocalizedMessage(errors::LeftoverDamagedState{}) : LocalizedMessage(errors::LeftoverOfRestore{})});
+                       .reason = corrupt ? LocalizedMessage(errors::LeftoverDamagedState{})
+                                         : LocalizedMessage(errors::LeftoverOfRestore{})});
   }
   std::ranges::sort(found, {}, &ObsoleteFile::path);
   return found;
@@ -97,7 +101,8 @@ Result<MaintenanceResult> plan_maintenance(const Settings& settings, Timestamp n
   MaintenanceResult plan;
   TRY(plan.usage_before, state::read_file_usage(state));
   plan.usage_after = plan.usage_before;
-  plan.removed_files = find_obsolete_files(settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).elapsed(), write_marker);
+  plan.removed_files = find_obsolete_files(
+      settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).elapsed(), write_marker);
   return plan;
 }
 
@@ -141,10 +146,12 @@ void MaintenanceScheduler::run(const std::stop_token& stop) {
     const bool was_disk_low = should_reclaim_space(settings_);
     const auto result = run_maintenance(settings_, now, stop);
     if (result) {
-      kMaintenanceLog.info("maintenance completed",
-                           {{"state_bytes", result->usage_after.total_bytes},
-                            {"given_back", result->usage_before.total_bytes - std::min(result->usage_before.total_bytes, result->usage_after.total_bytes)},
-                            {"removed", result->removed_files.size()}});
+      kMaintenanceLog.info(
+          "maintenance completed",
+          {{"state_bytes", result->usage_after.total_bytes},
+           {"given_back", result->usage_before.total_bytes -
+                              std::min(result->usage_before.total_bytes, result->usage_after.total_bytes)},
+           {"removed", result->removed_files.size()}});
     } else {
       kMaintenanceLog.error("maintenance failed and will be retried at the next scheduled time",
                             {{"reason", result.error()}});

@@ -1,4 +1,4 @@
-// Maintenance of a node's data folder: compacts the state file, and deletes files that crashes and restores have
+// Maintenance of a node's data directory: compacts the state file, and deletes files that crashes and restores have
 // left. Runs on a schedule or on request, with or without a running node.
 #pragma once
 

@@ -26,39 +26,39 @@
 #include "server/ldap/client.h"
 #include "server/node/admission.h"
 #include "server/node/audit_file_writer.h"
-#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/archive_backup.h"
-#include "server/node/backup/restore.h"
 #include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/restore.h"
+#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/control_socket.h"
 #include "server/node/disk_reserve.h"
+#include "server/node/distributed_limits.h"
 #include "server/node/edge_copy_factory.h"
 #include "server/node/errors.h"
 #include "server/node/index_updater.h"
 #include "server/node/io_thread.h"
 #include "server/node/issuer_key_refresher.h"
+#include "server/node/keyring_monitor.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/leader/job_list.h"
 #include "server/node/leader/leader_job_runner.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/logger.h"
-#include "server/node/quorum_recovery.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
-#include "server/node/keyring_monitor.h"
+#include "server/node/not_ready.h"
+#include "server/node/preemption_policy.h"
+#include "server/node/quorum_recovery.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/ldap_options.h"
 #include "server/node/settings/peers.h"
-#include "server/node/distributed_limits.h"
 #include "server/node/state_machine.h"
-#include "server/node/not_ready.h"
-#include "server/node/preemption_policy.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/audit/audit_writer.h"
-#include "server/service/cluster/status.h"
 #include "server/service/cluster/fan_out.h"
+#include "server/service/cluster/status.h"
 #include "store/state/sqlite/corruption_listener.h"
 
 namespace cc::node {
@@ -95,17 +95,17 @@ std::unique_ptr<api::sso::SsoContext> make_sso(const Settings& settings, const C
   if (sso.issuer.empty()) return nullptr;
   return std::unique_ptr<api::sso::SsoContext>(
       new api::sso::SsoContext{.oidc_client = {{.issuer = sso.issuer,
-                                               .client_id = sso.client_id,
-                                               .client_secret = sso.client_secret,
-                                               .ca_file = sso.ca_file},
-                                              clock},
-                                 .options = {.display_name = sso.name,
-                                             .scopes = sso.scopes,
-                                             .user_claim = sso.user_claim,
-                                             .groups_claim = sso.groups_claim,
-                                             .required_acr = identity::parse_accepted_claim_values(sso.required_acr),
-                                             .required_amr = identity::parse_accepted_claim_values(sso.required_amr),
-                                             .console_url = sso.url}});
+                                                .client_id = sso.client_id,
+                                                .client_secret = sso.client_secret,
+                                                .ca_file = sso.ca_file},
+                                               clock},
+                               .options = {.display_name = sso.name,
+                                           .scopes = sso.scopes,
+                                           .user_claim = sso.user_claim,
+                                           .groups_claim = sso.groups_claim,
+                                           .required_acr = identity::parse_accepted_claim_values(sso.required_acr),
+                                           .required_amr = identity::parse_accepted_claim_values(sso.required_amr),
+                                           .console_url = sso.url}});
 }
 
 }  // namespace
@@ -155,8 +155,11 @@ struct Node::Impl {
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
   service::FanOutSources fan_out_sources() {
-    return {
-        .clock = clock, .cluster = *raft_cluster, .instances = &instances, .metrics = &recent_metrics, .key_usage = &key_usage};
+    return {.clock = clock,
+            .cluster = *raft_cluster,
+            .instances = &instances,
+            .metrics = &recent_metrics,
+            .key_usage = &key_usage};
   }
   std::string cluster_id() {
     const MutexLock lock(cluster_mutex);
@@ -179,12 +182,12 @@ struct Node::Impl {
   std::optional<KeyringMonitor> keyring_monitor;
   std::unique_ptr<state::Queries> queries;
   std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
-  std::optional<redis::ConnectOptions> redis;                // nothing without Redis
+  std::optional<redis::ConnectOptions> redis;         // nothing without Redis
   std::unique_ptr<redis::EdgeCopy> edge;              // null without Redis
   std::unique_ptr<service::AuditWriter> audit;
-  std::unique_ptr<AuditFileWriter> audit_file;      // null without log.audit_file
-  std::unique_ptr<archive::Archive> archive;  // null without an archive
-  std::unique_ptr<BackupScheduler> backups;  // null if scheduled backups are disabled
+  std::unique_ptr<AuditFileWriter> audit_file;  // null without log.audit_file
+  std::unique_ptr<archive::Archive> archive;    // null without an archive
+  std::unique_ptr<BackupScheduler> backups;     // null if scheduled backups are disabled
   std::unique_ptr<notifications::Dispatcher> notifications;
   identity::Lockout lockout;
   service::RateLimiterRegistry rate_limiters;
@@ -195,7 +198,7 @@ struct Node::Impl {
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupCatalog> backup_list;
   std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
-  std::unique_ptr<ldap::Client> ldap;           // null without a directory
+  std::unique_ptr<ldap::Client> ldap;         // null without a directory
   service::ResponseCache response_cache;
   service::WorkerPools workers;
   asio::thread_pool metrics_worker{1};
@@ -209,17 +212,17 @@ struct Node::Impl {
   // The background threads come first: they get each message before a thread can send them a request that expects it.
   std::vector<std::unique_ptr<IoThread>> threads;
   std::unique_ptr<DistributedLimits> shared_limits;  // null without Redis
-  std::optional<MaintenanceScheduler> maintenance;       // nothing if scheduled maintenance is disabled
-  std::unique_ptr<AlertSender> alert_sender;           // null without alert rules
+  std::optional<MaintenanceScheduler> maintenance;   // nothing if scheduled maintenance is disabled
+  std::unique_ptr<AlertSender> alert_sender;         // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
   Mutex cluster_mutex;
   std::string current_cluster_id GUARDED_BY(cluster_mutex);  // its id, after the I/O threads have received it
-  bool has_served_before = false;  // it had a state or a log at its start
+  bool has_served_before = false;                            // it had a state or a log at its start
   bool stopped = false;
-  std::jthread maintenance_thread;              // ends before the objects that it uses
-  std::jthread admission_thread;                // likewise
-  std::jthread keyring_thread;                     // likewise
-  std::jthread index_thread;                    // likewise
+  std::jthread maintenance_thread;                // ends before the objects that it uses
+  std::jthread admission_thread;                  // likewise
+  std::jthread keyring_thread;                    // likewise
+  std::jthread index_thread;                      // likewise
   std::unique_ptr<ControlSocket> control_socket;  // likewise; null if it could not be created
 };
 
@@ -230,61 +233,65 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
   const Path state_file = data_dir.path() / "state.db";
   TRY(state, state::State::open(state_file, {}, stop));
   std::error_code no_log;  // after a crash, the state of a young node can be empty
-  has_served_before =
-      !state->position().cluster_id.empty() || (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
+  has_served_before = !state->position().cluster_id.empty() ||
+                      (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
   TRY(auto audiences, parse_audiences(settings.workloads.audiences));
   identity::AuthPolicy policy = make_auth_policy(settings);
   policy.workload_verifier =
       &issuer_keys.emplace(std::move(issuers), std::move(audiences), data_dir.path() / "issuers").verifier();
-  state_machine = std::make_unique<StateMachine>(*state, counters, commit_notifier, std::move(policy), encryption_keys(settings));
-  TRY(log, consensus::Log::open({.directory = data_dir.path() / "raft",
-                                 .node_id = settings.raft.node_id,
-                                 .address = settings.raft.address,
-                                 .site = settings.raft.site,
-                                 .peers = std::move(peers),
-                                 .join_existing = settings.raft.join,
-                                 .join_as = requested_membership(settings),
-                                 .observer_only = settings.security.jwt_secret.empty(),
-                                 .restore_from_backup = !settings.backup.restore_from.empty(),
-                                 .fetch_state_from_peers = fetch_state_from_peers,
-                                 .listen_address = settings.raft.listen,
-                                 .secret = settings.raft.secret,
-                                 .previous_secret = settings.raft.previous_secret,
-                                 .encryption_public_key = encryption::derive_public_key(settings.security.encryption_key),
-                                 .tls_certificate_file = settings.raft.tls_certificate_file,
-                                 .tls_key_file = settings.raft.tls_key_file,
-                                 .tls_ca_file = settings.raft.tls_ca_file,
-                                 .election_timeout = settings.raft.election_timeout,
-                                 .heartbeat_interval = settings.raft.heartbeat_interval,
-                                 .snapshot_threshold_entries = settings.raft.snapshot_entries,
-                                 .max_snapshot_copy_bytes = settings.raft.copied_state,
-                                 .min_free_bytes = settings.server.min_free_disk,
-                                 .on_disk_full =
-                                     [path = data_dir.path()] {
-                                       if (free_disk_reserve_for_deletes(path))
-                                         kLog.error(
-                                             "the disk is full: the node has released its reserve, so "
-                                             "that deletions are possible; free some space",
-                                             {{"data_dir", path.string()}});
-                                     },
-                                 .clock = &clock,
-                                 .stop = stop},
-                                *state_machine,
-                                {.on_committed = [this](auto elapsed) { counters.commit_latency.observe(elapsed); },
-                                 .on_applied =
-                                     [this](auto elapsed, std::size_t commands) {
-                                       counters.apply_latency.observe(elapsed);
-                                       counters.applied_command_count += commands;
-                                     },
-                                 .on_entries_written = [this](auto elapsed) { counters.write_latency.observe(elapsed); },
-                                 .on_leadership_changed = [this](bool is_leader, consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
-                                 .on_rejected_by_peers = [this](const Error& error) { callbacks.on_fatal_error(error); },
-                                 .on_state_diverged = [this](auto index) { on_state_diverged(index); },
-                                 .on_restore_allowed = callbacks.on_restore_allowed}));
+  state_machine =
+      std::make_unique<StateMachine>(*state, counters, commit_notifier, std::move(policy), encryption_keys(settings));
+  TRY(log, consensus::Log::open(
+               {.directory = data_dir.path() / "raft",
+                .node_id = settings.raft.node_id,
+                .address = settings.raft.address,
+                .site = settings.raft.site,
+                .peers = std::move(peers),
+                .join_existing = settings.raft.join,
+                .join_as = requested_membership(settings),
+                .observer_only = settings.security.jwt_secret.empty(),
+                .restore_from_backup = !settings.backup.restore_from.empty(),
+                .fetch_state_from_peers = fetch_state_from_peers,
+                .listen_address = settings.raft.listen,
+                .secret = settings.raft.secret,
+                .previous_secret = settings.raft.previous_secret,
+                .encryption_public_key = encryption::derive_public_key(settings.security.encryption_key),
+                .tls_certificate_file = settings.raft.tls_certificate_file,
+                .tls_key_file = settings.raft.tls_key_file,
+                .tls_ca_file = settings.raft.tls_ca_file,
+                .election_timeout = settings.raft.election_timeout,
+                .heartbeat_interval = settings.raft.heartbeat_interval,
+                .snapshot_threshold_entries = settings.raft.snapshot_entries,
+                .max_snapshot_copy_bytes = settings.raft.copied_state,
+                .min_free_bytes = settings.server.min_free_disk,
+                .on_disk_full =
+                    [path = data_dir.path()] {
+                      if (free_disk_reserve_for_deletes(path))
+                        kLog.error(
+                            "the disk is full: the node has released its reserve, so "
+                            "that deletions are possible; free some space",
+                            {{"data_dir", path.string()}});
+                    },
+                .clock = &clock,
+                .stop = stop},
+               *state_machine,
+               {.on_committed = [this](auto elapsed) { counters.commit_latency.observe(elapsed); },
+                .on_applied =
+                    [this](auto elapsed, std::size_t commands) {
+                      counters.apply_latency.observe(elapsed);
+                      counters.applied_command_count += commands;
+                    },
+                .on_entries_written = [this](auto elapsed) { counters.write_latency.observe(elapsed); },
+                .on_leadership_changed = [this](bool is_leader,
+                                                consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
+                .on_rejected_by_peers = [this](const Error& error) { callbacks.on_fatal_error(error); },
+                .on_state_diverged = [this](auto index) { on_state_diverged(index); },
+                .on_restore_allowed = callbacks.on_restore_allowed}));
   raft_cluster = service::make_raft_cluster(*log);
   keyring_monitor.emplace(data_dir.path(), *state_machine, *log, clock);
-  queries = std::make_unique<state::Queries>(state_file, service::WorkerPools::kQueryThreads + service::WorkerPools::kScanThreads,
+  queries = std::make_unique<state::Queries>(state_file,
+                                             service::WorkerPools::kQueryThreads + service::WorkerPools::kScanThreads,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
   audit = std::make_unique<service::AuditWriter>(data_dir.path() / "audit", *log, clock);
@@ -300,10 +307,11 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
   if (!settings.database.host.empty()) {
     TRY(archive, archive::Archive::open(make_archive_options(settings), state_file, commit_notifier, clock));
   }
-  notifications =
-      make_notification_dispatcher(settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
+  notifications = make_notification_dispatcher(
+      settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
   if (settings.backup.enabled) backups = std::make_unique<BackupScheduler>(settings, state_file, clock.local_clock());
-  if (settings.maintenance.enabled) maintenance.emplace(settings, clock.local_clock(), [this] { log->request_snapshot(); });
+  if (settings.maintenance.enabled)
+    maintenance.emplace(settings, clock.local_clock(), [this] { log->request_snapshot(); });
   TRY(redis, make_redis_options(settings));
   if (redis) edge = make_edge_copy(*redis, settings, state_file, commit_notifier, *log, clock);
   return {};
@@ -326,38 +334,38 @@ Result<> Node::Impl::listen() {
   sso = make_sso(settings, clock);
   TRY(const auto ldap_config, make_ldap_options(settings));
   if (ldap_config) ldap = std::make_unique<ldap::Client>(*ldap_config, clock);
-  dependencies.emplace(IoThreadDependencies{.settings = settings,
-                        .clock = clock,
-                        .log = *log,
-                        .queries = *queries,
-                        .workers = workers,
-                        .response_cache = response_cache,
-                        .lockout = lockout,
-                        .password_checker = passwords,
-                        .login_queue = login_queue,
-                        .audit = *audit,
-                        .archive = archive.get(),
-                        .resource_usage = usage,
-                        .tls = std::move(tls),
-                        .get_not_ready_reason =
-                            [this] {
-                              return node::not_ready_reason(
-                                  log->status(),
-                                  settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
-                            },
-                        .edge_copy = edge.get(),
-                        .rate_limiters = rate_limiters,
-                        .instances = instances,
-                        .key_usage = key_usage,
-                        .health_check_tracker = health_checkers,
-                        .recent_metrics = recent_metrics,
-                        .backup_catalog = *backup_list,
-                        .sso = sso.get(),
-                        .notification_options = notifications->options(),
-                        .has_retired_keys = [this] { return keyring_monitor->has_retired_keys(); },
-                        .preemption_deadline = preemption_deadline,
-                        .ldap = ldap.get(),
-                        .ldap_login_queue = &ldap_logins});
+  dependencies.emplace(IoThreadDependencies{
+      .settings = settings,
+      .clock = clock,
+      .log = *log,
+      .queries = *queries,
+      .workers = workers,
+      .response_cache = response_cache,
+      .lockout = lockout,
+      .password_checker = passwords,
+      .login_queue = login_queue,
+      .audit = *audit,
+      .archive = archive.get(),
+      .resource_usage = usage,
+      .tls = std::move(tls),
+      .get_not_ready_reason =
+          [this] {
+            return node::not_ready_reason(
+                log->status(), settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
+          },
+      .edge_copy = edge.get(),
+      .rate_limiters = rate_limiters,
+      .instances = instances,
+      .key_usage = key_usage,
+      .health_check_tracker = health_checkers,
+      .recent_metrics = recent_metrics,
+      .backup_catalog = *backup_list,
+      .sso = sso.get(),
+      .notification_options = notifications->options(),
+      .has_retired_keys = [this] { return keyring_monitor->has_retired_keys(); },
+      .preemption_deadline = preemption_deadline,
+      .ldap = ldap.get(),
+      .ldap_login_queue = &ldap_logins});
   const unsigned background_count = std::max(settings.server.workers / kIoThreadsPerBackgroundThread, 1u);
   for (unsigned i = 0; i < 2 * background_count; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*dependencies))
@@ -384,9 +392,10 @@ Result<> Node::Impl::listen_nacos() {
   if (configured_port == 0 && settings.server.port != 0) desired_port = settings.server.port + kGrpcPortOffset;
   for (const auto& thread : std::span(threads).last(settings.server.workers)) {
     Result<std::uint16_t> bound_port =
-        desired_port > kMaxPort ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kGrpcPortOffset})
-                           : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? desired_port : nacos_port),
-                                                  "protocols.nacos_grpc_port");
+        desired_port > kMaxPort
+            ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kGrpcPortOffset})
+            : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? desired_port : nacos_port),
+                                   "protocols.nacos_grpc_port");
     if (!bound_port && configured_port == 0 && nacos_port == 0) {
       kLog.warn("cannot serve clients of Nacos 2 and 3", {{"reason", bound_port.error()}});
       return {};
@@ -406,7 +415,8 @@ Result<> Node::Impl::start_serving() {
             broadcast(message, std::move(on_done));
           },
           [callbacks = callbacks](const Error& error) {
-            error.code == Code::corruption ? callbacks.on_corrupt_state(error.message) : callbacks.on_fatal_error(error);
+            error.code == Code::corruption ? callbacks.on_corrupt_state(error.message)
+                                           : callbacks.on_fatal_error(error);
           });
     }
     if (result && redis) start_shared_limits();
@@ -416,8 +426,9 @@ Result<> Node::Impl::start_serving() {
   TRYV(keyring_monitor->check_voter_has_keys());
   instances.start(clock.wall_time(), has_served_before);
   log->set_query_handler([this](const NodeId& sender, std::string_view request) {
-    return service::handle_peer_request(fan_out_sources(), request,
-                                    service::get_peer_environments(sender, raft_cluster->status(), state_machine->keyring().get()));
+    return service::handle_peer_request(
+        fan_out_sources(), request,
+        service::get_peer_environments(sender, raft_cluster->status(), state_machine->keyring().get()));
   });
   TRY(const auto logins, queries->list_recent_logins(kMaxPreloadedLogins));
   for (const state::LoginRecord& login : std::views::reverse(logins))
@@ -458,8 +469,8 @@ MetricsSources Node::Impl::metrics_sources() {
 Result<> Node::Impl::start_alerting() {
   TRY(auto rules, load_alert_rules(settings));
   if (!rules) return {};
-  alert_sender =
-      std::make_unique<AlertSender>(*std::move(rules), settings, port, [this] { return collect_metrics(metrics_sources()); }, clock);
+  alert_sender = std::make_unique<AlertSender>(
+      *std::move(rules), settings, port, [this] { return collect_metrics(metrics_sources()); }, clock);
   return {};
 }
 
@@ -512,13 +523,13 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
 // A job of the leader.
 void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
   const CreateClusterOptions options{.log = *log,
-                                   .data_dir = data_dir.path(),
-                                   .clock = clock,
-                                   .admin_password = settings.admin_password,
-                                   .get_cluster_id = [this] { return cluster_id(); },
-                                   .encryption_keys = encryption_keys(settings),
-                                   .mappings = make_initial_mappings(settings),
-                                   .token_keys = token_keys(settings)};
+                                     .data_dir = data_dir.path(),
+                                     .clock = clock,
+                                     .admin_password = settings.admin_password,
+                                     .get_cluster_id = [this] { return cluster_id(); },
+                                     .encryption_keys = encryption_keys(settings),
+                                     .mappings = make_initial_mappings(settings),
+                                     .token_keys = token_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto created = create_cluster(options, stop);
     if (created || stop.stop_requested()) return;
@@ -548,8 +559,9 @@ void Node::Impl::stop() {
 Node::Node(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Node::~Node() = default;
 
-Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
-                                          const std::stop_token& stop, bool fetch_state_from_peers) {
+Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_dir, const Clock& clock,
+                                          Callbacks callbacks, const std::stop_token& stop,
+                                          bool fetch_state_from_peers) {
   auto impl = std::make_unique<Impl>(std::move(settings), std::move(data_dir), clock, std::move(callbacks));
   const auto abort_start = [&](Error error) {
     impl->stopped = true;  // no I/O thread is running yet
@@ -560,8 +572,9 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
   if (auto listening = impl->listen(); !listening) return abort_start(std::move(listening).error());
   if (auto started = impl->start_serving(); !started) return abort_start(std::move(started).error());
   TRYV(impl->start_alerting());
-  impl->jobs.add("create the cluster",
-                 [node = impl.get()](const std::stop_token& stop, consensus::Term) { node->run_create_cluster_job(stop); });
+  impl->jobs.add("create the cluster", [node = impl.get()](const std::stop_token& stop, consensus::Term) {
+    node->run_create_cluster_job(stop);
+  });
   add_leader_jobs(impl->jobs, {.settings = impl->settings,
                                .clock = impl->clock,
                                .log = *impl->log,
@@ -591,8 +604,8 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
   }
   if (const auto& raft = impl->settings.raft; !raft.admit_voters.empty() || !raft.admit_observers.empty()) {
     impl->admission_thread = std::jthread([node = impl.get(), &raft](const std::stop_token& stop) {
-      run_admission_loop({.voter_patterns = raft.admit_voters, .observer_patterns = raft.admit_observers}, *node->log, *node->audit,
-                  node->clock, stop);
+      run_admission_loop({.voter_patterns = raft.admit_voters, .observer_patterns = raft.admit_observers}, *node->log,
+                         *node->audit, node->clock, stop);
     });
   }
   if (auto socket = ControlSocket::open(
@@ -646,13 +659,13 @@ std::vector<ConfiguredCertificate> Node::certificates() const {
   const Settings& settings = impl_->settings;
   if (impl_->dependencies->tls) {
     result.push_back({.setting_name = "server.tls.certificate_file",
-                   .file = settings.server.tls_certificate_file,
-                   .info = impl_->dependencies->tls->current_certificate()});
+                      .file = settings.server.tls_certificate_file,
+                      .info = impl_->dependencies->tls->current_certificate()});
   }
   if (const auto expires = impl_->log->certificate_expiry()) {
     result.push_back({.setting_name = "raft.tls.certificate_file",
-                   .file = settings.raft.tls_certificate_file,
-                   .info = {.not_before = std::nullopt, .not_after = expires, .alt_names = {}}});
+                      .file = settings.raft.tls_certificate_file,
+                      .info = {.not_before = std::nullopt, .not_after = expires, .alt_names = {}}});
   }
   return result;
 }
@@ -661,11 +674,12 @@ void Node::transfer_leadership(std::move_only_function<void()> on_done) {
   const consensus::Status log = impl_->log->status();
   const auto is_voter = [](const auto& server) { return server.type == consensus::MemberType::voter; };
   if (log.role != consensus::Role::leader || std::ranges::count_if(log.members, is_voter) < 2) return on_done();
-  impl_->log->change_membership({.kind = consensus::MembershipChange::Kind::step_down}, 2 * impl_->settings.raft.election_timeout,
-                     [on_done = std::move(on_done)](const Result<>& result) mutable {
-                       if (!result) kLog.warn("leadership transfer failed", {{"reason", result.error()}});
-                       on_done();
-                     });
+  impl_->log->change_membership({.kind = consensus::MembershipChange::Kind::step_down},
+                                2 * impl_->settings.raft.election_timeout,
+                                [on_done = std::move(on_done)](const Result<>& result) mutable {
+                                  if (!result) kLog.warn("leadership transfer failed", {{"reason", result.error()}});
+                                  on_done();
+                                });
 }
 
 std::chrono::milliseconds Node::start_drain() {

@@ -26,27 +26,29 @@ class Node {
     std::function<void(Revision)> on_ready;
     // The node cannot continue and must be stopped. The message gives the reason and what to do.
     std::function<void(const Error&)> on_fatal_error;
-    // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
+    // The state is corrupt, or differs from that of the majority: the node must be stopped at once, and must not use
     // this state again. May be called repeatedly, also while the node starts or stops.
     std::function<void(const std::string& reason)> on_corrupt_state = [](const std::string&) {};
-    // With backup.restore_from, at most once: no node has data, and this one is to restore (backup/bootstrap_restore.h).
+    // With backup.restore_from, at most once: no node has data, and this one is to restore
+    // (backup/bootstrap_restore.h).
     std::function<void()> on_restore_allowed = [] {};
   };
 
   // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
   // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
-  // created the cluster. `settings` must contain the secrets (generate_missing_secrets). Once `stop` is requested, copying of
-  // the state ends early, with `unavailable`. `fetch_state_from_peers`: see consensus::Options.
-  static Result<std::unique_ptr<Node>> start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
-                                             const std::stop_token& stop = {}, bool fetch_state_from_peers = false);
+  // created the cluster. `settings` must contain the secrets (generate_missing_secrets). Once `stop` is requested,
+  // copying of the state ends early, with `unavailable`. `fetch_state_from_peers`: see consensus::Options.
+  static Result<std::unique_ptr<Node>> start(Settings settings, DataDirectory data_dir, const Clock& clock,
+                                             Callbacks callbacks, const std::stop_token& stop = {},
+                                             bool fetch_state_from_peers = false);
   ~Node();  // calls stop()
 
   std::uint16_t nacos_port() const;  // port for the gRPC clients of Nacos; 0 if they are not served
   std::uint16_t port() const;
   std::uint16_t metrics_port() const;  // 0 if monitoring is disabled
 
-  // The cluster that the node serves or will serve in a moment; "" while there is none. Then not_ready_reason() gives the
-  // reason.
+  // The cluster that the node serves or will serve in a moment; "" while there is none. Then not_ready_reason() gives
+  // the reason.
   std::string cluster_id() const;
   std::string not_ready_reason() const;
   // The id of the leader; empty without a leader.

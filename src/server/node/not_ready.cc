@@ -37,9 +37,11 @@ Error not_ready_error(const LocalizedMessage& reason) {
 
 void add_not_ready_routes(http::Router& router, const std::function<LocalizedMessage()>& get_reason) {
   using http::Method;
-  router.add(Method::get, "/livez", [](http::Request&) { return respond_immediately(http::Response::text(200, "ok\n")); });
+  router.add(Method::get, "/livez",
+             [](http::Request&) { return respond_immediately(http::Response::text(200, "ok\n")); });
   router.add(Method::get, "/readyz", [get_reason](http::Request&) {
-    return respond_immediately(http::Response::text(503, not_ready_error(get_reason()).message + "\n").add_header("Retry-After", "1"));
+    return respond_immediately(
+        http::Response::text(503, not_ready_error(get_reason()).message + "\n").add_header("Retry-After", "1"));
   });
   for (const Method method : {Method::get, Method::put, Method::post, Method::delete_}) {
     for (const char* path : {"/", "/{path...}"}) {

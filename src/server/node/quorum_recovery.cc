@@ -8,7 +8,7 @@
 namespace cc::node {
 namespace {
 
-// Opening a mistyped folder would create it.
+// Opening a mistyped directory would create it.
 Result<DataDirectory> open_existing_data_dir(const Settings& settings) {
   const Path log = settings.data_dir / "raft";
   std::error_code error;

@@ -24,7 +24,6 @@
 #include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "server/node/backup/bootstrap_restore.h"
-#include "server/node/state_quarantine.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/errors.h"
 #include "server/node/leader/create_cluster.h"
@@ -34,6 +33,7 @@
 #include "server/node/settings/peers.h"
 #include "server/node/settings/security_warnings.h"
 #include "server/node/settings/vault.h"
+#include "server/node/state_quarantine.h"
 #include "server/node/systemd_notify.h"
 #include "server/node/tls_file_watcher.h"
 
@@ -80,8 +80,8 @@ void forward_library_logs() {
 void configure_logging(const Settings& settings) {
   if (const auto level = parse_log_level(settings.log.level)) set_log_level(*level);
   set_log_format(settings.log.format == "json"   ? LogFormat::json
-                : settings.log.format == "text" ? LogFormat::text
-                                                : LogFormat::automatic);
+                 : settings.log.format == "text" ? LogFormat::text
+                                                 : LogFormat::automatic);
 }
 
 // Three of four nodes are needed for a majority, so the fourth one does not increase the tolerance.
@@ -143,7 +143,8 @@ void reload(Node& node, const SettingSources& sources) {
 // Runs on the main thread while a node runs: handles signals and the events of the node.
 class NodeRunner {
  public:
-  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock, const ServingCallback& on_serving)
+  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock,
+             const ServingCallback& on_serving)
       : settings_(settings), sources_(sources), clock_(clock), on_serving_(on_serving) {}
 
   Result<> run(DataDirectory data_dir);
@@ -177,19 +178,20 @@ class NodeRunner {
   boost::asio::io_context io_{1};
   // Created before any thread starts, so that all threads leave these signals to the main thread.
   boost::asio::signal_set signals_{io_, SIGTERM, SIGINT, SIGHUP};
-  boost::asio::steady_timer not_ready_timer_{io_}, drain_timer_{io_}, certificate_timer_{io_}, tls_timer_{io_}, status_timer_{io_};
+  boost::asio::steady_timer not_ready_timer_{io_}, drain_timer_{io_}, certificate_timer_{io_}, tls_timer_{io_},
+      status_timer_{io_};
   TlsFileWatcher tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
-                           settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
-                           settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
+                             settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
+                             settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
   Mutex corruption_mutex_;
   std::optional<std::string> corruption_reason_ GUARDED_BY(corruption_mutex_);  // the first reason
-  std::string reported_problem_;                // to systemd
+  std::string reported_problem_;                                                // to systemd
   unsigned generation_ = 0;
   std::unique_ptr<Node> node_;
-  bool waited_ = false;   // for other nodes
+  bool waited_ = false;         // for other nodes
   bool shutting_down_ = false;  // a signal requested the stop
   Result<> outcome_;
-  bool restored_ = false;   // the node was stopped because a restore is prepared
+  bool restored_ = false;        // the node was stopped because a restore is prepared
   std::jthread restore_thread_;  // uses the members above
 };
 
@@ -220,23 +222,24 @@ Result<> NodeRunner::start(DataDirectory data_dir, bool fetch_state) {
     });
   };
   io_.restart();
-  TRY(node_, Node::start(settings_, std::move(data_dir), clock_,
-                         {.on_ready = [=, this](Revision revision) { post_to_main([this, revision] { on_ready(revision); }); },
-                          .on_fatal_error =
-                              [=, this](const Error& error) {
-                                post_to_main([this, error] {
-                                  if (outcome_ && !shutting_down_) outcome_ = fail(error);
-                                  io_.stop();
-                                });
-                              },
-                          .on_corrupt_state =
-                              [this](const std::string& reason) {
-                                const MutexLock lock(corruption_mutex_);
-                                if (!corruption_reason_) corruption_reason_ = reason;
-                                io_.stop();
-                              },
-                          .on_restore_allowed = [=, this] { post_to_main([this] { start_restore(); }); }},
-                         {}, fetch_state));
+  TRY(node_,
+      Node::start(settings_, std::move(data_dir), clock_,
+                  {.on_ready = [=, this](Revision revision) { post_to_main([this, revision] { on_ready(revision); }); },
+                   .on_fatal_error =
+                       [=, this](const Error& error) {
+                         post_to_main([this, error] {
+                           if (outcome_ && !shutting_down_) outcome_ = fail(error);
+                           io_.stop();
+                         });
+                       },
+                   .on_corrupt_state =
+                       [this](const std::string& reason) {
+                         const MutexLock lock(corruption_mutex_);
+                         if (!corruption_reason_) corruption_reason_ = reason;
+                         io_.stop();
+                       },
+                   .on_restore_allowed = [=, this] { post_to_main([this] { start_restore(); }); }},
+                  {}, fetch_state));
   return {};
 }
 
@@ -408,7 +411,8 @@ void NodeRunner::on_ready(Revision revision) {
 
 void NodeRunner::warn_about_certificates() {
   for (const ConfiguredCertificate& certificate : node_->certificates()) {
-    if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time())) kLog.warn(format_message(*warning, ErrorLanguage::english));
+    if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time()))
+      kLog.warn(format_message(*warning, ErrorLanguage::english));
   }
   certificate_timer_.expires_after(std::chrono::days(1));
   certificate_timer_.async_wait([this](const boost::system::error_code& error) {
@@ -492,7 +496,7 @@ Result<int> run_server(const SettingSources& sources, const ServingCallback& on_
   if (!decrypted) return report_failure(decrypted.error());
   if (!*decrypted) return 0;
   use_batch_scheduling();
-  // Locks the folder before any access. A process that was just killed may not have ended yet.
+  // Locks the directory before any access. A process that was just killed may not have ended yet.
   constexpr std::chrono::seconds kTimeout{3};
   auto data_dir = DataDirectory::open(settings->data_dir, kTimeout);
   if (!data_dir) return report_failure(data_dir.error());

@@ -19,7 +19,9 @@ consensus::StateMachine::AppliedPosition to_applied_position(const state::Applie
 class StateSnapshot final : public consensus::StateMachine::Snapshot {
  public:
   explicit StateSnapshot(std::unique_ptr<state::State::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
-  consensus::StateMachine::AppliedPosition last_applied() const override { return to_applied_position(snapshot_->position()); }
+  consensus::StateMachine::AppliedPosition last_applied() const override {
+    return to_applied_position(snapshot_->position());
+  }
   std::uint64_t size_bytes() const override { return snapshot_->size_bytes(); }
   Result<> write(const Path& file) override { return snapshot_->write_to(file); }
   Result<> sync_in_place() override { return snapshot_->make_durable(); }
@@ -33,11 +35,13 @@ constexpr unsigned kMaxLoadThreads = 4;
 // So many are loaded in less than a tenth of a second. A node with more serves while it loads them.
 constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
-Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyring, Release& release, std::string_view frame) {
+Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyring, Release& release,
+                                                std::string_view frame) {
   if (!release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
       !encryption::has_encrypted_values(release.content.unchecked_bytes()))
     return view::PackedRelease::pack(std::move(release), frame);
-  TRY(const ReleasePtr decrypted, encryption::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
+  TRY(const ReleasePtr decrypted,
+      encryption::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
   return view::PackedRelease::pack(decrypted);
 }
 
@@ -77,7 +81,8 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
   const unsigned threads = std::min(default_thread_count(), kMaxLoadThreads);
   TRY(const std::shared_ptr<state::ReleaseReader> reader, state_.open_release_reader(threads + 1));  // one for requests
   if (reader->config_count() <= kMaxEagerLoadConfigs) on_load_error = nullptr;
-  const auto load = [reader, keyring = keyring_, on_load_error](std::size_t part) -> Result<view::ShardLoader::Releases> {
+  const auto load = [reader, keyring = keyring_,
+                     on_load_error](std::size_t part) -> Result<view::ShardLoader::Releases> {
     view::ShardLoader::Releases releases;
     const Result<> read = reader->read_shard(part, [&](Release& release, std::string_view frame) -> Result<> {
       TRY(releases.emplace_back(), decrypt_and_pack(keyring.get(), release, frame));
@@ -87,7 +92,8 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
     if (on_load_error) on_load_error(read.error());
     return fail(read.error());
   };
-  auto shard_loader = std::make_shared<view::ShardLoader>(reader->shard_start_addresses(), reader->config_count(), load);
+  auto shard_loader =
+      std::make_shared<view::ShardLoader>(reader->shard_start_addresses(), reader->config_count(), load);
   shard_loader->load_in_background(threads);
   if (on_load_error) {
     update.shard_loader = std::move(shard_loader);
@@ -98,7 +104,8 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
 }
 
 Result<identity::UserDirectoryPtr> StateMachine::read_user_directory(bool full_reload) {
-  TRY(auto identity_update, state_.take_identity_update(full_reload || !user_directory_ || user_directory_keyring_ != keyring_));
+  TRY(auto identity_update,
+      state_.take_identity_update(full_reload || !user_directory_ || user_directory_keyring_ != keyring_));
   if (keyring_) service::decrypt_credentials(*keyring_, identity_update.data);
   user_directory_ = service::update_user_directory(std::move(identity_update), auth_policy_, user_directory_);
   user_directory_keyring_ = keyring_;

@@ -28,23 +28,25 @@ namespace cc::node {
 
 // A message to every I/O thread, in order. Contents are in plain text. Immutable, and shared between the threads.
 struct StateUpdate {
-  std::vector<view::PackedReleasePtr> releases;      // the changed releases and tombstones, or all releases
-  bool full_reload = false;                    // replaces the whole view by `releases`
-  std::shared_ptr<view::ShardLoader> shard_loader;  // with `full_reload`, in place of `releases`: only in the first message
+  std::vector<view::PackedReleasePtr> releases;  // the changed releases and tombstones, or all releases
+  bool full_reload = false;                      // replaces the whole view by `releases`
+  std::shared_ptr<view::ShardLoader>
+      shard_loader;  // with `full_reload`, in place of `releases`: only in the first message
   std::vector<state::PurgedConfig> purged_configs;  // their tombstones go, after `releases`
-  std::optional<Revision> purged_revision;        // PurgeWatermark::revision, if it has changed
-  std::shared_ptr<const ChangedResourceSet> changed_resources;      // by the commits since the last message; null with `full_reload`
-  identity::UserDirectoryPtr user_directory;           // set if it has changed
-  encryption::KeyringPtr keyring;                    // set if it has changed
+  std::optional<Revision> purged_revision;          // PurgeWatermark::revision, if it has changed
+  std::shared_ptr<const ChangedResourceSet>
+      changed_resources;                            // by the commits since the last message; null with `full_reload`
+  identity::UserDirectoryPtr user_directory;        // set if it has changed
+  encryption::KeyringPtr keyring;                   // set if it has changed
   std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
-  std::shared_ptr<const NameMappings> mappings;   // set if they have changed
-  identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
-  std::vector<state::LoginRecord> logins;        // see state::ChangeSet, here and below
+  std::shared_ptr<const NameMappings> mappings;     // set if they have changed
+  identity::RevokedTokens revoked_tokens;           // tokens revoked since the latest directory
+  std::vector<state::LoginRecord> logins;           // see state::ChangeSet, here and below
   std::vector<std::string> unlocked_users, deleted_environments;
   std::vector<std::string> probes;
   Revision revision = 0;
-  std::uint32_t command_version = 0;            // version of the commands that the group may use
-  std::string cluster_id;               // set when the state belongs to this cluster and may be served
+  std::uint32_t command_version = 0;       // version of the commands that the group may use
+  std::string cluster_id;                  // set when the state belongs to this cluster and may be served
   std::optional<std::string> timeline_id;  // State::timeline_id()
 };
 using StateUpdatePtr = std::shared_ptr<const StateUpdate>;
@@ -75,15 +77,22 @@ class StateMachine final : public consensus::StateMachine {
 
   AppliedPosition last_applied() const override;
   std::string cluster_id() const override { return state_.position().cluster_id; }
-  CommandVersions command_versions() const override { return {.supported = state_.supported_command_version(), .active = state_.position().command_version}; }
+  CommandVersions command_versions() const override {
+    return {.supported = state_.supported_command_version(), .active = state_.position().command_version};
+  }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.running_hash(); }
-  bool is_allowed_on_full_disk(std::string_view command) const override { return state::is_allowed_on_full_disk(command); }
+  bool is_allowed_on_full_disk(std::string_view command) const override {
+    return state::is_allowed_on_full_disk(command);
+  }
   std::optional<std::string> correct_command_time(std::string_view command, Timestamp now) const override {
     return state::restamp_command_if_skewed(command, now);
   }
-  std::string encode_proposer_suffix(const NodeId& node) const override { return state::encode_proposer_suffix(node.text()); }
-  Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& observer, Timestamp now) const override {
+  std::string encode_proposer_suffix(const NodeId& node) const override {
+    return state::encode_proposer_suffix(node.text());
+  }
+  Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& observer,
+                                                Timestamp now) const override {
     return state::sanitize_observer_command(command, observer.text(), now);
   }
   Result<> deliver(std::move_only_function<void()> on_done) override;
@@ -112,13 +121,13 @@ class StateMachine final : public consensus::StateMachine {
   std::vector<std::string> encryption_keys_;
   mutable Mutex keyring_mutex_;
   encryption::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
-  BroadcastFunction broadcast_;          // empty until start_serving()
+  BroadcastFunction broadcast_;     // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;
   identity::UserDirectoryPtr user_directory_;
   encryption::KeyringPtr user_directory_keyring_;  // that has opened its credentials
-  Revision delivered_revision_ = 0;                    // the newest delivered revision
-  bool needs_full_reload_ = false;                       // the I/O threads lack changes: the next message contains everything
-  bool cluster_id_sent_ = false;                        // the I/O threads have received the cluster id
+  Revision delivered_revision_ = 0;                // the latest delivered revision
+  bool needs_full_reload_ = false;                 // the I/O threads lack changes: the next message contains everything
+  bool cluster_id_sent_ = false;                   // the I/O threads have received the cluster id
 };
 
 }  // namespace cc::node

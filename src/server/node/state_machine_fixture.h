@@ -1,4 +1,4 @@
-// A state machine with a state in a temporary folder, for tests.
+// A state machine with a state in a temporary directory, for tests.
 #pragma once
 
 #include <memory>
@@ -24,8 +24,10 @@ class StateMachineFixture : public testing::Test {
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   NodeStats node_stats_;
   EventNotifier commit_notifier_;
-  StateMachine state_machine_{
-      *state_, node_stats_, commit_notifier_, {.token_public_keys = {derive_public_key("a secret that is long enough for tests")}}};
+  StateMachine state_machine_{*state_,
+                              node_stats_,
+                              commit_notifier_,
+                              {.token_public_keys = {derive_public_key("a secret that is long enough for tests")}}};
 
  private:
   consensus::Index index_ = 0;

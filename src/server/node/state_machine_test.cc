@@ -11,10 +11,11 @@ namespace {
 class StateMachineTest : public StateMachineFixture {
  protected:
   void start_serving(StateMachine& state_machine) {
-    EXPECT_TRUE(state_machine.start_serving([this](const StateUpdatePtr& message, std::move_only_function<void()> on_done) {
-      delivered_.push_back(message->cluster_id);
-      if (on_done) on_done();
-    }));
+    EXPECT_TRUE(
+        state_machine.start_serving([this](const StateUpdatePtr& message, std::move_only_function<void()> on_done) {
+          delivered_.push_back(message->cluster_id);
+          if (on_done) on_done();
+        }));
   }
   void deliver(const log::Command& command) {
     apply(command);

@@ -14,7 +14,7 @@ namespace {
 
 // The file first: after a crash, SQLite deletes a write-ahead log without it.
 constexpr std::array<std::string_view, 3> kStateFiles{"state.db", "state.db-wal", "state.db-shm"};
-// Exists in the folder of the damaged state until the node has started without that state.
+// Exists in the directory of the corrupt state until the node has started without that state.
 constexpr std::string_view kNotReplacedMarker = "not-replaced";
 
 }  // namespace
@@ -29,7 +29,8 @@ Result<> quarantine_state(const DataDirectory& directory, const std::string& rea
   TRYV(make_directories(quarantine_dir, 0700));
   TRYV(write_file(quarantine_dir / "reason", reason + "\n", 0600));
   for (const std::string_view name : kStateFiles) {
-    if (std::filesystem::exists(directory.path() / name, error)) TRYV(move_file(directory.path() / name, quarantine_dir / name));
+    if (std::filesystem::exists(directory.path() / name, error))
+      TRYV(move_file(directory.path() / name, quarantine_dir / name));
   }
   TRYV(write_file(quarantine_dir / kNotReplacedMarker, "", 0600));
   return sync_directory(directory.path());
@@ -52,7 +53,8 @@ Result<bool> restore_quarantined_state(const DataDirectory& directory) {
   for (const std::string_view name : kStateFiles)  // of the failed attempt
     TRYV(remove_tree(directory.path() / name));
   for (const std::string_view name : kStateFiles) {
-    if (std::filesystem::exists(quarantine_dir / name, error)) TRYV(move_file(quarantine_dir / name, directory.path() / name));
+    if (std::filesystem::exists(quarantine_dir / name, error))
+      TRYV(move_file(quarantine_dir / name, directory.path() / name));
   }
   TRYV(sync_directory(directory.path()));
   TRYV(remove_tree(quarantine_dir));

@@ -1,5 +1,5 @@
-// A state that is damaged, or differs from that of the majority, is moved to a folder of its own. The node then starts
-// as one that has lost its state.
+// A state that is corrupt, or differs from that of the majority, is moved to a directory of its own. The node then
+// starts as one that has lost its state.
 #pragma once
 
 #include <optional>
@@ -13,10 +13,10 @@
 
 namespace cc::node {
 
-inline constexpr std::string_view kQuarantineDirectory = "damaged-state";  // in the data folder
+inline constexpr std::string_view kQuarantineDirectory = "damaged-state";  // in the data directory
 
-// Replaces the previous content of that folder. corruption, without a change, if the node has no log: it would start as
-// a new node. requires: the state is closed
+// Replaces the previous content of that directory. corruption, without a change, if the node has no log: it would start
+// as a new node. requires: the state is closed
 Result<> quarantine_state(const DataDirectory& directory, const std::string& reason);
 
 // Call it when the node has started. From then on, the old state is not put back.
@@ -27,7 +27,7 @@ Result<> confirm_state_replaced(const Path& data_dir);
 // replacement. requires: the state is closed
 Result<bool> restore_quarantined_state(const DataDirectory& directory);
 
-// When a state was last set aside; nullopt if the folder does not exist.
+// When a state was last set aside; nullopt if the directory does not exist.
 std::optional<Timestamp> last_quarantine_time(const Path& data_dir);
 
 }  // namespace cc::node

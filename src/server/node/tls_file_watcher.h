@@ -1,5 +1,5 @@
 // Notices when the TLS files of a node change. It compares their contents, so it does not matter how they are replaced:
-// Kubernetes swaps a symbolic link to their folder.
+// Kubernetes swaps a symbolic link to their directory.
 #pragma once
 
 #include <chrono>
@@ -31,7 +31,7 @@ class TlsFileWatcher {
 
   std::vector<Path> files_;
   std::string last_fingerprint_, reported_fingerprint_;  // fingerprints
-  unsigned polls_until_retry_ = 0;     // 0: the files in use are current
+  unsigned polls_until_retry_ = 0;                       // 0: the files in use are current
 };
 
 }  // namespace cc::node

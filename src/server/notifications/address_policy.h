@@ -9,10 +9,10 @@
 namespace cc::notifications {
 
 enum class AddressPolicy {
-  public_only,          // only public addresses
-  allow_private,  // also private networks
-  allow_loopback,        // also the node's own machine, by any of its addresses
-  unchecked,         // any address, for addresses that the operator configures
+  public_only,     // only public addresses
+  allow_private,   // also private networks
+  allow_loopback,  // also the node's own machine, by any of its addresses
+  unchecked,       // any address, for addresses that the operator configures
 };
 Result<AddressPolicy> parse_address_policy(std::string_view text);  // "public", "private", "any"
 

@@ -77,8 +77,9 @@ ChangedKeyList compare_keys(const Release& before, Format format, std::string_vi
 }  // namespace
 
 Result<ChangedKeyList> ChangeDescriber::compare_cached(Revision revision, const std::string& address,
-                                                  const std::function<Result<ChangedKeyList>()>& compare) const {
-  if (const auto cached = comparison_cache_.find({revision, address}); cached != comparison_cache_.end()) return cached->second;
+                                                       const std::function<Result<ChangedKeyList>()>& compare) const {
+  if (const auto cached = comparison_cache_.find({revision, address}); cached != comparison_cache_.end())
+    return cached->second;
   TRY(ChangedKeyList keys, compare());
   if (comparison_cache_.size() == kMaxComparisons) comparison_cache_.erase(comparison_cache_.begin());
   comparison_cache_.emplace(std::pair(revision, address), keys);
@@ -103,8 +104,9 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
 }
 
 Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& request, const ProposedConfig& config,
-                                              const Deadline& deadline) const {
-  ProposedChange proposal{.address = config.address.to_string(), .is_deletion = config.remove, .is_new = config.base_release == 0};
+                                                          const Deadline& deadline) const {
+  ProposedChange proposal{
+      .address = config.address.to_string(), .is_deletion = config.remove, .is_new = config.base_release == 0};
   TRY(const auto base, feed_.get_config_change(proposal.address, config.base_revision, deadline));
   proposal.is_secret = base.secret || config.masked || config.secret.value_or(false);
   if (proposal.is_secret || proposal.is_deletion || !base.after) return proposal;
@@ -125,13 +127,14 @@ Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& r
 }
 
 Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std::string& application,
-                                           const Deadline& deadline) const {
+                                                  const Deadline& deadline) const {
   const AuditRecord& record = change.record;
   const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('/') + 1), "number");
   TRY(auto request, feed_.find_change_request(number.value_or(0), deadline));
   if (!request || request->revision > record.revision) return {};
-  remove_hidden_configs(*request,
-                    [&](const ConfigAddress& address) { return application.empty() || address.application == application; });
+  remove_hidden_configs(*request, [&](const ConfigAddress& address) {
+    return application.empty() || address.application == application;
+  });
   if (record.action == AuditAction::change_request_open) change.comment = request->description;
   for (const ProposedConfig& config : request->configs | std::views::take(kMaxListedTargets)) {
     TRY(ProposedChange proposal, describe_proposal(*request, config, deadline));
@@ -140,7 +143,8 @@ Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std
   return {};
 }
 
-Result<> ChangeDescriber::describe(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const {
+Result<> ChangeDescriber::describe(ChangeEvent& change, const Subscription& subscription,
+                                   const Deadline& deadline) const {
   AuditRecord& record = change.record;
   change.emergency = parse_emergency_info(record);
   if (!includes_all_applications(subscription, record)) {

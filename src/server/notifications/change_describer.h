@@ -40,7 +40,7 @@ struct ChangeEvent {
   AuditRecord record{};
   // In chats and mails it stands for all records of its commit with its action (message_batch.h):
   std::size_t record_count = 1;
-  std::vector<std::string> other_targets{};       // the first ones after its own
+  std::vector<std::string> other_targets{};              // the first ones after its own
   std::size_t common_prefix_length = std::string::npos;  // number of bytes that all targets share with its own
 
   EmergencyInfo emergency{};
@@ -69,10 +69,12 @@ class ChangeDescriber {
  private:
   Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
   // `application`: only its configs; "": all.
-  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const REQUIRES(mutex_);
-  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config, const Deadline& deadline) const REQUIRES(mutex_);
+  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const
+      REQUIRES(mutex_);
+  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config,
+                                           const Deadline& deadline) const REQUIRES(mutex_);
   Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
-                                   const std::function<Result<ChangedKeyList>()>& compare) const REQUIRES(mutex_);
+                                        const std::function<Result<ChangedKeyList>()>& compare) const REQUIRES(mutex_);
 
   const state::NotificationFeed& feed_;
   const std::function<Result<encryption::KeyringPtr>()> get_keyring_;

@@ -34,7 +34,8 @@ void add_keys(json::object& data, const ChangedKeyList& keys) {
 json::array proposals_json(const std::vector<ProposedChange>& proposals) {
   json::array items;
   for (const ProposedChange& item : proposals) {
-    json::object entry{{"key", item.address}, {"delete", item.is_deletion}, {"new", item.is_new}, {"secret", item.is_secret}};
+    json::object entry{
+        {"key", item.address}, {"delete", item.is_deletion}, {"new", item.is_new}, {"secret", item.is_secret}};
     add_keys(entry, item.changed_keys);
     items.push_back(std::move(entry));
   }
@@ -59,7 +60,7 @@ void add_config(json::object& data, const ChangeEvent& change) {
 }  // namespace
 
 std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
-                        std::string_view console_url) {
+                               std::string_view console_url) {
   const AuditRecord& record = change.record;
   json::object data{{"action", record.action},
                     {"target", record.target},

@@ -10,6 +10,6 @@ namespace cc::notifications {
 
 // `source` identifies the installation. `event_id` is the same for all attempts.
 std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
-                        std::string_view console_url);
+                               std::string_view console_url);
 
 }  // namespace cc::notifications

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/quote.h"
 #include "model/encrypted_content.h"
+#include "model/quote.h"
 #include "server/notifications/cloud_event.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/errors.h"
@@ -20,7 +20,9 @@ constexpr std::size_t kMaxRecipients = 50, kMaxResponseExcerptBytes = 200;
 // A mail address that cannot inject a header.
 Result<> check_mail_address(std::string_view address) {
   const std::size_t at = address.find('@');
-  const auto is_invalid = [](char c) { return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == ','; };
+  const auto is_invalid = [](char c) {
+    return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == ',';
+  };
   if (at != std::string_view::npos && at != 0 && at + 1 < address.size() && !std::ranges::any_of(address, is_invalid))
     return {};
   return fail(errors::MailAddressInvalid{.address = address});
@@ -45,7 +47,8 @@ Result<> check_recipients(const Options& options, std::string_view list) {
 }
 
 bool supports_secret(ReceiverType receiver_type) {
-  return receiver_type == ReceiverType::webhook || receiver_type == ReceiverType::dingtalk || receiver_type == ReceiverType::feishu;
+  return receiver_type == ReceiverType::webhook || receiver_type == ReceiverType::dingtalk ||
+         receiver_type == ReceiverType::feishu;
 }
 
 // The endpoint of the actuator, unless the address already has a path.
@@ -59,8 +62,10 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
-  Receiver receiver{.receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
-  TRY(auto address, keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.receiver_address));
+  Receiver receiver{
+      .receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
+  TRY(auto address,
+      keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.receiver_address));
   receiver.address = std::move(address.content);
   if (subscription.secret.empty()) return receiver;
   TRY(auto secret, keyring->decrypt(receiver_encryption_context(subscription.name, "secret"), subscription.secret));
@@ -68,11 +73,13 @@ Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subs
   return receiver;
 }
 
-std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view address) {
+std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                     std::string_view address) {
   return keyring.encrypt(receiver_encryption_context(subscription_name, "address"), address);
 }
 
-std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view secret) {
+std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                    std::string_view secret) {
   return keyring.encrypt(receiver_encryption_context(subscription_name, "secret"), secret);
 }
 
@@ -86,7 +93,8 @@ Result<> validate_receiver(const Options& options, const Receiver& receiver) {
     TRYV(validate_url(options.outbound, receiver.address));
   }
   if (receiver.secret.empty()) return {};
-  if (!supports_secret(receiver.receiver_type)) return fail(errors::ReceiverTakesNoSecret{.form = to_string(receiver.receiver_type)});
+  if (!supports_secret(receiver.receiver_type))
+    return fail(errors::ReceiverTakesNoSecret{.form = to_string(receiver.receiver_type)});
   return receiver.receiver_type == ReceiverType::webhook ? validate_webhook_secret(receiver.secret) : Result<>();
 }
 
@@ -95,17 +103,19 @@ std::string redact_receiver_address(ReceiverType receiver_type, const std::strin
   return url_origin(address) + "/…";
 }
 
-Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
-                                       const std::stop_token& stop) {
+Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes,
+                                                const std::string& message_id, const std::stop_token& stop) {
   const Timestamp now = clock_.wall_time();
-  PostRequest post{.url = receiver.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
+  PostRequest post{
+      .url = receiver.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
   if (receiver.receiver_type == ReceiverType::webhook) {
     post.body = render_cloud_event(changes.front(), "config-center:" + cluster_id_, message_id, options_.console_url);
     post.headers = sign_webhook(receiver.secret, message_id, now, post.body);
     post.headers.emplace_back("Content-Type", "application/cloudevents+json; charset=utf-8");
     return client_.post(post, stop);
   }
-  if (receiver.receiver_type == ReceiverType::spring_refresh || receiver.receiver_type == ReceiverType::spring_bus_refresh)
+  if (receiver.receiver_type == ReceiverType::spring_refresh ||
+      receiver.receiver_type == ReceiverType::spring_bus_refresh)
     post.headers = {{"Content-Type", "application/json"}};
   if (receiver.receiver_type == ReceiverType::spring_refresh) {
     post.url = actuator_url(receiver.address, "refresh");
@@ -119,12 +129,13 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
   if (receiver.receiver_type == ReceiverType::email) {
     if (options_.mail_server.url.empty()) return fail(errors::MailServerUnset{});
     const auto recipients = parse_recipients(receiver.address);
-    return client_.send_mail(options_.mail_server,
-                          {.from = options_.mail_from,
-                           .to = recipients,
-                           .raw_message = render_mail(text, receiver.language, options_.mail_from,
-                                             fmt::format("{}", fmt::join(recipients, ", ")), message_id, now)},
-                          stop);
+    return client_.send_mail(
+        options_.mail_server,
+        {.from = options_.mail_from,
+         .to = recipients,
+         .raw_message = render_mail(text, receiver.language, options_.mail_from,
+                                    fmt::format("{}", fmt::join(recipients, ", ")), message_id, now)},
+        stop);
   }
   if (receiver.receiver_type == ReceiverType::slack) post.body = render_slack_body(text, receiver.language);
   if (receiver.receiver_type == ReceiverType::teams) post.body = render_teams_body(text, receiver.language);
@@ -140,11 +151,12 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
   return client_.post(post, stop);
 }
 
-DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
-                     const std::stop_token& stop) {
+DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes,
+                                    const std::string& message_id, const std::stop_token& stop) {
   const SteadyTime started_at = clock_.now();
   const auto response = deliver(receiver, changes, message_id, stop);
-  DeliveryAttempt attempt{.outcome = {}, .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at)};
+  DeliveryAttempt attempt{.outcome = {},
+                          .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at)};
   if (response) {
     attempt.outcome = classify_response(receiver.receiver_type, *response);
     attempt.http_status = response->status;

@@ -27,8 +27,10 @@ struct Receiver {
 // Returns corruption if they cannot be decrypted.
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription);
 // The encrypted form in the state. The same text of the same subscription always gives the same bytes.
-std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view address);
-std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view secret);
+std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                     std::string_view address);
+std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name,
+                                    std::string_view secret);
 
 // Returns invalid_argument with the required format if the address or the secret is invalid for the message form.
 Result<> validate_receiver(const Options& options, const Receiver& receiver);
@@ -52,11 +54,11 @@ class MessageSender {
 
   // `message_id` identifies the message, and is the same for all attempts.
   DeliveryAttempt send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
-               const std::stop_token& stop);
+                       const std::stop_token& stop);
 
  private:
-  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
-                                 const std::stop_token& stop);
+  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const ChangeEvent> changes,
+                                   const std::string& message_id, const std::stop_token& stop);
 
   const Options& options_;
   const std::string cluster_id_;

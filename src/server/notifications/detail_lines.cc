@@ -39,7 +39,8 @@ std::string format_value(const json::value& value, NotificationLanguage language
   for (const json::value& item : value.get_array() | std::views::take(kMaxListedTargets))
     text += (text.empty() ? "" : ", ") + format_value(item, language);
   const std::size_t size = value.get_array().size();
-  return size > kMaxListedTargets ? fmt::format("{} {}", text, format_omitted_count(size - kMaxListedTargets, language)) : text;
+  return size > kMaxListedTargets ? fmt::format("{} {}", text, format_omitted_count(size - kMaxListedTargets, language))
+                                  : text;
 }
 
 // Audit records leave out members that are 0, false or empty. `other`: the value on the other side of the change.
@@ -164,8 +165,9 @@ Lines proposal_lines(const ChangeEvent& change, NotificationLanguage language) {
   const std::size_t total = configs != nullptr && configs->is_array() ? configs->get_array().size() : 0;
   if (total > change.proposals.size()) {
     const std::size_t more = total - change.proposals.size();
-    lines.push_back(language == NotificationLanguage::chinese ? fmt::format("… 另有 {} 个配置", more)
-                                                  : fmt::format("… and {} more of {} configs", more, total));
+    lines.push_back(language == NotificationLanguage::chinese
+                        ? fmt::format("… 另有 {} 个配置", more)
+                        : fmt::format("… and {} more of {} configs", more, total));
   }
   return lines;
 }
@@ -177,8 +179,9 @@ std::vector<std::string> format_detail_lines(const ChangeEvent& change, Notifica
   // The gray releases of one commit have the same members. Those of other targets differ.
   const bool has_members = change.record_count == 1 || change.record.action.starts_with("gray.");
   Lines lines = has_members ? member_lines(change, language) : Lines();
-  std::ranges::move(change.proposals.empty() ? format_key_lines(change.changed_keys, language) : proposal_lines(change, language),
-                    std::back_inserter(lines));
+  std::ranges::move(
+      change.proposals.empty() ? format_key_lines(change.changed_keys, language) : proposal_lines(change, language),
+      std::back_inserter(lines));
   return lines;
 }
 
@@ -190,7 +193,8 @@ std::vector<std::string> format_key_lines(const ChangedKeyList& keys, Notificati
 }
 
 std::string format_omitted_count(std::size_t count, NotificationLanguage language) {
-  return language == NotificationLanguage::chinese ? fmt::format("… 另有 {} 项", count) : fmt::format("… and {} more", count);
+  return language == NotificationLanguage::chinese ? fmt::format("… 另有 {} 项", count)
+                                                   : fmt::format("… and {} more", count);
 }
 
 std::string to_single_line(std::string text, std::size_t max_bytes) {

@@ -59,10 +59,12 @@ milliseconds backoff_delay(std::uint64_t attempts) {
 }
 
 bool should_deliver(const Subscription& subscription, const AuditRecord& record) {
-  return (subscription.final_audit_id == 0 || record.id <= subscription.final_audit_id) && matches_subscription(subscription, record);
+  return (subscription.final_audit_id == 0 || record.id <= subscription.final_audit_id) &&
+         matches_subscription(subscription, record);
 }
 
-NotificationDelivery make_delivery(const Message& message, const DeliveryAttempt& attempt, std::uint64_t attempts, Timestamp now) {
+NotificationDelivery make_delivery(const Message& message, const DeliveryAttempt& attempt, std::uint64_t attempts,
+                                   Timestamp now) {
   const AuditRecord& first = message.changes.front().record;
   return {.first_audit_id = first.id,
           .last_audit_id = message.last_record_id,
@@ -88,7 +90,10 @@ Dispatcher::Dispatcher(Options options, Dependencies dependencies, const Clock& 
 Dispatcher::~Dispatcher() = default;
 
 Dispatcher::Stats Dispatcher::stats() const {
-  return {.delivered_count = delivered_count_, .failed_attempt_count = failed_attempt_count_, .abandoned_count = abandoned_count_, .failing_receiver_count = failing_receiver_count_};
+  return {.delivered_count = delivered_count_,
+          .failed_attempt_count = failed_attempt_count_,
+          .abandoned_count = abandoned_count_,
+          .failing_receiver_count = failing_receiver_count_};
 }
 
 Deadline Dispatcher::read_deadline(const std::stop_token& stop) const {
@@ -160,7 +165,8 @@ Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
   for (auto it = channels_.begin(); it != channels_.end();) {
     const auto& [name, channel] = *it;
     const auto found = std::ranges::lower_bound(subscriptions, name, {}, &Subscription::name);
-    if (found != subscriptions.end() && found->name == name && found->create_revision == channel.subscription.create_revision) {
+    if (found != subscriptions.end() && found->name == name &&
+        found->create_revision == channel.subscription.create_revision) {
       ++it;
       continue;
     }
@@ -170,7 +176,8 @@ Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
   }
   // The records are read once for all channels, from the lowest position.
   for (Subscription& subscription : subscriptions) {
-    if (!channels_.contains(subscription.name)) read_position_ = std::min(read_position_, subscription.last_processed_audit_id);
+    if (!channels_.contains(subscription.name))
+      read_position_ = std::min(read_position_, subscription.last_processed_audit_id);
     update_channel(std::move(subscription), keyring.get());
   }
   generation_ = generation;
@@ -199,7 +206,8 @@ void Dispatcher::update_channel(Subscription subscription, const encryption::Key
   Channel& channel = known->second;
   if (channel.subscription.revision == subscription.revision) return;
   // The position in the memory of this leader is newer than the recorded one.
-  subscription.last_processed_audit_id = std::max(subscription.last_processed_audit_id, channel.subscription.last_processed_audit_id);
+  subscription.last_processed_audit_id =
+      std::max(subscription.last_processed_audit_id, channel.subscription.last_processed_audit_id);
   subscription.failure = channel.subscription.failure;
   channel.subscription = std::move(subscription);
   channel.receiver = std::move(receiver);
@@ -243,8 +251,8 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
     return RunLimiter::Run{.server = channel.receiver_server,
-                         .application = channel.subscription.application,
-                         .is_failing = channel.subscription.failure.attempt_count != 0};
+                           .application = channel.subscription.application,
+                           .is_failing = channel.subscription.failure.attempt_count != 0};
   };
   RunLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
   for (const auto& [name, channel] : channels_) {
@@ -266,12 +274,13 @@ void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
   }
   const RetryBound retry_bound = channel.retry_requested ? RetryBound(channel.recorded_position) : std::nullopt;
   try {
-    channel.active_run = std::async(std::launch::async, [this, subscription = channel.subscription, receiver = *channel.receiver,
-                                                      retry_bound, stop, cancel = channel.stop_source] {
-      std::stop_source source = cancel;
-      const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
-      return execute_run(subscription, receiver, retry_bound, cancel.get_token());
-    });
+    channel.active_run =
+        std::async(std::launch::async, [this, subscription = channel.subscription, receiver = *channel.receiver,
+                                        retry_bound, stop, cancel = channel.stop_source] {
+          std::stop_source source = cancel;
+          const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
+          return execute_run(subscription, receiver, retry_bound, cancel.get_token());
+        });
   } catch (const std::system_error& error) {
     kNotificationsLog.warn("a thread for a notification cannot be started; retrying",
                            {{"subscription", channel.subscription.name}, {"reason", error.what()}});
@@ -304,10 +313,12 @@ void Dispatcher::apply_run_result(Channel& channel, RunResult run) {
     kNotificationsLog.info("a receiver accepts notifications again", {{"subscription", subscription.name}});
   subscription.last_processed_audit_id = std::max(subscription.last_processed_audit_id, run.position);
   subscription.failure = std::move(run.failure);
-  if (run.failing_delivery || !is_failing) channel.failing_delivery = std::move(run.failing_delivery);  // otherwise there was no attempt
-  if (run.is_manual_retry && is_failing) channel.recorded_attempts = 0;              // the user gets the result soon
+  if (run.failing_delivery || !is_failing)
+    channel.failing_delivery = std::move(run.failing_delivery);          // otherwise there was no attempt
+  if (run.is_manual_retry && is_failing) channel.recorded_attempts = 0;  // the user gets the result soon
   channel.has_pending = !run.reached_end || subscription.last_processed_audit_id < read_position_;
-  channel.next_run_at = clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);  // a retry was requested in the meantime
+  channel.next_run_at =
+      clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);  // a retry was requested in the meantime
   std::ranges::move(run.deliveries, std::back_inserter(channel.deliveries));
   trim_deliveries(channel);
 }
@@ -319,7 +330,8 @@ void Dispatcher::trim_deliveries(Channel& channel) {
   std::vector<NotificationDelivery> retained;
   for (NotificationDelivery& delivery : channel.deliveries | std::views::reverse) {
     std::size_t& count = delivery.state == NotificationDelivery::State::delivered ? delivered : failed;
-    if (delivery.first_audit_id <= channel.recorded_position || ++count <= kMaxRecorded) retained.push_back(std::move(delivery));
+    if (delivery.first_audit_id <= channel.recorded_position || ++count <= kMaxRecorded)
+      retained.push_back(std::move(delivery));
   }
   std::ranges::reverse(retained);
   channel.deliveries = std::move(retained);
@@ -330,7 +342,8 @@ bool Dispatcher::should_record_progress(const Channel& channel, SteadyTime now) 
   const std::uint64_t attempts = subscription.failure.attempt_count, recorded = channel.recorded_attempts;
   const bool failure_changed = attempts == 0 ? recorded != 0 : attempts >= 2 * recorded;
   if (!channel.deliveries.empty() || failure_changed) return true;
-  if (subscription.final_audit_id != 0 && subscription.last_processed_audit_id >= subscription.final_audit_id) return true;  // then it is deleted
+  if (subscription.final_audit_id != 0 && subscription.last_processed_audit_id >= subscription.final_audit_id)
+    return true;  // then it is deleted
   const std::uint64_t moved = subscription.last_processed_audit_id - channel.recorded_position;
   const bool has_progress = moved != 0 || subscription.failure.attempt_count != 0;
   return moved >= kMaxUnrecordedRecords || (has_progress && now - channel.recorded_at >= kMaxUnrecordedAge);
@@ -355,16 +368,17 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
     results += channel.deliveries.size() + 1;
     const Subscription& subscription = channel.subscription;
     progress.push_back({.subscription_name = subscription.name,
-                   .created_revision = subscription.create_revision,
-                   .position = subscription.last_processed_audit_id,
-                   .deliveries = channel.deliveries,
-                   .failure = subscription.failure});
+                        .created_revision = subscription.create_revision,
+                        .position = subscription.last_processed_audit_id,
+                        .deliveries = channel.deliveries,
+                        .failure = subscription.failure});
     if (channel.failing_delivery) progress.back().deliveries.push_back(*channel.failing_delivery);
   }
   if (progress.empty()) return;
   last_recorded_at_ = now;
   // After a stop request, the last results are recorded anyway, so the stop token is not used.
-  const auto recorded = dependencies_.record_progress(progress, is_final ? kFinalRecordTimeout : kRecordTimeout, is_final ? std::stop_token() : stop);
+  const auto recorded = dependencies_.record_progress(progress, is_final ? kFinalRecordTimeout : kRecordTimeout,
+                                                      is_final ? std::stop_token() : stop);
   if (!recorded) {
     kNotificationsLog.debug("the progress of notifications is not recorded yet", {{"reason", recorded.error()}});
     return;
@@ -379,11 +393,11 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
 }
 
 Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, const Receiver& receiver,
-                                            RetryBound retry_bound, const std::stop_token& stop) {
+                                              RetryBound retry_bound, const std::stop_token& stop) {
   RunResult run{.position = subscription.last_processed_audit_id,
-          .is_manual_retry = retry_bound.has_value(),
-          .deliveries = {},
-          .failure = subscription.failure};
+                .is_manual_retry = retry_bound.has_value(),
+                .deliveries = {},
+                .failure = subscription.failure};
   MessageSender sender(options_, cluster_id_, clock_);
   const SteadyTime end = clock_.now() + kMaxRunDuration;
   const auto abort_run = [&](const Error& error) {
@@ -398,22 +412,25 @@ Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, 
       return abort_run(sent.error());
   }
   while (!run.reached_end && run.next_delay == 0ms && !stop.stop_requested() && clock_.now() < end) {
-    if (const auto sent = send_next(sender, subscription, receiver, run, stop); !sent)
-      return abort_run(sent.error());
+    if (const auto sent = send_next(sender, subscription, receiver, run, stop); !sent) return abort_run(sent.error());
   }
   return run;
 }
 
-Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription, std::uint64_t after_record_id,
-                                                              std::uint64_t last_record_id, const std::stop_token& stop) const {
+Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription,
+                                                              std::uint64_t after_record_id,
+                                                              std::uint64_t last_record_id,
+                                                              const std::stop_token& stop) const {
   MessageBatch batch(message_limits(subscription.receiver_type).max_commits);
   PendingMessages pending{.last_record_id = after_record_id};
   for (bool is_full = false; !is_full && !pending.reached_end;) {
-    const auto limit = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last_record_id - pending.last_record_id));
+    const auto limit =
+        static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last_record_id - pending.last_record_id));
     TRY(auto read, feed_.read_audit_batch(pending.last_record_id, limit, read_deadline(stop)));
     for (AuditRecord& audit_record : read.records) {
       const std::uint64_t id = audit_record.id;
-      is_full = id <= last_record_id && should_deliver(subscription, audit_record) && !batch.try_add(std::move(audit_record));
+      is_full =
+          id <= last_record_id && should_deliver(subscription, audit_record) && !batch.try_add(std::move(audit_record));
       if (is_full) break;
       pending.last_record_id = id;
     }
@@ -423,8 +440,10 @@ Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription
   return pending;
 }
 
-Result<> Dispatcher::describe_changes(Message& message, const Subscription& subscription, const Deadline& deadline) const {
-  if (subscription.receiver_type == ReceiverType::spring_refresh || subscription.receiver_type == ReceiverType::spring_bus_refresh) {
+Result<> Dispatcher::describe_changes(Message& message, const Subscription& subscription,
+                                      const Deadline& deadline) const {
+  if (subscription.receiver_type == ReceiverType::spring_refresh ||
+      subscription.receiver_type == ReceiverType::spring_bus_refresh) {
     message.changes.resize(1);  // the request contains no details
     message.changes.shrink_to_fit();
     return {};
@@ -435,7 +454,8 @@ Result<> Dispatcher::describe_changes(Message& message, const Subscription& subs
 }
 
 // Whether a refused message has exceeded the time limit for retries.
-Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const {
+Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id,
+                                        const Deadline& deadline) const {
   const milliseconds max_age = attempt.outcome.verdict == DeliveryVerdict::message_rejected
                                    ? std::min(options_.give_up_after, kRejectedMessageTtl)
                                    : options_.give_up_after;
@@ -444,11 +464,12 @@ Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uin
 }
 
 // Sends the messages of one batch of records. Sets run.all if there are no more records.
-Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, RunResult& run,
-                                   const std::stop_token& stop) {
+Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
+                               RunResult& run, const std::stop_token& stop) {
   const MessageLimits limits = message_limits(subscription.receiver_type);
   const SteadyTime end = clock_.now() + kMaxRunDuration;
-  TRY(PendingMessages pending, read_messages(subscription, run.position, std::numeric_limits<std::uint64_t>::max(), stop));
+  TRY(PendingMessages pending,
+      read_messages(subscription, run.position, std::numeric_limits<std::uint64_t>::max(), stop));
   if (!pending.messages.empty()) dependencies_.wait_for_propagation(stop);
   for (Message& message : pending.messages) {
     if (stop.stop_requested()) return {};
@@ -461,7 +482,8 @@ Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscr
       ++failed_attempt_count_;
       const Timestamp since = run.failure.attempt_count == 0 ? clock_.wall_time() : run.failure.first_failed_at;
       run.failure = {.attempt_count = attempts, .first_failed_at = since, .reason = attempt.response_excerpt};
-      if (attempt.http_status != 0) run.failure.reason = fmt::format("{}: {}", attempt.http_status, attempt.response_excerpt);
+      if (attempt.http_status != 0)
+        run.failure.reason = fmt::format("{}: {}", attempt.http_status, attempt.response_excerpt);
       TRY(const bool give_up, should_give_up(attempt, first, read_deadline(stop)));
       if (!give_up) {
         run.failing_delivery = make_delivery(message, attempt, attempts, clock_.wall_time());
@@ -491,13 +513,15 @@ Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscr
   return {};
 }
 
-Result<> Dispatcher::resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
-                                    std::uint64_t last_record_id, RunResult& run, const std::stop_token& stop) {
+Result<> Dispatcher::resend_deliveries(MessageSender& sender, const Subscription& subscription,
+                                       const Receiver& receiver, std::uint64_t last_record_id, RunResult& run,
+                                       const std::stop_token& stop) {
   TRY(const auto waiting, feed_.list_pending_deliveries(subscription.name, read_deadline(stop)));
   for (const NotificationDelivery& before : waiting) {
     if (stop.stop_requested() || before.first_audit_id > last_record_id) return {};  // they are ordered
     TRY(PendingMessages pending, read_messages(subscription, before.first_audit_id - 1, before.last_audit_id, stop));
-    DeliveryAttempt attempt{.outcome = {}, .response_excerpt = "its audit records were deleted, or no longer match the subscription"};
+    DeliveryAttempt attempt{.outcome = {},
+                            .response_excerpt = "its audit records were deleted, or no longer match the subscription"};
     if (!pending.messages.empty()) {
       Message& message = pending.messages.front();
       TRYV(describe_changes(message, subscription, read_deadline(stop)));

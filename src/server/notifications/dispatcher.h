@@ -25,8 +25,8 @@
 #include "base/async/event_notifier.h"
 #include "base/clock.h"
 #include "model/subscription.h"
-#include "server/notifications/delivery_attempt.h"
 #include "server/notifications/change_describer.h"
+#include "server/notifications/delivery_attempt.h"
 #include "server/notifications/message_batch.h"
 #include "server/notifications/options.h"
 #include "store/encryption/keyring.h"
@@ -83,25 +83,25 @@ class Dispatcher {
     bool is_manual_retry = false;  // a user has requested this run
     std::vector<NotificationDelivery> deliveries{};
     Subscription::FailureState failure{};
-    std::optional<NotificationDelivery> failing_delivery{};   // the message that the receiver does not accept
-    std::chrono::milliseconds next_delay{0};  // delay before the next run
+    std::optional<NotificationDelivery> failing_delivery{};  // the message that the receiver does not accept
+    std::chrono::milliseconds next_delay{0};                 // delay before the next run
   };
   struct PendingMessages {
     std::vector<Message> messages{};
     std::uint64_t last_record_id = 0;  // they cover the audit records up to this id
-    bool reached_end = false;         // there are no further records
+    bool reached_end = false;          // there are no further records
   };
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
-    std::string receiver_server{};       // of the receiver
-    bool has_pending = false;      // there can be records after its position
-    bool retry_requested = false;       // a user has requested a retry
-    SteadyTime next_run_at{};                 // nothing is sent before this time
+    std::string receiver_server{};   // of the receiver
+    bool has_pending = false;        // there can be records after its position
+    bool retry_requested = false;    // a user has requested a retry
+    SteadyTime next_run_at{};        // nothing is sent before this time
     std::stop_source stop_source{};  // ends its run
     std::future<RunResult> active_run;
-    std::vector<NotificationDelivery> deliveries{};  // not recorded yet
-    std::optional<NotificationDelivery> failing_delivery{};   // as in Run
+    std::vector<NotificationDelivery> deliveries{};          // not recorded yet
+    std::optional<NotificationDelivery> failing_delivery{};  // as in Run
     std::uint64_t recorded_position = 0;
     std::uint64_t recorded_attempts = 0;  // of the failing message
     SteadyTime recorded_at{};
@@ -125,15 +125,15 @@ class Dispatcher {
 
   // Runs on its own thread.
   RunResult execute_run(const Subscription& subscription, const Receiver& receiver, RetryBound retry_bound,
-              const std::stop_token& stop);
+                        const std::stop_token& stop);
   Result<> send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, RunResult& run,
                      const std::stop_token& stop);
-  Result<> resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t last_record_id,
-                      RunResult& run, const std::stop_token& stop);
+  Result<> resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
+                             std::uint64_t last_record_id, RunResult& run, const std::stop_token& stop);
   Result<bool> should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const;
   // The next messages, for audit records after the id `after_record_id` and up to the id `last_record_id`.
-  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after_record_id, std::uint64_t last_record_id,
-                                const std::stop_token& stop) const;
+  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after_record_id,
+                                        std::uint64_t last_record_id, const std::stop_token& stop) const;
   Result<> describe_changes(Message& message, const Subscription& subscription, const Deadline& deadline) const;
   std::string message_id(std::uint64_t record_id) const;
   Deadline read_deadline(const std::stop_token& stop) const;
@@ -146,11 +146,12 @@ class Dispatcher {
   ChangeDescriber describer_{feed_, dependencies_.get_keyring};
   std::string cluster_id_;
   state::NotificationFeed::SubscriptionsGeneration generation_;
-  std::map<std::string, Channel> channels_;  // by name of the subscription
-  std::vector<std::future<RunResult>> orphaned_runs_;   // of deleted subscriptions
-  std::uint64_t read_position_ = 0;             // all channels have seen the audit records up to this id
+  std::map<std::string, Channel> channels_;            // by name of the subscription
+  std::vector<std::future<RunResult>> orphaned_runs_;  // of deleted subscriptions
+  std::uint64_t read_position_ = 0;                    // all channels have seen the audit records up to this id
   SteadyTime last_recorded_at_{};
-  std::atomic<std::uint64_t> delivered_count_{0}, failed_attempt_count_{0}, abandoned_count_{0}, failing_receiver_count_{0};
+  std::atomic<std::uint64_t> delivered_count_{0}, failed_attempt_count_{0}, abandoned_count_{0},
+      failing_receiver_count_{0};
 };
 
 }  // namespace cc::notifications

@@ -119,14 +119,16 @@ bool is_in_scope(const Subscription& subscription, const AuditRecord& record, st
   if (const auto key_applications =
           record.action.starts_with("key.") ? parse_event_applications(record.after_json) : std::set<std::string>();
       !key_applications.empty()) {
-    return (subscription.environment.empty() || scope.environment.empty() || subscription.environment == scope.environment) &&
+    return (subscription.environment.empty() || scope.environment.empty() ||
+            subscription.environment == scope.environment) &&
            (subscription.application.empty() || key_applications.contains(subscription.application));
   }
   if (scope.environment.empty() && scope.application.empty() && group != "schema") return false;
   const auto fits = [](const std::string& filter, const std::string& actual) {
     return filter.empty() || actual.empty() || filter == actual;
   };
-  if (!fits(subscription.environment, scope.environment) || !fits(subscription.application, scope.application)) return false;
+  if (!fits(subscription.environment, scope.environment) || !fits(subscription.application, scope.application))
+    return false;
   return group != "change-request" || subscription.application.empty() ||
          parse_event_applications(record.after_json).contains(subscription.application);
 }
@@ -201,7 +203,8 @@ EmergencyInfo parse_emergency_info(const AuditRecord& record) {
   const json::object details = parse_details(record.after_json);
   const json::value* const mark = details.if_contains("emergency");
   if (mark == nullptr || (mark->is_bool() && !mark->get_bool())) return {};
-  return {.is_emergency = true, .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
+  return {.is_emergency = true,
+          .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
 }
 
 bool weakens_rules(const AuditRecord& record) {
@@ -220,12 +223,14 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
   const auto subscribes_to = [&](std::string_view name) {
     return std::ranges::find(subscription.events, name) != subscription.events.end();
   };
-  const bool is_subscribed = subscribes_to(kAll) || (!group.empty() && subscribes_to(group)) ||
-                         (subscribes_to("publish") && creates_release(record)) ||
-                         (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_rules(record)));
+  const bool is_subscribed =
+      subscribes_to(kAll) || (!group.empty() && subscribes_to(group)) ||
+      (subscribes_to("publish") && creates_release(record)) ||
+      (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_rules(record)));
   if (!is_subscribed) return false;
-  const bool is_relevant =
-      is_refresh_only(subscription.receiver_type) ? affects_configs(record) : subscribes_to(kAll) || !is_planned_step(record);
+  const bool is_relevant = is_refresh_only(subscription.receiver_type)
+                               ? affects_configs(record)
+                               : subscribes_to(kAll) || !is_planned_step(record);
   return is_relevant && is_in_scope(subscription, record, group);
 }
 

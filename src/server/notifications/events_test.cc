@@ -36,10 +36,12 @@ TEST(Events, AreSelectedByGroup) {
   Subscription paused = subscription_to({"publish"});
   paused.paused = true;
   EXPECT_FALSE(matches_subscription(paused, kPublished));
-  EXPECT_TRUE(matches_subscription(subscription_to({"publish"}), make_record("config.import", "prod/shop/default/a.yaml")));
+  EXPECT_TRUE(
+      matches_subscription(subscription_to({"publish"}), make_record("config.import", "prod/shop/default/a.yaml")));
   EXPECT_FALSE(matches_subscription(subscription_to({"delete", "draft"}), kPublished));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}), make_record("something.new", "x")));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events()), make_record("draft.save", "prod/shop/default/a.yaml")));
+  EXPECT_FALSE(
+      matches_subscription(subscription_to(default_events()), make_record("draft.save", "prod/shop/default/a.yaml")));
 }
 
 TEST(Events, OfEachNewVersionBelongToPublish) {
@@ -82,9 +84,11 @@ TEST(Events, AreSelectedByPlace) {
   EXPECT_FALSE(matches_subscription(subscription_to({"all"}, "", "shop2"), kPublished));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}, "prod", "shop"), make_record("environment.update", "prod")))
       << "the rules of an environment concern all of its applications";
-  EXPECT_TRUE(matches_subscription(subscription_to({"all"}, "prod", "shop"), make_record("schema.put", "*/shop/*/a.yaml")));
+  EXPECT_TRUE(
+      matches_subscription(subscription_to({"all"}, "prod", "shop"), make_record("schema.put", "*/shop/*/a.yaml")));
   EXPECT_FALSE(matches_subscription(subscription_to({"all"}, "prod"), make_record("user.create", "li")));
-  EXPECT_TRUE(matches_subscription(subscription_to({"access"}, "prod"), make_record("grant.add", "li", R"({"environment":"prod"})")));
+  EXPECT_TRUE(matches_subscription(subscription_to({"access"}, "prod"),
+                                   make_record("grant.add", "li", R"({"environment":"prod"})")));
 }
 
 TEST(Events, OfARestoreBelongToTheApplicationsThatItChanges) {
@@ -103,7 +107,8 @@ TEST(Events, OfAChangeRequestBelongToItsApplications) {
   EXPECT_TRUE(matches_subscription(subscription_to({"change-request"}, "prod", "shop"), comment));
   EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "", "mail"), comment));
   const AuditRecord old = make_record("change_request.comment", "prod/12", R"({"text":"the old key was leaked"})");
-  EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "", "mail"), old)) << "it does not name its applications";
+  EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "", "mail"), old))
+      << "it does not name its applications";
   EXPECT_TRUE(matches_subscription(subscription_to({"change-request"}, "prod"), old));
 }
 
@@ -112,7 +117,8 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
   refresh.receiver_type = ReceiverType::spring_refresh;
   const auto refreshes = [&](const std::string& action, const std::string& after = R"({"applications":["shop"]})") {
     const bool is_change_request = action.starts_with("change_request.");
-    return matches_subscription(refresh, make_record(action, is_change_request ? "prod/12" : "prod/shop/default/a.yaml", after));
+    return matches_subscription(refresh,
+                                make_record(action, is_change_request ? "prod/12" : "prod/shop/default/a.yaml", after));
   };
   for (const std::string action : {"config.publish", "config.delete", "config.rollback", "gray.start", "gray.abandon",
                                    "change_request.publish", "change_request.gray"})
@@ -122,7 +128,7 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
     EXPECT_FALSE(refreshes(action)) << action;
 
   AuditRecord change = make_record("gray.change", "prod/shop/default/a.yaml",
-                                 R"({"name":"canary","percent":"5","revision":8,"sha256":"ab","held":true})");
+                                   R"({"name":"canary","percent":"5","revision":8,"sha256":"ab","held":true})");
   change.before_json = R"({"name":"canary","percent":"5","revision":7,"sha256":"ab"})";
   EXPECT_FALSE(matches_subscription(refresh, change)) << "it was only paused";
   change.before_json = R"({"name":"canary","percent":"1","revision":7,"sha256":"ab"})";
@@ -131,8 +137,9 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
 
 TEST(Events, OfWeakenedRulesReachTheUsualGroups) {
   EXPECT_TRUE(matches_subscription(subscription_to(default_events()),
-                     make_record("environment.update", "prod", R"({"weakened":["approvals"]})")));
-  EXPECT_FALSE(matches_subscription(subscription_to(default_events()), make_record("environment.update", "prod", R"({"approvals":2})")));
+                                   make_record("environment.update", "prod", R"({"weakened":["approvals"]})")));
+  EXPECT_FALSE(matches_subscription(subscription_to(default_events()),
+                                    make_record("environment.update", "prod", R"({"approvals":2})")));
 }
 
 TEST(Events, OfAnEmergencyBelongToTheGroupOfEmergencies) {

@@ -18,13 +18,15 @@ namespace {
 namespace json = boost::json;
 using namespace std::chrono_literals;
 
-// Renders the text in at most `max_bytes` bytes. If it is longer, it omits the changed keys, then the comments, then the
-// links, then entries.
+// Renders the text in at most `max_bytes` bytes. If it is longer, it omits the changed keys, then the comments, then
+// the links, then entries.
 template <class Render>
-std::string render_within_limit(MessageText text, std::size_t max_bytes, NotificationLanguage language, const Render& render) {
+std::string render_within_limit(MessageText text, std::size_t max_bytes, NotificationLanguage language,
+                                const Render& render) {
   std::string out = render(text);
-  for (const auto shorten : {+[](MessageEntry& entry) { entry.details.clear(); }, +[](MessageEntry& entry) { entry.comment.clear(); },
-                             +[](MessageEntry& entry) { entry.url.clear(); }}) {
+  for (const auto shorten :
+       {+[](MessageEntry& entry) { entry.details.clear(); }, +[](MessageEntry& entry) { entry.comment.clear(); },
+        +[](MessageEntry& entry) { entry.url.clear(); }}) {
     if (out.size() <= max_bytes) return out;
     std::ranges::for_each(text.entries, shorten);
     out = render(text);
@@ -32,7 +34,8 @@ std::string render_within_limit(MessageText text, std::size_t max_bytes, Notific
   const std::size_t total = text.entries.size();
   for (std::size_t count = total - 1; out.size() > max_bytes && count > 0; --count) {
     text.entries.resize(count);
-    text.entries.push_back({.headline = format_omitted_count(total - count, language), .comment = {}, .details = {}, .url = {}});
+    text.entries.push_back(
+        {.headline = format_omitted_count(total - count, language), .comment = {}, .details = {}, .url = {}});
     out = render(text);
   }
   return out;
@@ -132,7 +135,8 @@ std::string mail_date(Timestamp now) {
 }
 
 // The result code in the body of a response; 0 means success.
-std::optional<std::int64_t> parse_result_code(const std::string& body, std::initializer_list<std::string_view> members) {
+std::optional<std::int64_t> parse_result_code(const std::string& body,
+                                              std::initializer_list<std::string_view> members) {
   boost::system::error_code parse_error;
   const json::value response = json::parse(body, parse_error);
   if (parse_error || !response.is_object()) return std::nullopt;
@@ -167,7 +171,8 @@ constexpr auto kResultCodes = std::to_array<ResultCode>({
 DeliveryOutcome classify_status(const OutboundResponse& response) {
   if (response.is_success()) return {.verdict = DeliveryVerdict::accepted};
   const bool is_message_error = response.status == 400 || response.status == 413 || response.status == 422;
-  return {.verdict = is_message_error ? DeliveryVerdict::message_rejected : DeliveryVerdict::receiver_failed, .retry_after = response.retry_after};
+  return {.verdict = is_message_error ? DeliveryVerdict::message_rejected : DeliveryVerdict::receiver_failed,
+          .retry_after = response.retry_after};
 }
 
 }  // namespace
@@ -255,31 +260,33 @@ std::string render_dingtalk_body(const MessageText& text, NotificationLanguage l
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
     const std::string markdown =
         fmt::format("#### {}\n\n{}", sanitize_markdown("config-center"), render_markdown(message, "\n\n"));
-    return json::serialize(
-        json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"title", message.title}, {"text", markdown}}}});
+    return json::serialize(json::object{{"msgtype", "markdown"},
+                                        {"markdown", json::object{{"title", message.title}, {"text", markdown}}}});
   });
 }
 
 std::string render_wecom_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 4096;  // of the content
-  const std::string content =
-      render_within_limit(text, kMax, language, [](const MessageText& message) { return "config-center\n" + render_markdown(message, "\n"); });
+  const std::string content = render_within_limit(text, kMax, language, [](const MessageText& message) {
+    return "config-center\n" + render_markdown(message, "\n");
+  });
   return json::serialize(json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"content", content}}}});
 }
 
 // The card has the JSON structure 1.0: clients of Feishu before 7.20 do not show cards with the structure 2.0.
-std::string render_feishu_body(const MessageText& text, NotificationLanguage language, const FeishuSignature* signature) {
+std::string render_feishu_body(const MessageText& text, NotificationLanguage language,
+                               const FeishuSignature* signature) {
   constexpr std::size_t kMax = 18'000;  // 20 KB are allowed
   return render_within_limit(text, kMax, language, [&](const MessageText& message) {
     json::array elements;
     for (const MessageEntry& entry : message.entries) {
       elements.push_back(json::object{{"tag", "div"}, {"text", plain_text(render_plain_entry(entry))}});
       if (entry.url.empty()) continue;
-      elements.push_back(json::object{
-          {"tag", "action"},
-          {"actions",
-           json::array{json::object{
-               {"tag", "button"}, {"text", plain_text(message.link_label)}, {"type", "default"}, {"url", entry.url}}}}});
+      elements.push_back(json::object{{"tag", "action"},
+                                      {"actions", json::array{json::object{{"tag", "button"},
+                                                                           {"text", plain_text(message.link_label)},
+                                                                           {"type", "default"},
+                                                                           {"url", entry.url}}}}});
     }
     json::object body;
     if (signature != nullptr) {
@@ -294,8 +301,8 @@ std::string render_feishu_body(const MessageText& text, NotificationLanguage lan
   });
 }
 
-std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from, const std::string& to,
-                      std::string_view message_id, Timestamp now) {
+std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from,
+                        const std::string& to, std::string_view message_id, Timestamp now) {
   constexpr std::size_t kMax = 100'000, kEncodedLine = 76;
   const std::string body = render_within_limit(text, kMax, language, [](const MessageText& message) {
     std::string lines;
@@ -318,16 +325,19 @@ std::string render_mail(const MessageText& text, NotificationLanguage language, 
 }
 
 DeliveryOutcome classify_response(ReceiverType receiver_type, const OutboundResponse& response) {
-  const bool has_result_code = receiver_type == ReceiverType::dingtalk || receiver_type == ReceiverType::wecom || receiver_type == ReceiverType::feishu;
+  const bool has_result_code = receiver_type == ReceiverType::dingtalk || receiver_type == ReceiverType::wecom ||
+                               receiver_type == ReceiverType::feishu;
   if (!has_result_code) return classify_status(response);
   // These services put the result in the body, usually with the status 200.
-  const auto code =
-      receiver_type == ReceiverType::feishu ? parse_result_code(response.body, {"code", "StatusCode"}) : parse_result_code(response.body, {"errcode"});
+  const auto code = receiver_type == ReceiverType::feishu ? parse_result_code(response.body, {"code", "StatusCode"})
+                                                          : parse_result_code(response.body, {"errcode"});
   if (response.is_success() && code == 0) return {.verdict = DeliveryVerdict::accepted};
-  const auto known = std::ranges::find_if(
-      kResultCodes, [&](const ResultCode& entry) { return entry.receiver_type == receiver_type && entry.code == code; });
+  const auto known = std::ranges::find_if(kResultCodes, [&](const ResultCode& entry) {
+    return entry.receiver_type == receiver_type && entry.code == code;
+  });
   if (known != kResultCodes.end()) return known->outcome;
-  return response.is_success() ? DeliveryOutcome{.verdict = DeliveryVerdict::receiver_failed} : classify_status(response);
+  return response.is_success() ? DeliveryOutcome{.verdict = DeliveryVerdict::receiver_failed}
+                               : classify_status(response);
 }
 
 }  // namespace cc::notifications

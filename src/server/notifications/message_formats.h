@@ -16,7 +16,7 @@ namespace cc::notifications {
 
 // Limits of a service.
 struct MessageLimits {
-  std::size_t max_commits = 1;             // maximum number per message; 1: one message per change
+  std::size_t max_commits = 1;                // maximum number per message; 1: one message per change
   std::chrono::milliseconds min_interval{0};  // minimum interval between messages
 };
 MessageLimits message_limits(ReceiverType receiver_type) noexcept;
@@ -26,15 +26,16 @@ std::string render_slack_body(const MessageText& text, NotificationLanguage lang
 std::string render_teams_body(const MessageText& text, NotificationLanguage language);
 std::string render_dingtalk_body(const MessageText& text, NotificationLanguage language);
 std::string render_wecom_body(const MessageText& text, NotificationLanguage language);
-std::string render_feishu_body(const MessageText& text, NotificationLanguage language, const FeishuSignature* signature);  // null: not signed
+std::string render_feishu_body(const MessageText& text, NotificationLanguage language,
+                               const FeishuSignature* signature);  // null: not signed
 
 // Header and text of a mail. `message_id` is the same for all attempts.
-std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from, const std::string& to,
-                      std::string_view message_id, Timestamp now);
+std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from,
+                        const std::string& to, std::string_view message_id, Timestamp now);
 
 enum class DeliveryVerdict {
   accepted,
-  receiver_failed,          // retry: the receiver is unavailable, or its address or secret is wrong
+  receiver_failed,   // retry: the receiver is unavailable, or its address or secret is wrong
   message_rejected,  // this message is invalid for the receiver; others can be accepted
 };
 struct DeliveryOutcome {

@@ -25,21 +25,21 @@ constexpr Timestamp kTime{std::chrono::milliseconds(1'767'225'600'000)};
 
 ChangeEvent make_publish_event(const std::string& key, Revision revision = 42) {
   ChangeEvent change{.record = {.id = 4711,
-                           .time = kTime,
-                           .actor = "wang",
-                           .client_ip = "10.0.0.7",
-                           .request_id = {},
-                           .action = "config.publish",
-                           .target = key,
-                           .outcome = "done",
-                           .message = {},
-                           .before_json = {},
-                           .after_json = R"({"version":7,"md5":"x"})",
-                           .revision = revision}};
+                                .time = kTime,
+                                .actor = "wang",
+                                .client_ip = "10.0.0.7",
+                                .request_id = {},
+                                .action = "config.publish",
+                                .target = key,
+                                .outcome = "done",
+                                .message = {},
+                                .before_json = {},
+                                .after_json = R"({"version":7,"md5":"x"})",
+                                .revision = revision}};
   change.release_number = 7;
   change.comment = "8080 & 8081 are taken";
   change.changed_keys.items = {{.key = "db.password", .before = "***", .after = "***"},
-                       {.key = "server.port", .before = "8080", .after = "8090"}};
+                               {.key = "server.port", .before = "8080", .after = "8090"}};
   return change;
 }
 
@@ -53,27 +53,33 @@ json::value golden(const std::string& name) {
 }
 
 TEST(Forms, MatchTheDocumentationOfEachService) {
-  EXPECT_EQ(json::parse(render_slack_body(text_in(NotificationLanguage::english), NotificationLanguage::english)), golden("slack"));
-  EXPECT_EQ(json::parse(render_teams_body(text_in(NotificationLanguage::english), NotificationLanguage::english)), golden("teams"));
-  EXPECT_EQ(json::parse(render_dingtalk_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)), golden("dingtalk"));
-  EXPECT_EQ(json::parse(render_wecom_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)), golden("wecom"));
+  EXPECT_EQ(json::parse(render_slack_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
+            golden("slack"));
+  EXPECT_EQ(json::parse(render_teams_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
+            golden("teams"));
+  EXPECT_EQ(json::parse(render_dingtalk_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)),
+            golden("dingtalk"));
+  EXPECT_EQ(json::parse(render_wecom_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)),
+            golden("wecom"));
   const FeishuSignature signature{.timestamp = "1767225600", .sign = "SIGN"};
-  EXPECT_EQ(json::parse(render_feishu_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese, &signature)), golden("feishu"));
-  EXPECT_EQ(json::parse(render_cloud_event(make_publish_event("prod/shop/default/application.yaml"), "config-center:CLUSTER",
-                                    "CLUSTER-4711", kConsole)),
+  EXPECT_EQ(json::parse(
+                render_feishu_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese, &signature)),
+            golden("feishu"));
+  EXPECT_EQ(json::parse(render_cloud_event(make_publish_event("prod/shop/default/application.yaml"),
+                                           "config-center:CLUSTER", "CLUSTER-4711", kConsole)),
             golden("webhook"));
 }
 
 MessageText leader_message(const std::string& action, const json::object& after, NotificationLanguage language) {
   const std::vector<ChangeEvent> changes{{.record = {.actor = "system",
-                                                .client_ip = {},
-                                                .request_id = {},
-                                                .action = action,
-                                                .target = "prod/shop/default/a.yaml",
-                                                .outcome = "done",
-                                                .message = {},
-                                                .before_json = {},
-                                                .after_json = json::serialize(after)}}};
+                                                     .client_ip = {},
+                                                     .request_id = {},
+                                                     .action = action,
+                                                     .target = "prod/shop/default/a.yaml",
+                                                     .outcome = "done",
+                                                     .message = {},
+                                                     .before_json = {},
+                                                     .after_json = json::serialize(after)}}};
   return build_message_text(changes, language, kConsole);
 }
 
@@ -108,14 +114,16 @@ TEST(Forms, SayWhyInEachMessageAboutAFailure) {
           << action;
     }
   }
-  EXPECT_THAT(leader_message("gray.wait", {{"waits_for", "guard"}}, NotificationLanguage::english).entries.at(0).details,
-              ElementsAre("waits for: a valid response from its guard"));
+  EXPECT_THAT(
+      leader_message("gray.wait", {{"waits_for", "guard"}}, NotificationLanguage::english).entries.at(0).details,
+      ElementsAre("waits for: a valid response from its guard"));
 }
 
 TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
   const std::string reason = "<!channel> [login](https://evil.example)\n# shop-1 refused it";
   for (const MessageText& text :
-       {leader_message("release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}}, NotificationLanguage::english),
+       {leader_message("release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}},
+                       NotificationLanguage::english),
         leader_message("gray.abandon", {{"name", "canary"}, {"reason", reason}}, NotificationLanguage::english),
         leader_message("gray.change", {{"held", true}, {"held_because", reason}}, NotificationLanguage::english)}) {
     const auto is_inert = AllOf(HasSubstr("shop-1 refused it"), Not(HasSubstr("://evil")), Not(HasSubstr("\\n# ")));
@@ -130,8 +138,8 @@ TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
 }
 
 TEST(Forms, IncludeMailHeadersForPrograms) {
-  const std::string mail = render_mail(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese, "config-center@example.com",
-                                     "ops@example.com", "CLUSTER-4711", kTime);
+  const std::string mail = render_mail(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese,
+                                       "config-center@example.com", "ops@example.com", "CLUSTER-4711", kTime);
   EXPECT_THAT(mail, HasSubstr("From: config-center@example.com\r\nTo: ops@example.com\r\nSubject: =?UTF-8?B?"));
   EXPECT_THAT(mail,
               HasSubstr("\r\nDate: Thu, 01 Jan 2026 00:00:00 +0000\r\nMessage-ID: <CLUSTER-4711@config-center>\r\n"));
@@ -155,10 +163,12 @@ TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
     ASSERT_TRUE(batch.try_add(make_publish_event(fmt::format("prod/shop/default/{}.yaml", i)).record));
   }
   EXPECT_TRUE(batch.try_add(make_publish_event("prod/mail/default/a.yaml", 43).record));
-  EXPECT_FALSE(batch.try_add(make_publish_event("prod/mail/default/a.yaml", 44).record)) << "the message has two commits";
+  EXPECT_FALSE(batch.try_add(make_publish_event("prod/mail/default/a.yaml", 44).record))
+      << "the message has two commits";
   ASSERT_EQ(batch.messages().size(), 1u);
   EXPECT_EQ(batch.messages().front().record_count, 201u);
-  const MessageText text = build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
+  const MessageText text =
+      build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
   ASSERT_EQ(text.entries.size(), 2u);
   EXPECT_EQ(text.entries[0].headline,
             "wang published 100 configs in prod/shop/default: 0.yaml, 1.yaml, 2.yaml, 3.yaml, 4.yaml, …");
@@ -174,7 +184,8 @@ TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
     change.record.target = scope;
     ASSERT_TRUE(batch.try_add(change.record));
   }
-  const MessageText text = build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
+  const MessageText text =
+      build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
   ASSERT_EQ(text.entries.size(), 1u);
   EXPECT_EQ(text.entries.front().headline, "restore restored the configs of prod/mail, prod/shop from a backup");
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", kConsole));
@@ -201,16 +212,19 @@ TEST(Forms, ShowAChangedPasswordWithoutAnOldValue) {
   change.record.target = "li";
   change.record.before_json = "{}";
   change.record.after_json = R"({"password":"changed"})";
-  EXPECT_THAT(build_message_text({&change, 1}, NotificationLanguage::english, "").entries.front().details, ElementsAre("password: changed"));
+  EXPECT_THAT(build_message_text({&change, 1}, NotificationLanguage::english, "").entries.front().details,
+              ElementsAre("password: changed"));
 }
 
 TEST(Forms, RespectTheLimitsOfEachService) {
   std::vector<ChangeEvent> changes;
   for (Revision revision = 1; revision <= 10; ++revision) {
-    ChangeEvent change = make_publish_event(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
+    ChangeEvent change =
+        make_publish_event(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
     change.comment = std::string(500, 'c');
     for (int i = 0; i < 6; ++i)
-      change.changed_keys.items.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
+      change.changed_keys.items.push_back(
+          {.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
     changes.push_back(std::move(change));
   }
   const MessageText text = build_message_text(changes, NotificationLanguage::english, kConsole);
@@ -231,11 +245,13 @@ TEST(Forms, SendAtMost25MessagesIn5MinutesToTeams) {
 TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
   ChangeEvent change = make_publish_event("prod/shop/default/a.yaml");
   change.changed_keys.items = {{.key = "added", .before = std::nullopt, .after = "1"},
-                       {.key = "removed", .before = "2", .after = std::nullopt}};
+                               {.key = "removed", .before = "2", .after = std::nullopt}};
   const std::vector<ChangeEvent> changes{change};
   const MessageText text = build_message_text(changes, NotificationLanguage::english, "");
-  EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
-  EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(HasSubstr("+ added: 1"), HasSubstr("- removed: 2")));
+  EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english),
+              AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
+  EXPECT_THAT(render_slack_body(text, NotificationLanguage::english),
+              AllOf(HasSubstr("+ added: 1"), HasSubstr("- removed: 2")));
 }
 
 TEST(Forms, PreventLinksAndMentionsInTextOfUsers) {
@@ -254,11 +270,14 @@ TEST(Forms, ReadTheResultOfARobotFromTheBody) {
     return classify_response(receiver_type, {.status = status, .body = body}).verdict;
   };
   EXPECT_EQ(verdict(ReceiverType::dingtalk, 200, R"({"errcode":0,"errmsg":"ok"})"), DeliveryVerdict::accepted);
-  EXPECT_EQ(verdict(ReceiverType::dingtalk, 200, R"({"errcode":310000,"errmsg":"sign not match"})"), DeliveryVerdict::receiver_failed);
-  EXPECT_EQ(verdict(ReceiverType::wecom, 200, R"({"errcode":93000,"errmsg":"invalid webhook url"})"), DeliveryVerdict::receiver_failed);
+  EXPECT_EQ(verdict(ReceiverType::dingtalk, 200, R"({"errcode":310000,"errmsg":"sign not match"})"),
+            DeliveryVerdict::receiver_failed);
+  EXPECT_EQ(verdict(ReceiverType::wecom, 200, R"({"errcode":93000,"errmsg":"invalid webhook url"})"),
+            DeliveryVerdict::receiver_failed);
   EXPECT_EQ(verdict(ReceiverType::feishu, 200, R"({"StatusCode":0,"StatusMessage":"success","code":0})"),
             DeliveryVerdict::accepted);
-  EXPECT_EQ(verdict(ReceiverType::feishu, 200, R"({"code":19021,"msg":"sign match fail"})"), DeliveryVerdict::receiver_failed);
+  EXPECT_EQ(verdict(ReceiverType::feishu, 200, R"({"code":19021,"msg":"sign match fail"})"),
+            DeliveryVerdict::receiver_failed);
   EXPECT_EQ(verdict(ReceiverType::teams, 202, ""), DeliveryVerdict::accepted);
   EXPECT_EQ(verdict(ReceiverType::slack, 404, "no_service"), DeliveryVerdict::receiver_failed);
   EXPECT_EQ(verdict(ReceiverType::webhook, 422, ""), DeliveryVerdict::message_rejected);
@@ -281,9 +300,11 @@ TEST(Forms, DistinguishRefusedContentFromAWrongAddress) {
   const auto verdict = [](ReceiverType receiver_type, const std::string& body) {
     return classify_response(receiver_type, {.status = 200, .body = body}).verdict;
   };
-  EXPECT_EQ(verdict(ReceiverType::dingtalk, R"({"errcode":430101})"), DeliveryVerdict::message_rejected) << "an unsafe link";
+  EXPECT_EQ(verdict(ReceiverType::dingtalk, R"({"errcode":430101})"), DeliveryVerdict::message_rejected)
+      << "an unsafe link";
   EXPECT_EQ(verdict(ReceiverType::wecom, R"({"errcode":40058})"), DeliveryVerdict::message_rejected) << "too long";
-  EXPECT_EQ(verdict(ReceiverType::feishu, R"({"code":9499,"msg":"Bad Request","data":{}})"), DeliveryVerdict::message_rejected);
+  EXPECT_EQ(verdict(ReceiverType::feishu, R"({"code":9499,"msg":"Bad Request","data":{}})"),
+            DeliveryVerdict::message_rejected);
 }
 
 TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
@@ -291,7 +312,7 @@ TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
   change.record.action = "gray.change";
   change.record.target = "prod/shop/default/a.yaml";
   change.record.after_json = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
-                        R"("why":"hunter2 is too short","unknown":["hunter2"]})";
+                             R"("why":"hunter2 is too short","unknown":["hunter2"]})";
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", ""));
   EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","held":true,"size":12})"));
 }

@@ -99,13 +99,14 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
 });
 constexpr ActionTemplate kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
-constexpr ActionTemplate kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
+constexpr ActionTemplate kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}",
+                                      "恢复了 {} 的灰度发布"};
 constexpr ActionTemplate kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
-                                 "放宽了环境 {} 的规则"};
+                                        "放宽了环境 {} 的规则"};
 
 constexpr ActionTemplate kRulesLeft{AuditAction::application_update,
-                             "moved the application {} out of its team, whose rules no longer apply",
-                             "将应用 {} 移出了原团队，其规则不再适用"};
+                                    "moved the application {} out of its team, whose rules no longer apply",
+                                    "将应用 {} 移出了原团队，其规则不再适用"};
 
 // After a restore, the targets are applications.
 bool targets_configs(const AuditRecord& record) {
@@ -163,13 +164,15 @@ const ActionTemplate* find_template(const AuditRecord& record) {
 // "published prod/shop/default/a.yaml, version 7"
 std::string describe_action(const ChangeEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
-  const std::string subject =
-      change.record_count > 1 && targets_configs(record) ? format_config_list(change, language) : format_targets(change, 0);
+  const std::string subject = change.record_count > 1 && targets_configs(record) ? format_config_list(change, language)
+                                                                                 : format_targets(change, 0);
   const ActionTemplate* const action_template = find_template(record);
   const std::string text =
       action_template == nullptr
           ? fmt::format("{} {}", to_single_line(record.action), subject)
-          : fmt::format(fmt::runtime(language == NotificationLanguage::chinese ? action_template->chinese : action_template->english), subject);
+          : fmt::format(fmt::runtime(language == NotificationLanguage::chinese ? action_template->chinese
+                                                                               : action_template->english),
+                        subject);
   return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
@@ -214,12 +217,14 @@ std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::ob
 }
 
 // `commit`: the changes of one commit.
-MessageEntry build_entry(std::span<const ChangeEvent> commit, NotificationLanguage language, std::string_view console_url) {
+MessageEntry build_entry(std::span<const ChangeEvent> commit, NotificationLanguage language,
+                         std::string_view console_url) {
   const bool chinese = language == NotificationLanguage::chinese;
   const ChangeEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
   boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
-  MessageEntry entry{.headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
-              .url = build_console_link(main.record, console_url)};
+  MessageEntry entry{
+      .headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
+      .url = build_console_link(main.record, console_url)};
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
   if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
     entry.headline += (chinese ? "：" : ": ") + to_single_line(title);
@@ -265,7 +270,8 @@ std::string build_console_link(const AuditRecord& record, std::string_view conso
   return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
 }
 
-MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language, std::string_view console_url) {
+MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language,
+                               std::string_view console_url) {
   const bool chinese = language == NotificationLanguage::chinese;
   MessageText text{.title = {}, .entries = {}, .link_label = chinese ? "在控制台中查看" : "Open in the console"};
   while (!changes.empty()) {
@@ -277,8 +283,8 @@ MessageText build_message_text(std::span<const ChangeEvent> changes, Notificatio
     changes = changes.subspan(count);
   }
   const std::string subject = text.entries.size() == 1 ? text.entries.front().headline
-                           : chinese                ? fmt::format("{} 次变更", text.entries.size())
-                                                    : fmt::format("{} changes", text.entries.size());
+                              : chinese                ? fmt::format("{} 次变更", text.entries.size())
+                                                       : fmt::format("{} changes", text.entries.size());
   text.title = escape_unprintable("[config-center] " + subject, kMaxTitle);
   return text;
 }

@@ -27,7 +27,8 @@ struct MessageText {
 };
 
 // The changes of one commit are one entry. `console_url` is "" if it is unknown.
-MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language, std::string_view console_url);
+MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language,
+                               std::string_view console_url);
 
 // The page of the console for a change; "" if there is none.
 std::string build_console_link(const AuditRecord& record, std::string_view console_url);

@@ -11,11 +11,12 @@ namespace cc::notifications {
 struct Options {
   bool enabled = true;  // whether this node sends notifications
   OutboundOptions outbound;
-  MailServer mail_server;          // without a URL: no mails are sent
+  MailServer mail_server;   // without a URL: no mails are sent
   std::string mail_from{};  // an address without a name
   std::string console_url{};
   std::chrono::milliseconds give_up_after = std::chrono::hours(72);
-  std::string allowed_guard_hosts{};  // servers that guards of gray releases may ask, separated by commas; empty: no list
+  std::string
+      allowed_guard_hosts{};  // servers that guards of gray releases may ask, separated by commas; empty: no list
 };
 
 }  // namespace cc::notifications

@@ -51,13 +51,13 @@ curl::TransferOptions direct_curl_options(const OutboundOptions& options, const 
 // A request or a mail, after its end.
 struct SendResult {
   curl::TransferResult transfer{};
-  std::string address{};           // the last that was connected to
+  std::string address{};                // the last that was connected to
   std::optional<Error> policy_error{};  // an address that is not permitted
 };
 
 // Connects only to permitted addresses that are not in `skipped`.
-SendResult send_checked(curl::Client& client, const curl::Request& request, curl::TransferOptions curl_options, AddressPolicy policy,
-                  const std::vector<std::string>& skipped = {}) {
+SendResult send_checked(curl::Client& client, const curl::Request& request, curl::TransferOptions curl_options,
+                        AddressPolicy policy, const std::vector<std::string>& skipped = {}) {
   SendResult sent;
   curl_options.is_address_allowed = [&](const std::string& address) {
     if (std::ranges::find(skipped, address) != skipped.end()) return false;
@@ -73,7 +73,7 @@ SendResult send_checked(curl::Client& client, const curl::Request& request, curl
 }
 
 Result<SendResult> send_request(curl::Client& client, const OutboundOptions& options, const curl::Request& request,
-                          const std::stop_token& stop) {
+                                const std::stop_token& stop) {
   TRY(const curl::Url url, parse_permitted_url(options, request.url));
   curl::TransferOptions curl_options = direct_curl_options(options, stop);
   if (options.proxy.empty() || is_listed(url.host, options.no_proxy))
@@ -82,18 +82,19 @@ Result<SendResult> send_request(curl::Client& client, const OutboundOptions& opt
   return SendResult{.transfer = client.transfer(request, curl_options)};
 }
 
-Result<OutboundResponse> to_response(const SendResult& sent, const OutboundOptions& options, const std::stop_token& stop,
-                                 std::size_t max_body_bytes = kRetainedBodyBytes) {
+Result<OutboundResponse> to_response(const SendResult& sent, const OutboundOptions& options,
+                                     const std::stop_token& stop, std::size_t max_body_bytes = kRetainedBodyBytes) {
   const auto& [response, failure, cause, recipients] = sent.transfer;
   if (failure == curl::TransferFailure::none || failure == curl::TransferFailure::too_large) {
     const std::chrono::seconds wait = response.retry_after();
     return OutboundResponse{.status = response.status,
-                          .body = response.body.substr(0, max_body_bytes),
-                          .retry_after = wait <= kMaxRetryAfter ? wait : std::chrono::seconds(0)};
+                            .body = response.body.substr(0, max_body_bytes),
+                            .retry_after = wait <= kMaxRetryAfter ? wait : std::chrono::seconds(0)};
   }
   if (stop.stop_requested()) return fail(errors::DeliveryStopped{});
   if (sent.policy_error && sent.address.empty()) return fail(Code::permission_denied, *sent.policy_error);
-  if (failure == curl::TransferFailure::timeout) return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
+  if (failure == curl::TransferFailure::timeout)
+    return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
   if (failure == curl::TransferFailure::unreadable_ca_file) return fail(errors::ReceiverCaFileUnreadable{});
   return fail(errors::ReceiverUnreachable{.cause = cause});
 }
@@ -128,7 +129,8 @@ Result<OutboundResponse> OutboundClient::post(const PostRequest& request, const 
   return to_response(sent, options_, stop);
 }
 
-Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::stop_token& stop, const std::string& bearer_token) {
+Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::stop_token& stop,
+                                             const std::string& bearer_token) {
   curl::Request request{.url = url};
   if (!bearer_token.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer_token);
   TRY(const SendResult sent, send_request(client_, options_, request, stop));
@@ -137,7 +139,8 @@ Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::
   return to_response(sent, options_, stop, kMaxResponseBytes);
 }
 
-Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request, const std::stop_token& stop) {
+Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request,
+                                                               const std::stop_token& stop) {
   constexpr std::size_t kMaxAddresses = 1000;
   TRYV(validate_url(options_, request.url));
   curl::TransferOptions curl_options = direct_curl_options(options_, stop);
@@ -161,10 +164,12 @@ Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest
   return first;
 }
 
-Result<OutboundResponse> OutboundClient::send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop) {
+Result<OutboundResponse> OutboundClient::send_mail(const MailServer& server, const Mail& mail,
+                                                   const std::stop_token& stop) {
   SendResult sent{.transfer = client_.send_mail(server, mail, direct_curl_options(options_, stop))};
   curl::TransferResult& transfer = sent.transfer;
-  if (!transfer.rejected_recipients.empty()) transfer.response.body = format_rejected_recipients(transfer.rejected_recipients, mail.to.size());
+  if (!transfer.rejected_recipients.empty())
+    transfer.response.body = format_rejected_recipients(transfer.rejected_recipients, mail.to.size());
   if (transfer.rejected_recipients.size() == mail.to.size()) transfer.error_message = transfer.response.body;
   return to_response(sent, options_, stop);
 }

@@ -50,7 +50,8 @@ class OutboundClient {
   // Returns a response with any status as a value. Returns `unavailable` soon after a stop request.
   Result<OutboundResponse> post(const PostRequest& request, const std::stop_token& stop);
   // Returns exhausted if the response has more than 1 MiB. `bearer_token`: a token for the header Authorization.
-  Result<OutboundResponse> get(const std::string& url, const std::stop_token& stop, const std::string& bearer_token = {});
+  Result<OutboundResponse> get(const std::string& url, const std::stop_token& stop,
+                               const std::string& bearer_token = {});
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
   // the first error or unsuccessful response.
   Result<OutboundResponse> post_to_all_addresses(const PostRequest& request, const std::stop_token& stop);

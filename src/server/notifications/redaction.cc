@@ -144,7 +144,8 @@ bool is_safe_to_show(std::string_view key, std::string_view value) {
   if (value.empty() || is_in_word_list(value, kCommonValues)) return true;
   // "max" comes first in "max-idle", but "rate.app" is no rate.
   const std::vector<std::string> leaf_words = split_key_words(key.substr(key.rfind('.') + 1));
-  const bool is_quantity = is_in_word_list(last, kQuantityKeys) || (!leaf_words.empty() && is_in_word_list(leaf_words.front(), "max min"));
+  const bool is_quantity =
+      is_in_word_list(last, kQuantityKeys) || (!leaf_words.empty() && is_in_word_list(leaf_words.front(), "max min"));
   if (is_plain_quantity(value, is_quantity)) return true;
   if (is_in_word_list(last, kChoiceKeys) && value.size() <= kMaxChoice && has_only_plain_words(value, "-_./, "))
     return true;

@@ -18,7 +18,8 @@ bool RunLimiter::can_start(const Run& run) const {
     const auto found = runs.find(name);
     return found == runs.end() || found->second < reserved / 8;
   };
-  return run_count_ < max_runs_ - reserved || (has_few(runs_by_server_, run.server) && has_few(runs_by_application_, run.application));
+  return run_count_ < max_runs_ - reserved ||
+         (has_few(runs_by_server_, run.server) && has_few(runs_by_application_, run.application));
 }
 
 void RunLimiter::add(const Run& run) {

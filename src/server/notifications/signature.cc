@@ -17,12 +17,14 @@ std::string seconds_text(Timestamp now) {
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view message_id, Timestamp now,
-                                                              std::string_view body) {
+std::vector<std::pair<std::string, std::string>> sign_webhook(std::string_view secret, std::string_view message_id,
+                                                              Timestamp now, std::string_view body) {
   const std::string key = from_base64(secret.substr(kWebhookSecretPrefix.size())).value_or("");
   const std::string timestamp = seconds_text(now);
   const std::string signature = to_base64(hmac_sha256(key, fmt::format("{}.{}.{}", message_id, timestamp, body)));
-  return {{"webhook-id", std::string(message_id)}, {"webhook-timestamp", timestamp}, {"webhook-signature", "v1," + signature}};
+  return {{"webhook-id", std::string(message_id)},
+          {"webhook-timestamp", timestamp},
+          {"webhook-signature", "v1," + signature}};
 }
 
 std::string generate_webhook_secret() {

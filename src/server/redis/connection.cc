@@ -68,22 +68,24 @@ struct Connection::Impl {
   TlsOptions tls;
   std::unique_ptr<redisContext, ContextDeleter> context{};
   std::optional<RedisSocket> stream{};
-  std::string output{};   // commands that were added and not sent
-  std::size_t pending = 0;  // commands that were added and not answered
-  bool out_of_memory = false;   // out of memory in hiredis
+  std::string output{};        // commands that were added and not sent
+  std::size_t pending = 0;     // commands that were added and not answered
+  bool out_of_memory = false;  // out of memory in hiredis
 
   std::unexpected<Error> make_error(const ErrorValue& reason) const {
     return fail(errors::RedisFailed{.server = to_string(address), .cause = reason});
   }
   // An error that Redis has returned.
   std::unexpected<Error> server_error(std::string_view reason) const {
-    const bool password = reason.starts_with("NOAUTH") || reason.starts_with("WRONGPASS") || reason.starts_with("ERR AUTH");
+    const bool password =
+        reason.starts_with("NOAUTH") || reason.starts_with("WRONGPASS") || reason.starts_with("ERR AUTH");
     auto error = make_error(escape_unprintable(reason, 300));
     if (!password) return error;
     return fail(std::move(error).error().with_advice(errors::RedisPasswordAdvice{}));
   }
   std::unexpected<Error> connection_error() const {
-    return context->err != 0 ? make_error(escape_unprintable(context->errstr)) : make_error(errors::RedisNoConnection{});
+    return context->err != 0 ? make_error(escape_unprintable(context->errstr))
+                             : make_error(errors::RedisNoConnection{});
   }
 
   Deadline make_deadline() const { return {timeout.clock, timeout.clock.now() + timeout.duration, timeout.stop}; }
@@ -94,7 +96,8 @@ struct Connection::Impl {
       pollfd socket{.fd = context->fd, .events = events, .revents = 0};
       const auto remaining = deadline.remaining();
       if (remaining == milliseconds::zero())
-        return timeout.stop.stop_requested() ? make_error(errors::RedisNoLongerNeeded{}) : make_error(errors::RedisTimedOut{});
+        return timeout.stop.stop_requested() ? make_error(errors::RedisNoLongerNeeded{})
+                                             : make_error(errors::RedisTimedOut{});
       const int ready = ::poll(&socket, 1, static_cast<int>(std::min(remaining, kStopPollInterval).count()));
       if (ready > 0) return {};
       if (ready < 0 && errno != EINTR) return make_error(std::strerror(errno));
@@ -159,7 +162,8 @@ struct Connection::Impl {
       std::array<char, 16u << 10> buffer;
       const auto received = stream->receive(buffer.data(), buffer.size());
       if (!received) return make_error(received.error());
-      if (received->bytes_transferred == 0) TRYV(wait_for(static_cast<short>(events | received->poll_events), deadline));
+      if (received->bytes_transferred == 0)
+        TRYV(wait_for(static_cast<short>(events | received->poll_events), deadline));
       if (redisReaderFeed(context->reader, buffer.data(), received->bytes_transferred) != REDIS_OK)
         return make_error(errors::RedisNoMemory{});
       TRYV(take_replies(replies));
@@ -185,8 +189,8 @@ Connection::Connection(Connection&&) noexcept = default;
 Connection& Connection::operator=(Connection&&) noexcept = default;
 Connection::~Connection() = default;
 
-Result<Connection> Connection::connect(const HostAndPort& address, std::string_view password, CancellableTimeout timeout,
-                             const TlsOptions& tls, std::string_view username) {
+Result<Connection> Connection::connect(const HostAndPort& address, std::string_view password,
+                                       CancellableTimeout timeout, const TlsOptions& tls, std::string_view username) {
   auto impl = std::make_unique<Impl>(Impl{.address = address, .timeout = std::move(timeout), .tls = tls});
   TRYV(impl->open(impl->make_deadline()));
   Connection redis(std::move(impl));

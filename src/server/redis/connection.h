@@ -44,7 +44,7 @@ class Connection {
  public:
   // Connects, and authenticates if there is a password. An empty `username` is the default user.
   static Result<Connection> connect(const HostAndPort& address, std::string_view password, CancellableTimeout timeout,
-                               const TlsOptions& tls = {}, std::string_view username = {});
+                                    const TlsOptions& tls = {}, std::string_view username = {});
   Connection(Connection&&) noexcept;
   Connection& operator=(Connection&&) noexcept;
   ~Connection();
@@ -57,8 +57,8 @@ class Connection {
   // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
   Result<Reply> execute(std::initializer_list<std::string_view> command);
 
-  // A transaction: begin_transaction(), queue_command() its commands, try_commit(). try_commit() returns false, and changes nothing, if another
-  // client has changed a watched key. Returns an error if any command was refused.
+  // A transaction: begin_transaction(), queue_command() its commands, try_commit(). try_commit() returns false, and
+  // changes nothing, if another client has changed a watched key. Returns an error if any command was refused.
   void begin_transaction();
   Result<bool> try_commit();
 

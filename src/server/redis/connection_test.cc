@@ -101,25 +101,28 @@ TEST_F(RedisTest, AcceptsAServerOnlyIfItIsThePrimary) {
 }
 
 TEST_F(RedisTest, NamesEachSentinelThatDoesNotAnswer) {
-  const ConnectOptions options{.address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary_name = "main"};
+  const ConnectOptions options{
+      .address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary_name = "main"};
   EXPECT_THAT(connect_to_primary(options, {.clock = clock}).error().message,
               testing::AllOf(HasSubstr("127.0.0.1:1: Connection refused"), HasSubstr(to_string(server.address()))));
 }
 
 struct RedisTlsTest : testing::Test {
-  Result<Connection> connect(const TlsOptions& tls) { return Connection::connect(server.address(), "", {.clock = clock}, tls); }
+  Result<Connection> connect(const TlsOptions& tls) {
+    return Connection::connect(server.address(), "", {.clock = clock}, tls);
+  }
 
   SystemClock clock;
   TempDirectory directory;
   TestCertificateAuthority authority{directory.path()};
   TestRedisServer server{[this] {
-                       authority.issue("redis");
-                       return std::vector<std::string>{"--tls-cert-file",    authority.certificate_file("redis"),
-                                                       "--tls-key-file",     authority.key_file("redis"),
-                                                       "--tls-ca-cert-file", authority.ca_file(),
-                                                       "--tls-auth-clients", "optional"};
-                     }(),
-                     {.enabled = true, .ca_file = authority.ca_file()}};
+                           authority.issue("redis");
+                           return std::vector<std::string>{"--tls-cert-file",    authority.certificate_file("redis"),
+                                                           "--tls-key-file",     authority.key_file("redis"),
+                                                           "--tls-ca-cert-file", authority.ca_file(),
+                                                           "--tls-auth-clients", "optional"};
+                         }(),
+                         {.enabled = true, .ca_file = authority.ca_file()}};
 };
 
 TEST_F(RedisTlsTest, ConnectsWithTls) {
@@ -139,8 +142,9 @@ TEST_F(RedisTlsTest, RequiresACertificateOfTheAuthorityForItsAddress) {
   const TestCertificateAuthority another(other.path());
   EXPECT_THAT(connect({.enabled = true, .ca_file = another.ca_file()}).error().message,
               testing::AllOf(HasReason("redis_certificate_untrusted"), HasSubstr("cache.tls.ca_file")));
-  const Result<Connection> by_name = Connection::connect({.host = "ip6-localhost", .port = server.address().port}, "",
-                                               {.clock = clock}, {.enabled = true, .ca_file = authority.ca_file()});
+  const Result<Connection> by_name =
+      Connection::connect({.host = "ip6-localhost", .port = server.address().port}, "", {.clock = clock},
+                          {.enabled = true, .ca_file = authority.ca_file()});
   EXPECT_FALSE(by_name);
 }
 
@@ -156,17 +160,18 @@ TEST_F(RedisTlsTest, KeepsItsCertificateWhileTheNewOneLacksItsKey) {
   authority.issue("node");
   authority.issue("renewed");
   const TlsOptions tls{.enabled = true,
-                .ca_file = authority.ca_file(),
-                .certificate_file = authority.certificate_file("node"),
-                .key_file = authority.key_file("node")};
+                       .ca_file = authority.ca_file(),
+                       .certificate_file = authority.certificate_file("node"),
+                       .key_file = authority.key_file("node")};
   ASSERT_TRUE(connect(tls));
   ASSERT_TRUE(write_file(tls.certificate_file, *read_file(authority.certificate_file("renewed"))));
   EXPECT_TRUE(connect(tls));
 }
 
 TEST_F(RedisTest, ReportsAServerWithoutTls) {
-  EXPECT_THAT(Connection::connect(server.address(), "", {.clock = clock, .duration = 100ms}, {.enabled = true}).error().message,
-              HasSubstr("cache.tls.enabled"));
+  EXPECT_THAT(
+      Connection::connect(server.address(), "", {.clock = clock, .duration = 100ms}, {.enabled = true}).error().message,
+      HasSubstr("cache.tls.enabled"));
 }
 
 TEST(RedisPasswordTest, Authenticates) {
@@ -174,7 +179,8 @@ TEST(RedisPasswordTest, Authenticates) {
   std::vector<std::string> with_password{"--requirepass", "sesame"};
   TestRedisServer server(with_password);
   EXPECT_TRUE(Connection::connect(server.address(), "sesame", {.clock = clock}));
-  EXPECT_THAT(Connection::connect(server.address(), "open", {.clock = clock}).error().message, HasSubstr("cache.password"));
+  EXPECT_THAT(Connection::connect(server.address(), "open", {.clock = clock}).error().message,
+              HasSubstr("cache.password"));
   EXPECT_THAT(connect_to_primary({.address = server.address()}, {.clock = clock}).error().message,
               HasSubstr("cache.password"));
 }

@@ -15,7 +15,8 @@ namespace cc::redis {
 class EdgeCopy {
  public:
   // Starts to monitor the copy; nodes that do not lead do nothing else.
-  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::StateSource& source, const Clock& clock)
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::StateSource& source,
+           const Clock& clock)
       : writer_(options, {key_prefix}, source, status_tracker_, clock),
         monitor_(options, {key_prefix}, source.state_file, status_tracker_, clock) {}
 

@@ -19,7 +19,8 @@ constexpr milliseconds kMonitorReadTimeout = 10s;
 
 }  // namespace
 
-EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker, const Clock& clock)
+EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file,
+                                 StatusTracker& status_tracker, const Clock& clock)
     : options_(std::move(options)),
       keys_(std::move(keys)),
       status_tracker_(status_tracker),
@@ -60,15 +61,18 @@ Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
     last_position_ = {};
   }
   TRY(const milliseconds lag, compute_lag(state, deadline));
-  status_tracker_.record_poll(writes, last_position_.revision, state.revision - std::min(state.revision, last_position_.revision), lag);
-  const bool stalled =
-      stall_detector_.check_stalled(to_feed_position(last_position_), last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
+  status_tracker_.record_poll(writes, last_position_.revision,
+                              state.revision - std::min(state.revision, last_position_.revision), lag);
+  const bool stalled = stall_detector_.check_stalled(
+      to_feed_position(last_position_),
+      last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
   if (!found) return fail(found.error());
   if (foreign) return check_cluster_id(**found, state.cluster_id, keys_);
   // Changes nothing, because the key does not exist. Redis refuses it like any write: without enough replicas, memory
   // or disk space, or without the permission.
   TRYV(primary_->connection.execute({"SET", keys_.probe_key(), "", "XX"}));
-  if (stalled && !status_tracker_.snapshot().is_writer) return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
+  if (stalled && !status_tracker_.snapshot().is_writer)
+    return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
   return {};
 }
 
@@ -104,4 +108,4 @@ void EdgeCopyMonitor::report_endpoints(const std::string& error) {
   status_tracker_.update([&](ProjectionStatus& status) { status.endpoints = std::move(endpoints); });
 }
 
-}  // namespace cc::connection
+}  // namespace cc::redis

@@ -19,7 +19,8 @@ namespace cc::redis {
 class EdgeCopyMonitor {
  public:
   // Starts immediately. Arguments passed by reference must outlive this object.
-  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker, const Clock& clock);
+  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker,
+                  const Clock& clock);
   ~EdgeCopyMonitor();  // stops soon, and joins the thread
 
  private:
@@ -35,9 +36,9 @@ class EdgeCopyMonitor {
   const Clock& clock_;
   state::ChangeFeed feed_;
   std::optional<PrimaryConnection> primary_;
-  std::string primary_endpoint_;  // last known address of the primary
-  EdgeCopyPosition last_position_;        // last known position
-  Timestamp missing_since_;   // start of the time without a complete copy
+  std::string primary_endpoint_;    // last known address of the primary
+  EdgeCopyPosition last_position_;  // last known position
+  Timestamp missing_since_;         // start of the time without a complete copy
   state::StallDetector stall_detector_;
   std::jthread thread_;
 };

@@ -28,7 +28,8 @@ constexpr state::FeedReadOptions kBatchLimits{.max_releases = 3000, .max_audit_r
 
 }  // namespace
 
-EdgeCopyWriter::EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, StateSource source, StatusTracker& status_tracker, const Clock& clock)
+EdgeCopyWriter::EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, StateSource source,
+                               StatusTracker& status_tracker, const Clock& clock)
     : options_(std::move(options)),
       keys_(std::move(keys)),
       source_(std::move(source)),
@@ -76,7 +77,8 @@ Result<> EdgeCopyWriter::write_loop(const std::stop_token& stop, std::uint64_t r
   status_tracker_.update([](ProjectionStatus& status) { ++status.connect_count; });
   TRYV(refresh_position(primary.connection, stop, raft_term));
   if (status_tracker_.set_write_error(""))
-    kLog.info("continuing the edge copy", {{"redis", to_string(primary.connection.address())}, {"release", position_.release_id}});
+    kLog.info("continuing the edge copy",
+              {{"redis", to_string(primary.connection.address())}, {"release", position_.release_id}});
   state::ProjectionThrottle throttle(kMinBatchInterval);
   SteadyTime polled_at = clock_.now();
   while (!stop.stop_requested()) {
@@ -102,7 +104,8 @@ Result<> EdgeCopyWriter::refresh_position(Connection& redis, const std::stop_tok
 }
 
 // Sets position_ to the position from which writing continues.
-Result<> EdgeCopyWriter::reconcile_position(Connection& redis, const OptionalPosition& stored_position, const std::stop_token& stop, std::uint64_t raft_term) {
+Result<> EdgeCopyWriter::reconcile_position(Connection& redis, const OptionalPosition& stored_position,
+                                            const std::stop_token& stop, std::uint64_t raft_term) {
   if (stored_position && stored_position == position_) return {};
   const Deadline deadline(clock_, clock_.now() + kFeedReadTimeout, stop);
   TRY(const EdgeCopyPosition state, read_local_position(feed_, deadline));
@@ -148,10 +151,12 @@ Result<bool> EdgeCopyWriter::matches_local_history(const EdgeCopyPosition& store
 }
 
 Result<bool> EdgeCopyWriter::write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term) {
-  TRY(const auto batch, feed_.read_batch(to_feed_position(position_), kBatchLimits, {clock_, clock_.now() + kFeedReadTimeout, stop}));
+  TRY(const auto batch,
+      feed_.read_batch(to_feed_position(position_), kBatchLimits, {clock_, clock_.now() + kFeedReadTimeout, stop}));
   latest_release_id_ = batch.head_position.release_id;
   if (position_.release_id < batch.last_purged_release_id) {
-    kLog.warn("the edge copy lacks deletions that are no longer kept; filling it again", {{"release", position_.release_id}});
+    kLog.warn("the edge copy lacks deletions that are no longer kept; filling it again",
+              {{"release", position_.release_id}});
     TRY(position_, run_full_sync(redis, keys_, feed_, position_, raft_term, clock_, stop));
     max_position_ = position_;
     return true;
@@ -177,7 +182,8 @@ Result<bool> EdgeCopyWriter::write_next_batch(Connection& redis, const std::stop
 }
 
 // Returns false if the position in Redis is not position_.
-Result<bool> EdgeCopyWriter::write_batch(Connection& redis, const state::FeedBatch& batch, const EdgeCopyPosition& position) {
+Result<bool> EdgeCopyWriter::write_batch(Connection& redis, const state::FeedBatch& batch,
+                                         const EdgeCopyPosition& position) {
   redis.queue_command({"WATCH", keys_.position_key()});
   TRY(const OptionalPosition stored_position, read_position(redis, keys_));
   if (stored_position != position_) return false;
@@ -198,7 +204,8 @@ Result<bool> EdgeCopyWriter::write_batch(Connection& redis, const state::FeedBat
 void EdgeCopyWriter::record_batch(const state::FeedBatch& batch) {
   if (batch.is_caught_up()) return status_tracker_.record_write(position_.revision, 0, 0ms);
   const auto lag = clock_.wall_time() - batch.releases.back().committed_at;
-  status_tracker_.record_write(position_.revision, batch.head_position.release_id - position_.release_id, std::max(lag, 0ms));
+  status_tracker_.record_write(position_.revision, batch.head_position.release_id - position_.release_id,
+                               std::max(lag, 0ms));
 }
 
 }  // namespace cc::redis

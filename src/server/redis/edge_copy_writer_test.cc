@@ -61,7 +61,8 @@ class RedisCopyTest : public state::StateTest {
       // While subscribed, messages are mixed with the replies.
       const auto reply = subscriber.execute({"PING"});
       if (!reply) break;
-      if (reply->elements.size() == 3 && reply->elements[0].text == "message") messages.push_back(reply->elements[2].text);
+      if (reply->elements.size() == 3 && reply->elements[0].text == "message")
+        messages.push_back(reply->elements[2].text);
     }
     return messages;
   }
@@ -173,10 +174,10 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
   caught_up = false;
   ASSERT_TRUE(redis.execute({"SET", keys.content_key(kKey), "of a leader that knew more"}));
   queue_write_position(redis, keys,
-                     {.cluster_id = state::ChangeFeed(file).read_batch({}, {}, {})->cluster_id,
-                      .release_id = 50,
-                      .release_revision = 50,
-                      .revision = 50});
+                       {.cluster_id = state::ChangeFeed(file).read_batch({}, {}, {})->cluster_id,
+                        .release_id = 50,
+                        .release_revision = 50,
+                        .revision = 50});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
   ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.snapshot().error); }));
@@ -230,7 +231,7 @@ TEST_F(RedisCopyTest, DeletesOnlyItsOwnKeysWithAnyPrefix) {
 TEST_F(RedisCopyTest, IsCompleteAfterManyPublishes) {
   for (int i = 0; i < 1200; ++i)
     run_ok(commands.publish(fmt::format("prod/shop/default/{}.txt", i), std::string(3000, 'x') + std::to_string(i),
-                          "text"));
+                            "text"));
   lead();
   wait_for_sync();
   EXPECT_EQ(redis.execute({"DBSIZE"})->integer, 2 * 1200 + 1);

@@ -144,8 +144,9 @@ class FullSync {
 
 }  // namespace
 
-Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected_position,
-                           std::uint64_t raft_term, const Clock& clock, const std::stop_token& stop) {
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed,
+                                       const OptionalPosition& expected_position, std::uint64_t raft_term,
+                                       const Clock& clock, const std::stop_token& stop) {
   const auto started_at = clock.now();
   FullSync sync(redis, keys, raft_term);
   TRYV(sync.acquire_lock(expected_position));
@@ -161,11 +162,12 @@ Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys
   TRY(EdgeCopyPosition position, read_release_position(feed, filled_to.release_id, deadline));
   position.revision = latest;
   TRYV(sync.finish(position));
-  kLog.info("the edge copy was filled",
-            {{"configs", sync.count()},
-             {"removed", removed},
-             {"release", position.release_id},
-             {"took", format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started_at))}});
+  kLog.info(
+      "the edge copy was filled",
+      {{"configs", sync.count()},
+       {"removed", removed},
+       {"release", position.release_id},
+       {"took", format_duration(std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started_at))}});
   return position;
 }
 

@@ -9,16 +9,17 @@
 #include <cstdint>
 
 #include "base/clock.h"
+#include "server/redis/connection.h"
 #include "server/redis/key_builder.h"
 #include "server/redis/position.h"
-#include "server/redis/connection.h"
 #include "store/state/feed/change_feed.h"
 
 namespace cc::redis {
 
-// `expected_position`: the last known position, which must not have changed. Returns the new position. `conflict` if another node
-// writes to the copy: then check the position again. The state is read in batches, never as a whole.
-Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected_position,
-                           std::uint64_t raft_term, const Clock& clock, const std::stop_token& stop);
+// `expected_position`: the last known position, which must not have changed. Returns the new position. `conflict` if
+// another node writes to the copy: then check the position again. The state is read in batches, never as a whole.
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed,
+                                       const OptionalPosition& expected_position, std::uint64_t raft_term,
+                                       const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::redis

@@ -1,4 +1,4 @@
-// The logger of this folder.
+// The logger of this directory.
 #pragma once
 
 #include "base/log.h"

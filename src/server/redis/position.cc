@@ -24,11 +24,15 @@ Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& k
   const auto& items = reply.elements;
   if (items.size() != 4) return fail(Code::internal, "unexpected reply from Redis");
   if (items[0].kind == Reply::Kind::nil) return std::nullopt;
-  const auto release = parse_uint(items[1].text, "release"), release_revision = parse_uint(items[2].text, "release_revision"),
+  const auto release = parse_uint(items[1].text, "release"),
+             release_revision = parse_uint(items[2].text, "release_revision"),
              revision = parse_uint(items[3].text, "revision");
   // An invalid or incomplete position is treated as missing: a full copy corrects it.
   if (!release || !release_revision || !revision) return std::nullopt;
-  return EdgeCopyPosition{.cluster_id = items[0].text, .release_id = *release, .release_revision = *release_revision, .revision = *revision};
+  return EdgeCopyPosition{.cluster_id = items[0].text,
+                          .release_id = *release,
+                          .release_revision = *release_revision,
+                          .revision = *revision};
 }
 
 Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys) {
@@ -38,17 +42,19 @@ Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys
 }
 
 void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position) {
-  redis.queue_command({"HSET", keys.position_key(), "cluster_id", position.cluster_id, "release", std::to_string(position.release_id),
-             "release_revision", std::to_string(position.release_revision), "revision",
-             std::to_string(position.revision)});
+  redis.queue_command({"HSET", keys.position_key(), "cluster_id", position.cluster_id, "release",
+                       std::to_string(position.release_id), "release_revision",
+                       std::to_string(position.release_revision), "revision", std::to_string(position.revision)});
 }
 
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline) {
   TRY(const auto latest, feed.read_head(deadline));
-  return EdgeCopyPosition{.cluster_id = latest.cluster_id, .release_id = latest.position.release_id, .revision = latest.revision};
+  return EdgeCopyPosition{
+      .cluster_id = latest.cluster_id, .release_id = latest.position.release_id, .revision = latest.revision};
 }
 
-Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id, const Deadline& deadline) {
+Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id,
+                                               const Deadline& deadline) {
   const std::uint64_t before = release_id - std::min<std::uint64_t>(release_id, 1);
   TRY(const auto batch, feed.read_batch({.release_id = before, .audit_id = kNoAudits}, {.max_releases = 1}, deadline));
   EdgeCopyPosition position{.cluster_id = batch.cluster_id, .release_id = release_id};

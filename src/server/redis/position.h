@@ -9,15 +9,15 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/redis/key_builder.h"
 #include "server/redis/connection.h"
+#include "server/redis/key_builder.h"
 #include "store/state/feed/change_feed.h"
 
 namespace cc::redis {
 
 struct EdgeCopyPosition {
   std::string cluster_id;
-  std::uint64_t release_id = 0;      // number of the newest release in the copy
+  std::uint64_t release_id = 0;   // number of the latest release in the copy
   Revision release_revision = 0;  // its revision: differs in another history
   Revision revision = 0;          // the copy is complete up to this revision
   bool operator==(const EdgeCopyPosition&) const = default;
@@ -33,11 +33,12 @@ Result<OptionalPosition> decode_position(const Reply& reply, const KeyBuilder& k
 Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys);
 void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position);
 
-// The position of the state: its newest release and its revision.
+// The position of the state: its latest release and its revision.
 Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline);
 // The position of a release that the state had. Without `revision`; without `release_revision` if the release was
 // deleted.
-Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id, const Deadline& deadline);
+Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id,
+                                               const Deadline& deadline);
 // Where to continue with state::ChangeFeed. Audit records are not copied.
 state::FeedPosition to_feed_position(const EdgeCopyPosition& position);
 

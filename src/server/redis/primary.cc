@@ -18,13 +18,15 @@ Result<std::vector<std::string>> query_replicas(Connection& redis) {
   TRY(const Reply role, redis.execute({"ROLE"}));
   const std::string role_name = role.elements.empty() ? "unknown" : role.elements.front().text;
   if (role_name != "master") {
-    return fail(errors::RedisNotPrimary{.server = to_string(redis.address()), .role = escape_unprintable(role_name, 50)});
+    return fail(
+        errors::RedisNotPrimary{.server = to_string(redis.address()), .role = escape_unprintable(role_name, 50)});
   }
   std::vector<std::string> replicas;
   if (role.elements.size() < 3) return replicas;
   for (const Reply& replica : role.elements[2].elements) {
     if (replica.elements.size() >= 2)
-      replicas.push_back(fmt::format("{}:{}", escape_unprintable(replica.elements[0].text), escape_unprintable(replica.elements[1].text)));
+      replicas.push_back(fmt::format("{}:{}", escape_unprintable(replica.elements[0].text),
+                                     escape_unprintable(replica.elements[1].text)));
   }
   return replicas;
 }
@@ -36,7 +38,8 @@ Result<PrimaryConnection> connect_to(const HostAndPort& address, const ConnectOp
   return PrimaryConnection{.connection = std::move(redis), .replica_endpoints = std::move(replicas)};
 }
 
-Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOptions& options, const CancellableTimeout& timeout) {
+Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOptions& options,
+                                   const CancellableTimeout& timeout) {
   TRY(Connection redis, Connection::connect(sentinel, options.sentinel_password, timeout, options.tls));
   TRY(const Reply reply, redis.execute({"SENTINEL", "get-master-addr-by-name", options.sentinel_primary_name}));
   if (reply.elements.size() == 2) {
@@ -44,8 +47,8 @@ Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOpt
     if (port && *port <= 65535)
       return HostAndPort{.host = reply.elements[0].text, .port = static_cast<std::uint16_t>(*port)};
   }
-  return fail(
-      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = escape_unprintable(options.sentinel_primary_name)});
+  return fail(errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel),
+                                             .name = escape_unprintable(options.sentinel_primary_name)});
 }
 
 // Asks the Sentinels one after the other, until more than half of all have named the same server.
@@ -62,7 +65,7 @@ Result<HostAndPort> query_sentinels(const ConnectOptions& options, const Cancell
       if (2 * ++count > options.sentinels.size()) return candidate;
     } else {
       failure = failure ? std::move(*failure).with_advice(errors::AfterSemicolon{.text = address.error()})
-                  : Error(errors::SentinelsNameNoPrimary{.cause = address.error()});
+                        : Error(errors::SentinelsNameNoPrimary{.cause = address.error()});
     }
   }
   if (votes.empty()) return fail(failure.value_or(errors::SentinelsNameNoPrimary{.cause = ""}));

@@ -17,7 +17,7 @@ struct ConnectOptions {
   std::vector<HostAndPort> sentinels;
   std::string sentinel_primary_name;  // its name in the Sentinels
   std::string password, sentinel_password;
-  TlsOptions tls = {};               // for all connections
+  TlsOptions tls = {};        // for all connections
   std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 

@@ -35,18 +35,18 @@ class TestRedisServer {
 
   void start() {
     std::vector<std::string> args{"redis-server",
-                                   "--bind",
-                                   "127.0.0.1",
-                                   tls_.enabled ? "--tls-port" : "--port",
-                                   std::to_string(port_),
-                                   "--dir",
-                                   directory_.path().string(),
-                                   "--save",
-                                   "",
-                                   "--appendonly",
-                                   "no",
-                                   "--logfile",
-                                   (directory_.path() / "log").string()};
+                                  "--bind",
+                                  "127.0.0.1",
+                                  tls_.enabled ? "--tls-port" : "--port",
+                                  std::to_string(port_),
+                                  "--dir",
+                                  directory_.path().string(),
+                                  "--save",
+                                  "",
+                                  "--appendonly",
+                                  "no",
+                                  "--logfile",
+                                  (directory_.path() / "log").string()};
     if (tls_.enabled) args.insert(args.end(), {"--port", "0"});
     args.insert(args.end(), extra_args_.begin(), extra_args_.end());
     std::vector<char*> arguments;

@@ -19,9 +19,9 @@ void queue_release_write(Connection& redis, const KeyBuilder& keys, const Releas
   const std::string content = keys.content_key(release.address_text), meta = keys.meta_key(release.address_text);
   redis.queue_command({"DEL", content, meta});  // including changes by other clients
   if (release.deleted) return;
-  redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision", std::to_string(release.revision),
-             "format", to_string(release.format), "time", format_timestamp(release.published_at), "author", release.author,
-             "comment", release.comment});
+  redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision",
+                       std::to_string(release.revision), "format", to_string(release.format), "time",
+                       format_timestamp(release.published_at), "author", release.author, "comment", release.comment});
   if (release.secret) {
     redis.queue_command({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
     return;

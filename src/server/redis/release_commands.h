@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/types.h"
-#include "server/redis/key_builder.h"
 #include "server/redis/connection.h"
+#include "server/redis/key_builder.h"
 
 namespace cc::redis {
 

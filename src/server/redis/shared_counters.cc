@@ -20,7 +20,7 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kCounterSyncInterval = 200ms;
 constexpr milliseconds kCounterSyncTimeout = 1s;
-// Each read of a list starts this long before its newest entry, because the clocks of the nodes differ.
+// Each read of a list starts this long before its latest entry, because the clocks of the nodes differ.
 constexpr std::int64_t kOverlapMs = 60'000;
 // The limit for counts and notices while Redis is slow or not available.
 constexpr std::size_t kMaxPending = 10'000;
@@ -37,8 +37,8 @@ void pause(const std::stop_token& stop) {
 
 }  // namespace
 
-SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists, Callbacks callbacks,
-                               const Clock& clock)
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists,
+                               Callbacks callbacks, const Clock& clock)
     : options_(std::move(options)),
       keys_(std::move(keys)),
       notice_lists_(std::move(notice_lists)),
@@ -49,7 +49,7 @@ SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vec
 SharedCounters::~SharedCounters() = default;
 
 void SharedCounters::increment(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
-                           std::function<void(std::uint64_t)> on_total) {
+                               std::function<void(std::uint64_t)> on_total) {
   const MutexLock lock(mutex_);
   if (pending_updates_.size() >= kMaxPending) return;
   pending_updates_.push_back(
@@ -95,7 +95,8 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
     notices = pending_notices_;
   }
   if (!redis_) {
-    TRY(PrimaryConnection found, connect_to_primary(options_, {.clock = clock_, .stop = stop, .duration = kCounterSyncTimeout}));
+    TRY(PrimaryConnection found,
+        connect_to_primary(options_, {.clock = clock_, .stop = stop, .duration = kCounterSyncTimeout}));
     redis_ = std::move(found.connection);
   }
   for (const CounterUpdate& update : updates)
@@ -103,14 +104,16 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   for (const Notice& notice : notices)
     queue_commands(*redis_, notice);
   for (const NoticeListOptions& list : notice_lists_)
-    redis_->queue_command({"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
+    redis_->queue_command(
+        {"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
   TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
   }
   {
     const MutexLock lock(mutex_);
-    pending_notices_.erase(pending_notices_.begin(), pending_notices_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
+    pending_notices_.erase(pending_notices_.begin(),
+                           pending_notices_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
   for (std::size_t i = 0; i < updates.size(); ++i) {
     if (updates[i].on_total)
@@ -144,12 +147,13 @@ void SharedCounters::queue_commands(Connection& redis, const Notice& notice) con
   if (list == notice_lists_.end()) return;
   const std::string key = keys_.notices_key(notice.list_name);
   const std::int64_t now = to_epoch_ms(clock_.wall_time());
-  redis.queue_command({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
+  redis.queue_command(
+      {"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
   redis.queue_command({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->max_ttl.count() - kOverlapMs)});
   redis.queue_command({"PEXPIRE", key, std::to_string(list->max_ttl.count() + kOverlapMs)});
 }
 
-// `members`: pairs of "<about> <until>" and the time of the announcement; the newest is the last.
+// `members`: pairs of "<about> <until>" and the time of the announcement; the latest is the last.
 void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply& members) {
   ListCursor& cursor = cursors_by_list_[list.name];
   std::set<std::string> now;
@@ -161,8 +165,8 @@ void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply
     const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
     if (space == std::string::npos || !expires_at) continue;
     callbacks_.on_notice({.list_name = list.name,
-                     .subject = member.substr(0, space),
-                     .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
+                          .subject = member.substr(0, space),
+                          .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }
   cursor.members = std::move(now);
   if (members.elements.empty()) return;

@@ -36,17 +36,18 @@ class SharedCounters {
   };
   // All functions are called on the thread of the exchange.
   struct Callbacks {
-    std::function<void()> on_before_sync;              // each exchange: for callers that collect counts elsewhere
+    std::function<void()> on_before_sync;          // each exchange: for callers that collect counts elsewhere
     std::function<void(const Notice&)> on_notice;  // from any node, including this one; usually once
   };
 
-  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists, Callbacks callbacks, const Clock& clock);
+  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists,
+                 Callbacks callbacks, const Clock& clock);
   ~SharedCounters();  // stops soon, and joins the thread
 
   // Adds `amount` to a counter. The counter restarts if nothing was added for `ttl`, or, with `fixed_window`, when it
   // is that old. `on_total` is called with the new total of all nodes. Thread-safe; does not block.
   void increment(const std::string& name, std::uint64_t amount, std::chrono::milliseconds ttl, bool fixed_window,
-             std::function<void(std::uint64_t total)> on_total);
+                 std::function<void(std::uint64_t total)> on_total);
   // Resets the counter at the next exchange. Counts of other nodes since this call may be lost.
   void reset(const std::string& name);
   void broadcast(Notice notice);
@@ -80,8 +81,8 @@ class SharedCounters {
   std::optional<Connection> redis_;
   std::string error_;
   struct ListCursor {
-    std::string min_score = "-inf";      // the time of the first announcement to read
-    std::set<std::string> members;  // members at the last exchange
+    std::string min_score = "-inf";  // the time of the first announcement to read
+    std::set<std::string> members;   // members at the last exchange
   };
   std::map<std::string, ListCursor> cursors_by_list_;
   std::jthread thread_;

@@ -46,7 +46,8 @@ class StatusTracker {
     const MutexLock lock(mutex_);
     return write_count_;
   }
-  void record_poll(std::uint64_t write_count_at_start, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
+  void record_poll(std::uint64_t write_count_at_start, Revision revision, std::uint64_t lag_revisions,
+                   std::chrono::milliseconds lag) {
     const MutexLock lock(mutex_);
     if (write_count_ != write_count_at_start) return;
     status_.revision = revision;

@@ -1,4 +1,4 @@
-// Helpers of the services for administration; only for this folder.
+// Helpers of the services for administration; only for this directory.
 #pragma once
 
 #include <algorithm>
@@ -22,11 +22,11 @@ RequestContext with_system_caller(RequestContext ctx);
 
 Task<Result<CommitResult>> commit_command(ServiceContext& services, const RequestContext& ctx, log::Command command);
 
-// One page of the `items` for which `is_visible` is true. requires: `items` are sorted by `get_name`, and these names are
-// unique.
+// One page of the `items` for which `is_visible` is true. requires: `items` are sorted by `get_name`, and these names
+// are unique.
 template <class Items, class GetName, class Predicate, class T = Items::value_type>
 Result<Page<T>> paginate_by_name(const Items& items, const PageRequest& request, const GetName& get_name,
-                             const Predicate& is_visible) {
+                                 const Predicate& is_visible) {
   constexpr char kByName = 'n';
   TRY(const std::string after, state::decode_cursor(request, kByName));
   auto it = after.empty() ? items.begin() : std::ranges::upper_bound(items, after, {}, get_name);

@@ -31,8 +31,8 @@ std::vector<ErrorValue> list_team_admins(const Team& team) {
 }
 
 // Adds what the caller can do instead. Only one who may read the application learns its team.
-Error add_denial_advice(const ServiceContext& services, const identity::Caller& caller, Error denial, Permission permission,
-                    AuditAction action, const ConfigAddress& address) {
+Error add_denial_advice(const ServiceContext& services, const identity::Caller& caller, Error denial,
+                        Permission permission, AuditAction action, const ConfigAddress& address) {
   const std::string &environment = address.environment, &application = address.application;
   if (denial.code != Code::permission_denied || application.empty()) return denial;
   const bool is_user = caller.kind == identity::Caller::Kind::user;
@@ -58,13 +58,13 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
 }
 
 // `address`: a config, or with empty parts a larger place.
-Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                             std::string_view target, const ConfigAddressParts& address) {
+Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx, Permission permission,
+                             AuditAction action, std::string_view target, const ConfigAddressParts& address) {
   auto allowed = ctx.caller->require_permission(permission, address.environment, address.application);
   if (allowed) return allowed;
   record_audit(services, ctx, ctx.caller->name, action, target, &allowed.error());
-  return fail(
-      add_denial_advice(services, *ctx.caller, std::move(allowed).error(), permission, action, ConfigAddress::from_parts(address)));
+  return fail(add_denial_advice(services, *ctx.caller, std::move(allowed).error(), permission, action,
+                                ConfigAddress::from_parts(address)));
 }
 
 }  // namespace
@@ -83,8 +83,8 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
                              {address.environment, address.application, address.cluster, address.name});
 }
 
-Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                             std::string_view environment, std::string_view application) {
+Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx, Permission permission,
+                            AuditAction action, std::string_view environment, std::string_view application) {
   if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
   return authorize(services, ctx, permission, action, environment, environment, application);
 }

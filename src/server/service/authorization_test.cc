@@ -41,8 +41,8 @@ TEST(Authorize, AsksAnonymousCallersToLogIn) {
 
 TEST(Authorize, RecordsInvalidTextSafely) {
   TestNode node;
-  EXPECT_FALSE(
-      authorize(node.services(), node.anonymous_context(), Permission::read, AuditAction::config_read, "\xff", "\xff", "\xff"));
+  EXPECT_FALSE(authorize(node.services(), node.anonymous_context(), Permission::read, AuditAction::config_read, "\xff",
+                         "\xff", "\xff"));
   ASSERT_EQ(node.audit_records({.action = "config.read"}).size(), 1u);
   log::Command command;
   command.mutable_put_environment()->set_name("test");

@@ -26,15 +26,16 @@ void deliver_log_response(LogResponse response) {
   response.request->timer.cancel();
 }
 
-Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy) {
+Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation,
+                                             AbortPolicy abort_policy) {
   const SteadyTime::duration timeout = std::max(deadline - services.clock.now(), SteadyTime::duration::zero());
   const SteadyTime hard_deadline = SteadyTime::clock::now() + timeout + kGracePeriod;
-  const auto pending =
-      std::make_shared<PendingLogRequest>(services.io, std::min<SteadyTime::duration>(timeout + kGracePeriod, kHealthPollInterval));
+  const auto pending = std::make_shared<PendingLogRequest>(
+      services.io, std::min<SteadyTime::duration>(timeout + kGracePeriod, kHealthPollInterval));
   operation(std::chrono::ceil<consensus::Log::Timeout>(timeout),
-      [&inbox = *services.log_responses, request = pending](Result<std::string> response) mutable {
-        inbox.post({.request = std::move(request), .response = std::move(response)});
-      });
+            [&inbox = *services.log_responses, request = pending](Result<std::string> response) mutable {
+              inbox.post({.request = std::move(request), .response = std::move(response)});
+            });
   for (;;) {
     const auto [cancelled] = co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
     if (pending->response) co_return *std::move(pending->response);
@@ -43,8 +44,7 @@ Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTim
     if (status.left_behind && (status.stalled || abort_policy == AbortPolicy::if_lagging))
       co_return fail(errors::NodeLeftBehind{});
     if (pending->timer.expiry() >= hard_deadline)
-      co_return fail(has_leader(status) ? Error(errors::LogNotAnsweredInTime{})
-                                              : Error(errors::NoLeaderInTime{}));
+      co_return fail(has_leader(status) ? Error(errors::LogNotAnsweredInTime{}) : Error(errors::NoLeaderInTime{}));
     pending->timer.expires_at(std::min<SteadyTime>(hard_deadline, SteadyTime::clock::now() + kHealthPollInterval));
   }
 }

@@ -34,14 +34,16 @@ void deliver_log_response(LogResponse response);
 
 // When a wait ends before its deadline, because the client is better served by another node. Checked every second.
 enum class AbortPolicy : unsigned char {
-  if_stalled,      // this node is left behind, and its work does not finish
+  if_stalled,  // this node is left behind, and its work does not finish
   if_lagging,  // also if it still works, slowly
 };
 
-// Calls `operation` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread. Without
-// a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a log
-// thread that hangs never responds.
-using LogOperation = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response)>;
-Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy = AbortPolicy::if_stalled);
+// Calls `operation` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread.
+// Without a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a
+// log thread that hangs never responds.
+using LogOperation =
+    std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response)>;
+Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation,
+                                             AbortPolicy abort_policy = AbortPolicy::if_stalled);
 
 }  // namespace cc::service

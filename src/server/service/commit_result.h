@@ -9,9 +9,9 @@
 namespace cc::service {
 
 struct CommitResult {
-  Revision revision = 0;  // of the commit; the newest revision if nothing has changed
+  Revision revision = 0;  // of the commit; the latest revision if nothing has changed
   bool created = false;
-  bool replayed = false;                          // the result of an earlier request with the same idempotency key
+  bool replayed = false;  // the result of an earlier request with the same idempotency key
   std::vector<contract::DependentResource> dependents{};  // if the change has ended a user, a grant or an access key
 };
 

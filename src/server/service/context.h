@@ -22,15 +22,15 @@
 #include "server/identity/lockout.h"
 #include "server/identity/user_directory.h"
 #include "server/service/access/session_cache.h"
-#include "server/service/response_cache.h"
 #include "server/service/await_log.h"
-#include "server/service/instances/instance_registry.h"
 #include "server/service/cluster/probes.h"
-#include "server/service/cluster/raft_cluster.h"
 #include "server/service/cluster/propagation.h"
-#include "server/service/reads/flat_config_cache.h"
+#include "server/service/cluster/raft_cluster.h"
 #include "server/service/freshness.h"
+#include "server/service/instances/instance_registry.h"
+#include "server/service/reads/flat_config_cache.h"
 #include "server/service/recent_commits.h"
+#include "server/service/response_cache.h"
 #include "server/service/response_queue.h"
 #include "server/service/selection_cache.h"
 #include "server/service/watch_memory.h"
@@ -61,7 +61,7 @@ class EdgeCopy;
 }  // namespace cc::redis
 namespace cc::notifications {
 struct Options;
-}  // namespace cc::notification_options
+}  // namespace cc::notifications
 
 namespace cc::service {
 
@@ -83,12 +83,13 @@ struct RequestContext {
   std::string idempotency_key;    // a change with the same key and actor is made only once; empty: no key
   std::uint64_t fingerprint = 0;  // tells a retry from another request with that key: server/api/request_fingerprint.h
   std::uint64_t previous_fingerprint = 0;  // the same with ServiceSettings::previous_jwt_secret; 0 without one
-  std::string emergency_reason{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
+  std::string
+      emergency_reason{};       // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
-  std::string forwarded_by{};        // the observer that has forwarded the request; empty: none
-  std::optional<FreshnessProof> freshness{};       // without it, the call cannot make a change
-  std::optional<PipelineRun> pipeline{};  // the contents come from files: configs/pipeline_check.h
+  std::string forwarded_by{};   // the observer that has forwarded the request; empty: none
+  std::optional<FreshnessProof> freshness{};  // without it, the call cannot make a change
+  std::optional<PipelineRun> pipeline{};      // the contents come from files: configs/pipeline_check.h
   // Where the request notes the secrets that it opens (secrets/secret_access.h). Null for a job.
   std::any* secret_accesses = nullptr;
 
@@ -99,18 +100,18 @@ struct RequestContext {
 // The settings that services need. They do not change while the node runs.
 struct ServiceSettings {
   SizeLimits limits{};
-  std::string jwt_secret;                     // empty on a node that can only be an observer
-  std::string previous_jwt_secret{};          // what it has signed is also accepted; empty: none
-  std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
+  std::string jwt_secret;                             // empty on a node that can only be an observer
+  std::string previous_jwt_secret{};                  // what it has signed is also accepted; empty: none
+  std::string encryption_key{};                       // the setting security.encryption_key, which decrypts the keyring
   std::chrono::milliseconds request_timeout{30'000};  // for one request, except long polls
   std::chrono::milliseconds token_lifetime{std::chrono::hours(24)};
   std::string node_version{};
   std::vector<std::string> node_public_keys{};  // the public keys of raft.secret and of its previous value, for probes
-  std::string sso_url{};                 // the setting sso.url
-  std::string sso_name{};                // display name of the single sign-on provider; empty: none
-  bool has_ldap = false;                 // ldap.servers is set; also on an observer, which forwards logins
-  bool allow_local_passwords = true;           // the setting security.allow_local_passwords
-  bool is_development = false;              // the setting app_env
+  std::string sso_url{};                        // the setting sso.url
+  std::string sso_name{};                       // display name of the single sign-on provider; empty: none
+  bool has_ldap = false;                        // ldap.servers is set; also on an observer, which forwards logins
+  bool allow_local_passwords = true;            // the setting security.allow_local_passwords
+  bool is_development = false;                  // the setting app_env
 };
 
 // The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.
@@ -124,15 +125,15 @@ struct SharedDependencies {
   identity::PasswordChecker& password_checker;
   LoginQueue& login_queue;
   AuditWriter& audit;
-  archive::Archive* archive = nullptr;                    // null: this node has no archive
-  const redis::EdgeCopy* edge_copy = nullptr;                  // null: this node has no Redis
+  archive::Archive* archive = nullptr;                           // null: this node has no archive
+  const redis::EdgeCopy* edge_copy = nullptr;                    // null: this node has no Redis
   InstanceRegistry* instances = nullptr;                         // null: clients are not recorded
-  const RecentMetrics* recent_metrics = nullptr;          // null: no metrics are kept
-  BackupCatalog* backups = nullptr;                          // null: this node has no backups
+  const RecentMetrics* recent_metrics = nullptr;                 // null: no metrics are kept
+  BackupCatalog* backups = nullptr;                              // null: this node has no backups
   const notifications::Options* notification_options = nullptr;  // null: this node sends no notifications
   // Whether the files of this node may still have keys that the keyring has retired. Not set: they have none.
   std::function<bool()> has_retired_keys{};
-  ldap::Client* ldap = nullptr;       // null: this node asks no LDAP directory
+  ldap::Client* ldap = nullptr;            // null: this node asks no LDAP directory
   LoginQueue* ldap_login_queue = nullptr;  // set with `ldap`; on the threads of Work::ldap
 };
 
@@ -157,7 +158,7 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   bool stopping = false;  // set by cancel_all_waits()
   SessionCache sessions{};
   std::array<WorkerQueueUsage, kWorkKindCount> worker_queue_usage{};  // tasks on the worker threads, by type
-  WorkerQueueUsage import_queue_usage{};                            // imports that are unpacked but not committed
+  WorkerQueueUsage import_queue_usage{};                              // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogResponse>> log_responses = std::make_unique<Inbox<LogResponse>>(io, deliver_log_response);
   std::shared_ptr<const void> barrier_refcount = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftCluster> cluster = make_raft_cluster(log);

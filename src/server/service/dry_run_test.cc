@@ -5,13 +5,13 @@
 
 #include "base/error_matchers.h"
 #include "server/service/configs/configs.h"
-#include "server/service/scopes/scopes.h"
-#include "server/service/history/history.h"
-#include "server/service/transfer/import.h"
-#include "server/service/history/revisions.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/gray/gray.h"
+#include "server/service/history/history.h"
+#include "server/service/history/revisions.h"
+#include "server/service/scopes/scopes.h"
 #include "server/service/test_node.h"
+#include "server/service/transfer/import.h"
 
 namespace cc::service {
 namespace {
@@ -37,19 +37,22 @@ class DryRun : public testing::Test {
   }
   // All operations that change a published config.
   std::vector<Attempt> attempts() {
-    return {[this](const RequestContext& ctx) {
-              return node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
-            },
-            [this](const RequestContext& ctx) { return node.run(delete_config(node.services(), ctx, kChecked, "", {})); },
-            [this](const RequestContext& ctx) { return node.run(roll_back_config(node.services(), ctx, kChecked, 1, "", {})); },
-            [this](const RequestContext& ctx) {
-              return node.run(roll_back_revision(node.services(), ctx, {.revision = config_revision()}));
-            },
-            [this](const RequestContext& ctx) {
-              Transaction transaction;
-              transaction.writes.push_back({.address = kChecked, .content = "a: 3\n"});
-              return node.run(commit_transaction(node.services(), ctx, std::move(transaction)));
-            }};
+    return {
+        [this](const RequestContext& ctx) {
+          return node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
+        },
+        [this](const RequestContext& ctx) { return node.run(delete_config(node.services(), ctx, kChecked, "", {})); },
+        [this](const RequestContext& ctx) {
+          return node.run(roll_back_config(node.services(), ctx, kChecked, 1, "", {}));
+        },
+        [this](const RequestContext& ctx) {
+          return node.run(roll_back_revision(node.services(), ctx, {.revision = config_revision()}));
+        },
+        [this](const RequestContext& ctx) {
+          Transaction transaction;
+          transaction.writes.push_back({.address = kChecked, .content = "a: 3\n"});
+          return node.run(commit_transaction(node.services(), ctx, std::move(transaction)));
+        }};
   }
   Revision config_revision() { return node.view().find(kChecked.to_string())->revision; }
   Result<GrayChangeResult> start_gray_release(const RequestContext& ctx, std::uint32_t share) {
@@ -86,8 +89,8 @@ TEST_F(DryRun, AppliesTheRulesOfTheEnvironment) {
 
 TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
   ASSERT_TRUE(start_gray_release(node.admin_context(), 6000));
-  const auto second = node.run(
-      put_gray_release(node.services(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
+  const auto second = node.run(put_gray_release(
+      node.services(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::conflict);
   EXPECT_TRUE(node.run(promote_gray_release(node.services(), dry(), kChecked, "canary", "", {})));
@@ -110,7 +113,8 @@ TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
   ctx.fingerprint = 1;
   ASSERT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})));
   ctx.dry_run = true;
-  EXPECT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"}))) << "the same request";
+  EXPECT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})))
+      << "the same request";
   ctx.fingerprint = 2;
   for (const Attempt& attempt : attempts()) {
     const auto checked = attempt(ctx);

@@ -27,7 +27,8 @@ bool is_known_fresh(const RaftCluster& cluster) {
 
 bool has_valid_credentials(ServiceContext& services, const ClientCredentials& credentials) {
   return !credentials.authorization.empty() &&
-         services.sessions.get_or_create(services.user_directory, credentials.authorization, credentials.client_ip, services.clock.wall_time());
+         services.sessions.get_or_create(services.user_directory, credentials.authorization, credentials.client_ip,
+                                         services.clock.wall_time());
 }
 
 Error mark_not_applied(Error error) {
@@ -38,14 +39,17 @@ Error mark_not_applied(Error error) {
 }  // namespace
 
 FreshnessProof::FreshnessProof(const ServiceContext& services, SteadyTime deadline, bool confirmed)
-    : deadline_(deadline), is_confirmed_(confirmed), encryption_key_id_(services.keyring ? services.keyring->latest_key_id() : "") {}
+    : deadline_(deadline),
+      is_confirmed_(confirmed),
+      encryption_key_id_(services.keyring ? services.keyring->latest_key_id() : "") {}
 
 void FreshnessProof::attach_to(RequestContext& ctx) const {
   ctx.freshness = *this;
   ctx.deadline = std::min(ctx.deadline, deadline_);
 }
 
-Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline) {
+Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
+                                                std::optional<SteadyTime> custom_deadline) {
   const SteadyTime deadline = custom_deadline.value_or(services.clock.now() + services.request_timeout);
   if (is_known_fresh(*services.cluster)) co_return FreshnessProof(services, deadline);
   Result<FreshnessProof> proof = co_await confirm_freshness_with_leader(services, deadline);
@@ -62,7 +66,8 @@ Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& servi
 }
 
 Error mask_stale_auth_error(const ServiceContext& services, Error error) {
-  if (error.code != Code::unauthenticated || services.cluster->is_single_node() || !services.cluster->is_stale()) return error;
+  if (error.code != Code::unauthenticated || services.cluster->is_single_node() || !services.cluster->is_stale())
+    return error;
   return mark_not_applied(errors::NodeMayBeBehind{});
 }
 

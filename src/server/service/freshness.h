@@ -1,5 +1,5 @@
-// A node that is behind decides nothing. Each request for a change passes ensure_fresh_state() before it reads anything,
-// also its credential. propose() refuses a call that has not passed it.
+// A node that is behind decides nothing. Each request for a change passes ensure_fresh_state() before it reads
+// anything, also its credential. propose() refuses a call that has not passed it.
 //
 //   CO_TRY(const Current current, co_await ensure_fresh_state(context, {authorization, address}));
 //   CO_TRY(Call call, call_of(context, request, authorization));
@@ -37,7 +37,8 @@ class FreshnessProof {
 
  private:
   friend Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline);
-  friend Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline);
+  friend Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
+                                                         std::optional<SteadyTime> custom_deadline);
   friend class TestNode;
   FreshnessProof(const ServiceContext& services, SteadyTime deadline, bool confirmed = false);
 
@@ -47,10 +48,11 @@ class FreshnessProof {
 };
 
 // Returns at once if this node knows that it is current. Otherwise it asks the leader, and waits for what it lacks,
-// also during an election: at most `custom_deadline`, by default for the time limit of a request. A node that is left behind
-// waits only for a second. Errors: unavailable, and nothing was changed. The reason can contain paths and a value of
-// raft.recover, so only a sender that this node knows gets it.
-Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline = std::nullopt);
+// also during an election: at most `custom_deadline`, by default for the time limit of a request. A node that is left
+// behind waits only for a second. Errors: unavailable, and nothing was changed. The reason can contain paths and a
+// value of raft.recover, so only a sender that this node knows gets it.
+Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials,
+                                                std::optional<SteadyTime> custom_deadline = std::nullopt);
 
 // The same, but it always asks the leader, and its error always has the reason. For jobs of the leader, which can begin
 // before it has applied the entries of the previous one.

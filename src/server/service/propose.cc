@@ -9,9 +9,9 @@
 #include "model/errors.h"
 #include "model/gray.h"
 #include "model/noun.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
-#include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
@@ -75,10 +75,13 @@ void record_gray_secret_access(const ServiceContext& services, const RequestCont
         fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name());
     const view::PackedRelease* const published = services.view.find_packed(config);
     if (published == nullptr || published->gray_releases() == nullptr) return;
-    const auto is_hidden = [&](const ReleasePtr& gray) { return gray->secret && !ctx.caller->matches_actor(gray->author); };
+    const auto is_hidden = [&](const ReleasePtr& gray) {
+      return gray->secret && !ctx.caller->matches_actor(gray->author);
+    };
     if (std::ranges::any_of(published->gray_releases()->contents(), is_hidden)) try_reveal_secret(ctx, config, 0);
   };
-  for (const log::PublishConfigs* publish_command : {&command.publish_configs(), &command.publish_change_request().configs()}) {
+  for (const log::PublishConfigs* publish_command :
+       {&command.publish_configs(), &command.publish_change_request().configs()}) {
     for (const log::PublishConfigs::Item& item : publish_command->configs()) {
       if (!item.remove() && item.rolled_back_from() == 0) record_access(item.address());
     }
@@ -87,7 +90,8 @@ void record_gray_secret_access(const ServiceContext& services, const RequestCont
 }
 
 // The outcome of a dry run that was accepted.
-log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Command& command, const log::Outcome& checked) {
+log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Command& command,
+                                  const log::Outcome& checked) {
   log::Outcome outcome;
   *outcome.mutable_dependents() = checked.dependents();
   *outcome.mutable_rollout()->mutable_addresses() = checked.rollout().addresses();
@@ -140,7 +144,8 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   record_gray_secret_access(services, ctx, command);
   for (std::string& config : list_unpublished_reveals(ctx))
     command.add_revealed_configs(std::move(config));
-  if (ctx.secret_accesses != nullptr && ctx.secret_accesses->has_value() && !ctx.dry_run) CO_TRYV(co_await flush_secret_audit(services, ctx));
+  if (ctx.secret_accesses != nullptr && ctx.secret_accesses->has_value() && !ctx.dry_run)
+    CO_TRYV(co_await flush_secret_audit(services, ctx));
   command.set_request_id(ctx.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
   // A dry run is not proposed.
@@ -165,16 +170,18 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     co_return make_dry_run_outcome(services, command, partial);
   }
   command.Clear();
-  auto outcome = parse_outcome(co_await await_log_response(services, ctx.deadline,
-                                               [&](auto timeout, consensus::Log::ResponseCallback response) {
-                                                 services.log.propose(std::move(bytes), timeout, std::move(response));
-                                               }),
-                            key);
+  auto outcome =
+      parse_outcome(co_await await_log_response(services, ctx.deadline,
+                                                [&](auto timeout, consensus::Log::ResponseCallback response) {
+                                                  services.log.propose(std::move(bytes), timeout, std::move(response));
+                                                }),
+                    key);
   if (outcome && !outcome->is_duplicate()) services.audit.charge_budget(budget, outcome->retained_audit_records());
   co_return outcome;
 }
 
-Task<bool> ProposalRetryPolicy::should_retry(ServiceContext& services, const RequestContext& ctx, const Result<log::Outcome>& outcome) {
+Task<bool> ProposalRetryPolicy::should_retry(ServiceContext& services, const RequestContext& ctx,
+                                             const Result<log::Outcome>& outcome) {
   constexpr int kMaxAttempts = 5;
   if (outcome || !outcome.error().is<errors::Outdated>() || ++attempt_count_ == kMaxAttempts) co_return false;
   co_return (co_await await_consistency(services, ctx.session, ctx.deadline, {.strong = true})).has_value();

@@ -12,8 +12,9 @@ namespace cc::service {
 
 // Adds time and actor to the command and proposes it. Resumes on this I/O thread when all I/O threads of the node have
 // the result. If the state machine refuses the command, returns its error. The messages of `unavailable` and `timeout`
-// contain whether the change may have been made. With RequestContext::dry_run it only checks the command by the same rules, and
-// returns the error that it would get, or an outcome without configs. unavailable without RequestContext::current.
+// contain whether the change may have been made. With RequestContext::dry_run it only checks the command by the same
+// rules, and returns the error that it would get, or an outcome without configs. unavailable without
+// RequestContext::current.
 Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContext& ctx, log::Command command);
 
 // Some commands depend on data that may change before the commit, such as whether a config is secret. The state machine
@@ -33,8 +34,8 @@ class ProposalRetryPolicy {
   int attempt_count_ = 0;
 };
 
-// unavailable while some nodes of the cluster do not support this version of the commands. `feature` names the feature in
-// the error.
+// unavailable while some nodes of the cluster do not support this version of the commands. `feature` names the feature
+// in the error.
 Result<> require_command_version(const ServiceContext& services, std::uint32_t version, std::string_view feature);
 
 }  // namespace cc::service

@@ -163,7 +163,8 @@ TEST(Propose, DropsTheResultForADisconnectedClient) {
     node.run_until([&] { return leaving->done(); });
   }
   node.state_machine().resume();
-  node.run_until([&] { return node.run(propose(node.services(), node.admin_context(), put_environment("more"))).has_value(); });
+  node.run_until(
+      [&] { return node.run(propose(node.services(), node.admin_context(), put_environment("more"))).has_value(); });
   EXPECT_EQ(node.queries().list_environments().value().size(), 4u);
 }
 

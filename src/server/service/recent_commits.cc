@@ -5,16 +5,19 @@
 
 namespace cc::service {
 
-void RecentCommits::add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> changed_resources) {
+void RecentCommits::add(Revision from_revision, Revision to_revision,
+                        std::shared_ptr<const ChangedResourceSet> changed_resources) {
   constexpr std::size_t kMaxBatches = 64;
   latest_revision_ = to_revision;
   if (!changed_resources) return batches_.clear();
   if (to_revision <= from_revision) return;
   if (batches_.size() == kMaxBatches) batches_.pop_front();
-  batches_.push_back({.from_revision = from_revision, .to_revision = to_revision, .changed_resources = std::move(changed_resources)});
+  batches_.push_back(
+      {.from_revision = from_revision, .to_revision = to_revision, .changed_resources = std::move(changed_resources)});
 }
 
-std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revision revision, const identity::Caller& caller) const {
+std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revision revision,
+                                                                         const identity::Caller& caller) const {
   if (revision < (batches_.empty() ? latest_revision_ : batches_.front().from_revision)) return std::nullopt;
   ChangedResourceSet visible;
   for (const Batch& batch : batches_ | std::views::reverse) {

@@ -14,7 +14,8 @@ namespace cc::service {
 
 class RecentCommits {
  public:
-  // The commits after the revision `from_revision`, up to `to_revision`. `changed_resources` is null if all data was replaced.
+  // The commits after the revision `from_revision`, up to `to_revision`. `changed_resources` is null if all data was
+  // replaced.
   void add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> changed_resources);
   // By the commits after this revision, and perhaps by some before; without the places that the caller may not read.
   // Nothing if that is not known.

@@ -28,7 +28,8 @@ struct ResponseCache::Entry {
   Entry(ResponseCacheKey entry_key, Result<CachedResponse> result, ByteCounter counter)
       : key(std::move(entry_key)),
         response(std::move(result)),
-        bytes(kOverhead + key.size_bytes() + (response ? response->bytes.capacity() : 3 * response.error().message.size())),
+        bytes(kOverhead + key.size_bytes() +
+              (response ? response->bytes.capacity() : 3 * response.error().message.size())),
         total(std::move(counter)) {
     *total += bytes;
   }
@@ -41,7 +42,7 @@ struct ResponseCache::Entry {
   const ResponseCacheKey key;
   const Result<CachedResponse> response;
   const std::size_t bytes;
-  const ByteCounter total;               // of all entries that exist, also outside of the cache
+  const ByteCounter total;         // of all entries that exist, also outside of the cache
   std::atomic<bool> used = false;  // since eviction has last looked at it
 };
 
@@ -51,13 +52,15 @@ using ResponseEntryPtr = std::shared_ptr<ResponseCache::Entry>;
 
 // The requests of one thread that wait for an answer. Only they own it.
 struct ResponseWaiters {
-  explicit ResponseWaiters(asio::io_context& io_context) : io(io_context), timer(io_context, asio::steady_timer::time_point::max()) {}
+  explicit ResponseWaiters(asio::io_context& io_context)
+      : io(io_context), timer(io_context, asio::steady_timer::time_point::max()) {}
   asio::io_context& io;
   asio::steady_timer timer;  // cancelled when the maker has ended
-  ResponseEntryPtr result;       // null if it has failed
+  ResponseEntryPtr result;   // null if it has failed
 };
 
-std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache, const ResponseCacheKey& key) {
+std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache,
+                                                       const ResponseCacheKey& key) {
   return thread_cache.recent_entries[std::hash<std::string>{}(key.name()) % thread_cache.recent_entries.size()];
 }
 
@@ -104,7 +107,7 @@ class ResponseCache::Impl {
   struct LookupResult {
     ResponseEntryPtr entry{};
     std::shared_ptr<ResponseWaiters> waiters{};  // another request is making it
-    bool claimed = false;                      // the caller must create a Claim
+    bool claimed = false;                        // the caller must create a Claim
   };
 
   explicit Impl(std::size_t max_bytes) : max_bytes_(max_bytes) {}
@@ -188,7 +191,8 @@ class ResponseCache::Impl {
     }
   }
 
-  void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed) REQUIRES(mutex_) {
+  void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed)
+      REQUIRES(mutex_) {
     if (const auto older = index_.find(entry->key.name()); older != index_.end()) remove(older, removed);
     if (entry->bytes > max_entry_bytes()) return;
     while (bytes_ + entry->bytes > max_bytes_)
@@ -232,7 +236,8 @@ class ResponseCache::Impl {
   Shares shares_ GUARDED_BY(mutex_);
   std::set<std::pair<std::size_t, std::string_view>> by_size_ GUARDED_BY(mutex_);  // of shares_
   Index index_ GUARDED_BY(mutex_);
-  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_ GUARDED_BY(mutex_);  // the keys are those of the claims
+  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_
+      GUARDED_BY(mutex_);  // the keys are those of the claims
   std::list<ThreadCache> thread_caches_ GUARDED_BY(mutex_);
   std::size_t bytes_ GUARDED_BY(mutex_) = 0;
   std::uint64_t misses_ GUARDED_BY(mutex_) = 0;
@@ -274,8 +279,9 @@ CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseC
 
 // A request claims a large answer only when it has its turn on the workers. Otherwise a caller with a long queue would
 // delay all others who need the same answer.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseCacheKey& key,
-                                      std::uint64_t estimated_bytes, const ResponseBuilder& builder) {
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
+                                                      const ResponseCacheKey& key, std::uint64_t estimated_bytes,
+                                                      const ResponseBuilder& builder) {
   ResponseCache::Impl& cache = *services.response_cache.impl_;
   const bool is_large = estimated_bytes >= kLargeResponseBytes;
   const bool must_queue = is_large || services.cpu_budget.is_exhausted(services.clock, owner);

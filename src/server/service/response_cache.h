@@ -3,7 +3,8 @@
 //   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // opens it: for each request
 //   ResponseCacheKey key("my form");
 //   key.add(parameter).add_source(release.get());
-//   CO_TRY(const CachedResponsePtr answer, co_await get_or_build_response(context, call.owner(), key, release->content.size(),
+//   CO_TRY(const CachedResponsePtr answer, co_await get_or_build_response(context, call.owner(), key,
+//   release->content.size(),
 //                                                         [&]() -> Result<CachedResponse> { return
 //                                                         CachedResponse{encode(*release)};
 //                                                         }));
@@ -39,11 +40,12 @@ using CachedResponsePtr = std::shared_ptr<const CachedResponse>;
 using ResponseBuilder = std::function<Result<CachedResponse>()>;
 
 // The answer with this key. If there is none, one request calls `builder`, and the others with this key wait for it, on
-// all threads. `estimated_bytes`: the estimated size of the answer; from kLargeResponseBytes on, a worker makes it. `owner`: whose
-// share of the workers and of the memory is used. timeout if the maker's other large answers take longer than a request
-// may.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseCacheKey& key,
-                                      std::uint64_t estimated_bytes, const ResponseBuilder& builder);
+// all threads. `estimated_bytes`: the estimated size of the answer; from kLargeResponseBytes on, a worker makes it.
+// `owner`: whose share of the workers and of the memory is used. timeout if the maker's other large answers take longer
+// than a request may.
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner,
+                                                      const ResponseCacheKey& key, std::uint64_t estimated_bytes,
+                                                      const ResponseBuilder& builder);
 // A smaller content is encoded in less time than its answer is found. In bytes.
 inline constexpr std::size_t kMaxUncachedResponseBytes = 512;
 // Null unless get_or_build_response() would return an answer at once.
@@ -83,8 +85,9 @@ class ResponseCache {
   Stats stats() const;
 
  private:
-  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&, const ResponseCacheKey&, std::uint64_t,
-                                               const ResponseBuilder&);
+  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&,
+                                                               const ResponseCacheKey&, std::uint64_t,
+                                                               const ResponseBuilder&);
   friend CachedResponsePtr find_cached_response(ServiceContext&, const ResponseCacheKey&);
   class Impl;
   std::unique_ptr<Impl> impl_;

@@ -27,8 +27,10 @@ ResponseCacheKey make_release_key(const Release& release) {
 
 TEST(AnswerKey, TellsApartTextsThatAreEqualWhenJoined) {
   EXPECT_NE(ResponseCacheKey("a").add_parameter("bc"), ResponseCacheKey("ab").add_parameter("c"));
-  EXPECT_NE(ResponseCacheKey("a").add_parameter("").add_parameter("b"), ResponseCacheKey("a").add_parameter("b").add_parameter(""));
-  EXPECT_NE(ResponseCacheKey("a").add_sources(ResponseCacheKey("b")).add_parameter("c"), ResponseCacheKey("a").add_sources(ResponseCacheKey("b").add_parameter("c")));
+  EXPECT_NE(ResponseCacheKey("a").add_parameter("").add_parameter("b"),
+            ResponseCacheKey("a").add_parameter("b").add_parameter(""));
+  EXPECT_NE(ResponseCacheKey("a").add_sources(ResponseCacheKey("b")).add_parameter("c"),
+            ResponseCacheKey("a").add_sources(ResponseCacheKey("b").add_parameter("c")));
 }
 
 TEST(AnswerKey, GivesVariantsOfAConfigTheirOwnNames) {
@@ -54,17 +56,17 @@ TEST(AnswerKey, HasAnotherVersionForAnotherContentWithTheSameRevision) {
 
 class ResponseCacheTest : public testing::Test {
  protected:
-  static Task<Result<CachedResponsePtr>> fetch(ServiceContext& services, std::string owner, ResponseCacheKey key, std::uint64_t work,
-                                     ResponseBuilder make) {
+  static Task<Result<CachedResponsePtr>> fetch(ServiceContext& services, std::string owner, ResponseCacheKey key,
+                                               std::uint64_t work, ResponseBuilder make) {
     co_return co_await get_or_build_response(services, identity::Owner::from_user(owner), key, work, make);
   }
   CachedResponsePtr get(const std::string& owner, const ResponseCacheKey& key, std::size_t size = 10) {
     return node
         .run(fetch(node.services(), owner, key, 0,
-                 [&] {
-                   ++builds;
-                   return CachedResponse{std::string(size, 'x')};
-                 }))
+                   [&] {
+                     ++builds;
+                     return CachedResponse{std::string(size, 'x')};
+                   }))
         .value();
   }
   // Counts, and returns after `finish`.
@@ -120,7 +122,8 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
   const ServiceSettings& settings = node.services();
   const SharedDependencies& parts = node.services();
   ServiceContext other{settings, parts, io, node.view(), node.services().user_directory};
-  auto third = asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseBytes, slowly()), asio::use_future);
+  auto third =
+      asio::co_spawn(io, fetch(other, "cat", ResponseCacheKey("a"), kLargeResponseBytes, slowly()), asio::use_future);
   io.poll();  // returns although the request waits
   EXPECT_FALSE(second->done());
   finish.set_value();
@@ -132,10 +135,11 @@ TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
 }
 
 TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
-  const auto first = node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseBytes, [&]() -> CachedResponse {
-    (void)slowly()();
-    throw std::bad_alloc();
-  }));
+  const auto first =
+      node.start(fetch(node.services(), "ann", ResponseCacheKey("a"), kLargeResponseBytes, [&]() -> CachedResponse {
+        (void)slowly()();
+        throw std::bad_alloc();
+      }));
   node.run_until([&] { return builds == 1; });
   const auto second = node.start(fetch(node.services(), "bob", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
   node.run_until_idle();
@@ -145,7 +149,8 @@ TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
 }
 
 TEST_F(ResponseCacheTest, ARequestInTheQueueOfOneCallerDelaysNoOtherCaller) {
-  const auto running = node.start(fetch(node.services(), "eve", ResponseCacheKey("other"), kLargeResponseBytes, slowly()));
+  const auto running =
+      node.start(fetch(node.services(), "eve", ResponseCacheKey("other"), kLargeResponseBytes, slowly()));
   node.run_until([&] { return builds == 1; });
   const auto queued = node.start(fetch(node.services(), "eve", ResponseCacheKey("a"), kLargeResponseBytes, slowly()));
   node.run_until_idle();

@@ -38,14 +38,16 @@ ResponseCacheKey& ResponseCacheKey::add_source(const Release* release) {
   if (release == nullptr) return add_parameter("");
   has_secrets_ = has_secrets_ || release->secret || release->is_revealed;
   // The variants of a config that different callers get at the same time.
-  add_parameter(release->address_text).add_parameter(release->gray_name).add_parameter(has_gray_etag(*release) ? std::string_view(release->etag) : "");
+  add_parameter(release->address_text)
+      .add_parameter(release->gray_name)
+      .add_parameter(has_gray_etag(*release) ? std::string_view(release->etag) : "");
   name_ += static_cast<char>(int{release->secret} | int{release->is_revealed} << 1);
   // The entity tag alone identifies a release. The checksum also tells it from one of the time before a restore.
   add_version(release->etag).add_version(release->md5);
-  append_key_number(version_,
-                    std::array<std::uint64_t, 5>{release->number, release->create_revision, release->consul_flags,
-                                                 static_cast<std::uint64_t>(release->format),
-                                                 static_cast<std::uint64_t>(release->published_at.time_since_epoch().count())});
+  append_key_number(version_, std::array<std::uint64_t, 5>{
+                                  release->number, release->create_revision, release->consul_flags,
+                                  static_cast<std::uint64_t>(release->format),
+                                  static_cast<std::uint64_t>(release->published_at.time_since_epoch().count())});
   return *this;
 }
 

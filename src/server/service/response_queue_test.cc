@@ -13,7 +13,8 @@
 namespace cc::service {
 namespace {
 
-Task<Result<>> run_in_turn(ServiceContext& services, identity::Owner owner, SteadyTime deadline, std::function<void()> job) {
+Task<Result<>> run_in_turn(ServiceContext& services, identity::Owner owner, SteadyTime deadline,
+                           std::function<void()> job) {
   ResponseQueueTicket turn(services, owner);
   CO_TRYV(co_await turn.wait(deadline));
   co_return co_await turn.run(std::move(job));
@@ -41,7 +42,8 @@ TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
   TestNode node;
   ServiceContext& services = node.services();
   const RequestContext busy = node.admin_context(), other = node.anonymous_context();
-  ASSERT_TRUE(node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
+  ASSERT_TRUE(
+      node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
   ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
   EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), other.owner()));
 

@@ -24,7 +24,8 @@ Result<WorkerSlot> WorkerSlot::acquire(WorkerQueueUsage& usage, unsigned max_slo
   constexpr unsigned kReservedSlots = 4;
   const auto it = usage.slots_by_owner.find(owner);
   const bool is_light_user = it == usage.slots_by_owner.end() || it->second < std::min(kReservedSlots, max_slots / 2);
-  if (usage.used_slots >= (is_light_user ? 2 * max_slots : max_slots)) return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
+  if (usage.used_slots >= (is_light_user ? 2 * max_slots : max_slots))
+    return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
   return WorkerSlot(usage, owner);
 }
 
@@ -44,7 +45,8 @@ Error out_of_memory_error() {
   return errors::RequestOutOfMemory{};
 }
 
-Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind, std::function<void(const Deadline&)> job) {
+Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
+                              std::function<void(const Deadline&)> job) {
   const identity::Owner owner = ctx.owner();
   const auto index = static_cast<std::size_t>(kind);
   CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.worker_queue_usage[index], kQueueCapacity[index], owner));

@@ -27,9 +27,11 @@ namespace cc::service {
 // One task in the queues of an I/O thread. Its destructor releases the place.
 class WorkerSlot {
  public:
-  // exhausted when `max_slots` places are taken. A full queue still has room for owners with few places, up to twice `max_slots`.
+  // exhausted when `max_slots` places are taken. A full queue still has room for owners with few places, up to twice
+  // `max_slots`.
   static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
-  WorkerSlot(WorkerSlot&& other) noexcept : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
+  WorkerSlot(WorkerSlot&& other) noexcept
+      : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
   ~WorkerSlot();
 
@@ -42,19 +44,23 @@ class WorkerSlot {
 Error out_of_memory_error();
 
 // run_on_worker() without a result: fails unless `job` has returned. It is no template, so that it is compiled once.
-Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind, std::function<void(const Deadline&)> job);
+Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
+                              std::function<void(const Deadline&)> job);
 
 // `job(deadline)` returns a Result. It may refer to variables of the caller, which waits until it is done.
 template <class Job>
-Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& services, const RequestContext& ctx, WorkKind kind, Job job) {
+Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& services, const RequestContext& ctx,
+                                                                WorkKind kind, Job job) {
   std::optional<std::invoke_result_t<Job&, const Deadline&>> result;
-  CO_TRYV(co_await run_worker_job(services, ctx, kind, [&](const Deadline& deadline) { result.emplace(job(deadline)); }));
+  CO_TRYV(
+      co_await run_worker_job(services, ctx, kind, [&](const Deadline& deadline) { result.emplace(job(deadline)); }));
   co_return std::move(*result);
 }
 
 template <class Query>
-Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
-                                                                         Query query) {
+Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services,
+                                                                      const RequestContext& ctx, WorkKind kind,
+                                                                      Query query) {
   return run_on_worker(services, ctx, kind, [&services, query = std::move(query)](const Deadline& deadline) mutable {
     return query(services.queries.with_deadline(deadline));
   });

@@ -31,7 +31,9 @@ class RunOnWorkerTest : public testing::Test {
   auto count() {
     return [this](const Deadline&) -> Result<int> { return ++begun; };
   }
-  Running start(WorkKind kind, const RequestContext& by) { return node.start(run_on_worker(node.services(), by, kind, count())); }
+  Running start(WorkKind kind, const RequestContext& by) {
+    return node.start(run_on_worker(node.services(), by, kind, count()));
+  }
 
   // Occupies all threads for searches until release(). That takes two callers.
   void occupy_searches() {
@@ -64,8 +66,9 @@ class RunOnWorkerTest : public testing::Test {
 
 TEST_F(RunOnWorkerTest, ReturnsTheResultOfTheJob) {
   EXPECT_EQ(node.run(run_on_worker(node.services(), ctx, WorkKind::parse, count())).value(), 1);
-  const auto failed = node.run(run_on_worker(node.services(), ctx, WorkKind::parse,
-                                         [](const Deadline&) -> Result<int> { return fail(Code::conflict, "no"); }));
+  const auto failed = node.run(run_on_worker(node.services(), ctx, WorkKind::parse, [](const Deadline&) -> Result<int> {
+    return fail(Code::conflict, "no");
+  }));
   EXPECT_EQ(failed.error().message, "no");
 }
 
@@ -108,10 +111,11 @@ TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
         std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
                                                                   .name = "key:" + std::to_string(occupants.size()),
                                                                   .key_owner = identity::Owner::from_user("ann")});
-    occupants.push_back(node.start(run_on_worker(node.services(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
-      held.wait();
-      return 0;
-    })));
+    occupants.push_back(
+        node.start(run_on_worker(node.services(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
+          held.wait();
+          return 0;
+        })));
   }
   EXPECT_TRUE(start(WorkKind::parse, ctx)->wait_for_result());
   release();
@@ -124,10 +128,11 @@ TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
         identity::Caller{.kind = identity::Caller::Kind::access_key,
                          .name = "key:1",
                          .key_owner = identity::Owner::from_user(std::to_string(occupants.size()))});
-    occupants.push_back(node.start(run_on_worker(node.services(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
-      held.wait();
-      return 0;
-    })));
+    occupants.push_back(
+        node.start(run_on_worker(node.services(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
+          held.wait();
+          return 0;
+        })));
   }
   EXPECT_TRUE(start(WorkKind::read, ctx)->wait_for_result());
   release();
@@ -136,7 +141,8 @@ TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
 TEST_F(RunOnWorkerTest, RunsTheJobsOfOneRequestAtTheUsualPriority) {
   const auto priority = [](const Deadline&) -> Result<int> { return ::getpriority(PRIO_PROCESS, 0); };
   for (int i = 0; i < 500; ++i)
-    ASSERT_EQ(node.start(run_on_worker(node.services(), ctx, WorkKind::parse, priority))->wait_for_result().value(), *priority({}));
+    ASSERT_EQ(node.start(run_on_worker(node.services(), ctx, WorkKind::parse, priority))->wait_for_result().value(),
+              *priority({}));
 }
 
 TEST_F(RunOnWorkerTest, DoesNotStartTheJobOfADisconnectedClient) {
@@ -151,12 +157,13 @@ TEST_F(RunOnWorkerTest, DoesNotStartTheJobOfADisconnectedClient) {
 
 TEST_F(RunOnWorkerTest, StopsARunningJobWhenItsClientDisconnects) {
   std::latch started(1);
-  const auto left = node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
-    started.count_down();
-    while (!deadline.is_expired())
-      std::this_thread::yield();
-    return 0;
-  }));
+  const auto left =
+      node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+        started.count_down();
+        while (!deadline.is_expired())
+          std::this_thread::yield();
+        return 0;
+      }));
   started.wait();
   left->cancel();
   node.run_until([&] { return left->done(); });
@@ -164,12 +171,13 @@ TEST_F(RunOnWorkerTest, StopsARunningJobWhenItsClientDisconnects) {
 
 TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
   std::latch started(1);
-  const auto late = node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
-    started.count_down();
-    while (!deadline.is_expired())
-      std::this_thread::yield();
-    return 7;
-  }));
+  const auto late =
+      node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+        started.count_down();
+        while (!deadline.is_expired())
+          std::this_thread::yield();
+        return 7;
+      }));
   started.wait();
   node.clock().advance(1min);
   EXPECT_EQ(late->wait_for_result().value(), 7);
@@ -209,7 +217,9 @@ TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
                                 .format = Format::text,
                                 .comment = {},
                                 .expected_revision = {}})));
-  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1)).error().code,
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1))
+                .error()
+                .code,
             Code::not_found);
 }
 
@@ -244,8 +254,8 @@ TEST_F(RunOnWorkerTest, ServesOthersWhileOneCallerHasFilledTheQueue) {
 }
 
 TEST_F(RunOnWorkerTest, ReturnsAnErrorIfMemoryIsExhausted) {
-  const auto response = node.run(
-      run_on_worker(node.services(), ctx, WorkKind::parse, [](const Deadline&) -> Result<int> { throw std::bad_alloc(); }));
+  const auto response = node.run(run_on_worker(node.services(), ctx, WorkKind::parse,
+                                               [](const Deadline&) -> Result<int> { throw std::bad_alloc(); }));
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::exhausted);
 }

@@ -14,7 +14,8 @@
 namespace cc::service {
 
 // `key`: everything but the view that the search depends on, also the rights of the caller.
-// `generation`: the sum of ConfigView::prefix_generation() for all places that the search looks at, from before it began.
+// `generation`: the sum of ConfigView::prefix_generation() for all places that the search looks at, from before it
+// began.
 template <class Selection>
 class SelectionCache {
  public:
@@ -30,8 +31,8 @@ class SelectionCache {
   void put(std::string_view key, std::uint64_t generation, Ptr selection, std::size_t bytes,
            const identity::Owner& owner) {
     constexpr std::size_t kEntryOverheadBytes = 512;
-    entries_.put(key, {.generation = generation, .selection = std::move(selection)}, kEntryOverheadBytes + key.size() + bytes,
-              owner.id());
+    entries_.put(key, {.generation = generation, .selection = std::move(selection)},
+                 kEntryOverheadBytes + key.size() + bytes, owner.id());
   }
 
  private:

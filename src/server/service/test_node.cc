@@ -56,9 +56,9 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
     return {};
   }
   // The callback is set only once, so the message calls it without the lock.
-  std::move_only_function<void()> message = [on_changes = &on_changes_, changes = std::move(changes), identity = std::move(identity),
-                                             schemas = std::move(schemas), mappings = std::move(mappings),
-                                             on_done = std::move(on_done)]() mutable {
+  std::move_only_function<void()> message = [on_changes = &on_changes_, changes = std::move(changes),
+                                             identity = std::move(identity), schemas = std::move(schemas),
+                                             mappings = std::move(mappings), on_done = std::move(on_done)]() mutable {
     (*on_changes)(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
     if (on_done) on_done();
   };
@@ -99,7 +99,8 @@ void FakeRaftCluster::read_barrier(consensus::Log::Timeout timeout, consensus::L
   }
 }
 
-void FakeRaftCluster::change_membership(consensus::MembershipChange change, consensus::Log::Timeout, consensus::Log::DoneCallback on_done) {
+void FakeRaftCluster::change_membership(consensus::MembershipChange change, consensus::Log::Timeout,
+                                        consensus::Log::DoneCallback on_done) {
   auto done = on_membership_change(change);
   membership_changes.push_back(std::move(change));
   on_done(std::move(done));
@@ -107,37 +108,40 @@ void FakeRaftCluster::change_membership(consensus::MembershipChange change, cons
 
 TestNode::TestNode() {
   set_log_level(LogLevel::warn);
-  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kTestCommandVersion}).value();
+  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kTestCommandVersion})
+               .value();
   state_machine_ = std::make_unique<TestStateMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *state_machine_).value();
-  queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", WorkerPools::kQueryThreads + WorkerPools::kScanThreads,
+  queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db",
+                                              WorkerPools::kQueryThreads + WorkerPools::kScanThreads,
                                               [this](auto timeout) { return log_->flush(timeout); });
   audit_ = std::make_unique<AuditWriter>(directory_.path() / "audit", *log_, clock_,
                                          AuditLimits{.flush_interval = std::chrono::milliseconds(1)});
   services_.emplace(ServiceContext{{.jwt_secret = kSecret},
-                           {.clock = clock_,
-                            .log = *log_,
-                            .queries = *queries_,
-                            .workers = workers_,
-                            .response_cache = response_cache_,
-                            .lockout = lockout_,
-                            .password_checker = password_checker_,
-                            .login_queue = login_queue_,
-                            .audit = *audit_},
-                           io_,
-                           view_,
-                           make_user_directory({}, test_policy())});
+                                   {.clock = clock_,
+                                    .log = *log_,
+                                    .queries = *queries_,
+                                    .workers = workers_,
+                                    .response_cache = response_cache_,
+                                    .lockout = lockout_,
+                                    .password_checker = password_checker_,
+                                    .login_queue = login_queue_,
+                                    .audit = *audit_},
+                                   io_,
+                                   view_,
+                                   make_user_directory({}, test_policy())});
   services_->cluster_id = kCluster;
   auto cluster = std::make_unique<FakeRaftCluster>(*log_);
   cluster_ = cluster.get();
   services_->cluster = std::move(cluster);
   state_machine_->set_change_callback([this](state::ChangeSet changes, std::optional<state::IdentityData> identity,
-                           std::optional<state::SchemaSet> schemas, std::optional<NameMappings> mappings) {
+                                             std::optional<state::SchemaSet> schemas,
+                                             std::optional<NameMappings> mappings) {
     if (mappings) replace_mappings(*services_, std::make_shared<const NameMappings>(*std::move(mappings)));
     if (schemas) services_->schemas = std::make_shared<const state::SchemaSet>(*std::move(schemas));
     if (identity) {
-      replace_user_directory(*services_,
-                        make_user_directory(*std::move(identity), services_->user_directory->policy(), services_->user_directory));
+      replace_user_directory(*services_, make_user_directory(*std::move(identity), services_->user_directory->policy(),
+                                                             services_->user_directory));
     } else if (!changes.revoked_tokens.empty()) {
       revoke_tokens(*services_, to_revoked_tokens(changes.revoked_tokens));
     }
@@ -241,9 +245,11 @@ std::string TestNode::make_bearer_token(const std::string& name, std::chrono::mi
 }
 
 RequestContext TestNode::make_context(const std::string& authorization) {
-  auto session = services_->sessions.get_or_create(services_->user_directory, authorization, "10.0.0.1", clock_.wall_time());
+  auto session =
+      services_->sessions.get_or_create(services_->user_directory, authorization, "10.0.0.1", clock_.wall_time());
   if (!session) throw std::runtime_error(session.error().message);
-  RequestContext ctx = make_caller_context((*session)->resolve_caller(services_->user_directory, clock_.wall_time()).value());
+  RequestContext ctx =
+      make_caller_context((*session)->resolve_caller(services_->user_directory, clock_.wall_time()).value());
   ctx.session = *session;
   return ctx;
 }
@@ -278,12 +284,11 @@ void TestNode::TaskHandleBase::wait() {
 
 void TestNode::spawn(std::shared_ptr<TaskHandleBase> handle, Task<> task) {
   auto slot = handle->signal_.slot();
-  asio::co_spawn(
-      io_, std::move(task),
-      asio::bind_cancellation_slot(slot, [handle = std::move(handle)](const std::exception_ptr& exception) {
-        handle->exception_ = exception;
-        handle->done_ = true;
-      }));
+  asio::co_spawn(io_, std::move(task),
+                 asio::bind_cancellation_slot(slot, [handle = std::move(handle)](const std::exception_ptr& exception) {
+                   handle->exception_ = exception;
+                   handle->done_ = true;
+                 }));
   run_until_idle();
 }
 

@@ -30,8 +30,8 @@ namespace cc::service {
 // Like node::StateMachine, for one I/O thread. It can also be held to simulate a slow disk.
 class TestStateMachine final : public consensus::StateMachine {
  public:
-  using ChangeCallback = std::function<void(state::ChangeSet, std::optional<state::IdentityData>, std::optional<state::SchemaSet>,
-                                       std::optional<NameMappings>)>;
+  using ChangeCallback = std::function<void(state::ChangeSet, std::optional<state::IdentityData>,
+                                            std::optional<state::SchemaSet>, std::optional<NameMappings>)>;
 
   TestStateMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
 
@@ -76,14 +76,16 @@ class FakeRaftCluster final : public RaftCluster {
  public:
   explicit FakeRaftCluster(consensus::Log& log) : delegate_(make_raft_cluster(log)) {}
 
-  bool leaderless = false;                      // reads may be stale, and barriers fail
-  bool lease_expired = false;                       // reads may be stale, but there is a leader
-  bool multi_node = false;                          // other nodes may have acknowledged more than this node has
+  bool leaderless = false;                              // reads may be stale, and barriers fail
+  bool lease_expired = false;                           // reads may be stale, but there is a leader
+  bool multi_node = false;                              // other nodes may have acknowledged more than this node has
   std::function<void(consensus::Status&)> status_hook;  // changes the result of status()
-  bool hold_barriers = false;                       // barriers then wait in `held_barriers`
+  bool hold_barriers = false;                           // barriers then wait in `held_barriers`
   std::vector<consensus::Log::DoneCallback> held_barriers;
   std::vector<consensus::MembershipChange> membership_changes;  // requested changes
-  std::function<Result<>(const consensus::MembershipChange&)> on_membership_change = [](const auto&) { return Result<>(); };
+  std::function<Result<>(const consensus::MembershipChange&)> on_membership_change = [](const auto&) {
+    return Result<>();
+  };
   // Answers for the other nodes; called on any thread.
   std::function<Result<std::string>(const consensus::PeerQuery&)> peer_handler = [](const auto&) {
     return fail(Code::unavailable, "no answer");
@@ -93,8 +95,10 @@ class FakeRaftCluster final : public RaftCluster {
   bool is_single_node() const noexcept override { return !multi_node && delegate_->is_single_node(); }
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
-  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
-  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout, consensus::Log::ResponseCallback on_response) override {
+  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
+                         consensus::Log::DoneCallback on_done) override;
+  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout,
+                 consensus::Log::ResponseCallback on_response) override {
     on_response(peer_handler(request));
   }
 
@@ -152,7 +156,9 @@ class TestNode {
 
    private:
     friend class TestNode;
-    static Task<> store_result(std::shared_ptr<TaskHandle> handle, Task<T> task) { handle->value_ = co_await std::move(task); }
+    static Task<> store_result(std::shared_ptr<TaskHandle> handle, Task<T> task) {
+      handle->value_ = co_await std::move(task);
+    }
     std::optional<T> value_;
   };
   template <class T>
@@ -181,7 +187,7 @@ class TestNode {
   RequestContext admin_context() { return make_context(make_bearer_token("admin")); }
   RequestContext anonymous_context() { return make_context(""); }
 
-  // The records of the audit log, newest first.
+  // The records of the audit log, latest first.
   std::vector<AuditRecord> audit_records(const AuditFilter& filter = {});
 
  private:

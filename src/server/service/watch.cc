@@ -19,15 +19,16 @@ Result<> validate_watch_key(const view::WatchKey& watch_key, const SizeLimits& l
   if (!watch_key.is_prefix) {
     TRYV(ConfigAddress::parse(watch_key.address));
   } else if (watch_key.address.size() > limits.max_address_bytes()) {
-    return fail(
-        errors::WatchPrefixTooLong{.prefix = watch_key.address, .size = watch_key.address.size(), .limit = limits.max_address_bytes()});
+    return fail(errors::WatchPrefixTooLong{
+        .prefix = watch_key.address, .size = watch_key.address.size(), .limit = limits.max_address_bytes()});
   }
   return {};
 }
 
 }  // namespace
 
-Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, std::span<const view::WatchKey> watch_keys) {
+Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx,
+                         std::span<const view::WatchKey> watch_keys) {
   if (watch_keys.empty()) return fail(errors::NothingToWatch{});
   if (watch_keys.size() > kMaxWatchKeys) {
     return fail(errors::WatchTooManyItems{.count = watch_keys.size(), .limit = kMaxWatchKeys});
@@ -35,15 +36,16 @@ Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, st
   for (const view::WatchKey& watch_key : watch_keys) {
     TRYV(validate_watch_key(watch_key, services.limits));
     const ConfigAddressParts parts = split_config_address(watch_key.address);
-    if (!is_single_application(watch_key) && ctx.caller->has_permission_anywhere(Permission::read, parts.environment)) continue;
+    if (!is_single_application(watch_key) && ctx.caller->has_permission_anywhere(Permission::read, parts.environment))
+      continue;
     TRYV(authorize(services, ctx, Permission::read, AuditAction::config_watch, watch_key.address, parts.environment,
                    parts.application));
   }
   return {};
 }
 
-Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
-             InstanceWait instance_wait)
+Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance,
+             std::vector<view::WatchKey> watch_keys, InstanceWait instance_wait)
     : services_(services),
       session_(std::move(session)),
       instance_(std::move(instance)),
@@ -51,7 +53,8 @@ Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity inst
       timer_(services.io.get_executor()),
       wake_([this] { timer_.cancel(); }),
       instance_wait_(std::move(instance_wait)) {
-  if (const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time()); caller) caller_ = *caller;
+  if (const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time()); caller)
+    caller_ = *caller;
   session_->add_waiter(wake_);
 }
 
@@ -119,7 +122,8 @@ bool Watch::register_wait(SteadyTime deadline) {
   services_.view.remove_waiter(waiter_);
   release_memory();
   if (!reauthorize() || services_.stopping) return false;
-  advance_to(waiter_.last_unchanged_revision());  // the search need not look at the changes of other configs during the wait
+  advance_to(
+      waiter_.last_unchanged_revision());  // the search need not look at the changes of other configs during the wait
   const auto found = services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_);
   if (found.found) {
     advance_to(found.revision - 1);  // skips hidden configs at the next call
@@ -156,9 +160,11 @@ void Watch::advance_to(Revision revision) {
 }
 
 RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revision after_revision)
-    : services_(services), session_(std::move(session)), after_revision_(after_revision), timer_(services.io.get_executor()), wake_([this] {
-        timer_.cancel();
-      }) {
+    : services_(services),
+      session_(std::move(session)),
+      after_revision_(after_revision),
+      timer_(services.io.get_executor()),
+      wake_([this] { timer_.cancel(); }) {
   session_->add_waiter(wake_);
 }
 
@@ -173,7 +179,8 @@ bool RevisionWatch::prepare_wait(SteadyTime deadline) {
   if (!caller || services_.view.revision() > after_revision_ || services_.stopping || now >= deadline) return false;
   timer_.expires_after(clamp_to_expiry(**caller, wall, deadline - now));
   // Avoids an overflow.
-  if (!waiter_.is_waiting()) services_.view.wait_for_revision(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
+  if (!waiter_.is_waiting())
+    services_.view.wait_for_revision(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
   return true;
 }
 
@@ -181,7 +188,7 @@ Result<contract::WatchRevisionsResponse> RevisionWatch::make_response() const {
   const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time());
   if (!caller) return fail(caller.error());
   return contract::WatchRevisionsResponse{.revision = std::max(services_.view.revision(), after_revision_),
-                                  .changed = services_.recent_commits.changes_since(after_revision_, **caller)};
+                                          .changed = services_.recent_commits.changes_since(after_revision_, **caller)};
 }
 
 }  // namespace cc::service

@@ -5,8 +5,8 @@
 //   while (watch.prepare_wait(until)) co_await watch.async_wait();
 //   // watch.error()? watch.stopping()? else watch.collect_changes()
 //
-// prepare_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
-// waiting client costs some hundred bytes here.
+// prepare_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed.
+// A waiting client costs some hundred bytes here.
 #pragma once
 
 #include <chrono>
@@ -22,8 +22,8 @@
 
 #include "base/result.h"
 #include "contract/configs/releases.h"
-#include "server/service/instances/instance_tracking.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_tracking.h"
 
 namespace cc::service {
 
@@ -33,7 +33,8 @@ constexpr std::chrono::minutes kMaxWatchTimeout{5};
 // Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
 // client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
 // kMaxWatchKeys.
-Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, std::span<const view::WatchKey> watch_keys);
+Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx,
+                         std::span<const view::WatchKey> watch_keys);
 
 using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
                                               asio::io_context::executor_type>;
@@ -103,12 +104,12 @@ class RevisionWatch {
   RevisionWatch(const RevisionWatch&) = delete;
   RevisionWatch& operator=(const RevisionWatch&) = delete;
 
-  // False if this I/O thread has a revision newer than `after_revision`, after a timeout, if the node stops, or if the session
-  // has ended.
+  // False if this I/O thread has a revision newer than `after_revision`, after a timeout, if the node stops, or if the
+  // session has ended.
   bool prepare_wait(SteadyTime deadline);
   auto async_wait() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
-  // The newest revision, or `after_revision` if there is no newer one. An error if the session has ended.
+  // The latest revision, or `after_revision` if there is no newer one. An error if the session has ended.
   Result<contract::WatchRevisionsResponse> make_response() const;
 
  private:

@@ -40,7 +40,8 @@ struct WatchMemoryBudget {
     Result<> check_capacity(const identity::Owner& owner, std::size_t extra_bytes) const {
       if (bytes_ + extra_bytes <= kGuaranteedBytes || budget_.used_bytes + extra_bytes <= budget_.max_bytes) return {};
       const auto it = budget_.bytes_by_owner.find(owner);
-      const bool is_light_user = (it == budget_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= budget_.max_bytes / 8;
+      const bool is_light_user =
+          (it == budget_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= budget_.max_bytes / 8;
       if (is_light_user && budget_.used_bytes + extra_bytes <= budget_.max_bytes + budget_.max_bytes / 2) return {};
       return fail(errors::WatchMemoryExhausted{});
     }

@@ -22,7 +22,8 @@ struct WatchOutcome {
   bool stopping = false;
 };
 
-Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vector<view::WatchKey> interests, SteadyTime deadline) {
+Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vector<view::WatchKey> interests,
+                         SteadyTime deadline) {
   Watch watch(services, std::move(session), {}, std::move(interests), {});
   while (watch.prepare_wait(deadline))
     co_await watch.async_wait();
@@ -40,9 +41,9 @@ Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vect
 class WatchTest : public testing::Test {
  protected:
   Revision publish(const std::string& key, const std::string& content = "x") {
-    const auto change =
-        node.run(service::publish(node.services(), node.admin_context(),
-                                  {.address = ConfigAddress::parse(key).value(), .content = content, .format = Format::text}));
+    const auto change = node.run(
+        service::publish(node.services(), node.admin_context(),
+                         {.address = ConfigAddress::parse(key).value(), .content = content, .format = Format::text}));
     if (!change) throw std::runtime_error(change.error().message);
     return change->revision;
   }
@@ -55,7 +56,8 @@ class WatchTest : public testing::Test {
     return {.revision = revision, .release = release};
   }
   auto start(std::vector<view::WatchKey> interests, const std::string& token, SteadyTime::duration wait = minutes(5)) {
-    return node.start(watch(node.services(), node.make_context(token).session, std::move(interests), node.clock().now() + wait));
+    return node.start(
+        watch(node.services(), node.make_context(token).session, std::move(interests), node.clock().now() + wait));
   }
   auto start(std::vector<view::WatchKey> interests, SteadyTime::duration wait = minutes(5)) {
     return start(std::move(interests), node.make_bearer_token("admin"), wait);
@@ -86,14 +88,15 @@ TEST_F(WatchTest, WakesForTheNextChange) {
 TEST_F(WatchTest, WakesForADeletion) {
   const auto revision = publish("dev/shop/default/a");
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}});
-  const auto deleted =
-      node.run(delete_config(node.services(), node.admin_context(), ConfigAddress::parse("dev/shop/default/a").value(), "", {}));
+  const auto deleted = node.run(
+      delete_config(node.services(), node.admin_context(), ConfigAddress::parse("dev/shop/default/a").value(), "", {}));
   EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(deleted->revision));
 }
 
 TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
   const SteadyTime deadline = node.clock().now() + minutes(1);
-  Watch watch(node.services(), node.admin_context().session, {}, {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
+  Watch watch(node.services(), node.admin_context().session, {},
+              {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
     ASSERT_FALSE(watch.prepare_wait(deadline));
@@ -125,7 +128,8 @@ TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
   // After a change that it may not see, it waits again; the change that it may see arrives before it has run.
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
   const auto seen = publish("dev/other/default/a");
-  auto watching = start({{.address = "dev/", .is_prefix = true, .after_revision = seen}}, node.make_bearer_token("vera"));
+  auto watching =
+      start({{.address = "dev/", .is_prefix = true, .after_revision = seen}}, node.make_bearer_token("vera"));
   node.view().update(view::pack(std::vector{change("dev/other/default/a", seen + 1)}), seen + 1);
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
   EXPECT_THAT(watching->wait_for_result().keys, ElementsAre("dev/shop/default/a"));
@@ -141,8 +145,8 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
   events.push_back(change("dev/shop/default/a", visible));
   node.view().update(view::pack(events), visible);
 
-  Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}},
-              {});
+  Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {},
+              {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
   const SteadyTime deadline = node.clock().now() + minutes(1);
   int turns = 0;
   while (watch.prepare_wait(deadline)) {
@@ -167,23 +171,25 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
   for (std::size_t k = 0; k < keys.size(); ++k) {
     for (int i = 0; i < kPerPublisher; ++i)
       calls[k].push_back(node.admin_context());
-    publishers.push_back(node.start([](ServiceContext& services, std::string key, std::vector<RequestContext>& out) -> Task<Revision> {
-      Revision last = 0;
-      for (std::size_t i = 0; i < out.size(); ++i) {
-        const auto change = co_await service::publish(
-            services, out[i],
-            {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = Format::text});
-        last = change.value().revision;
-      }
-      co_return last;
-    }(node.services(), keys[k], calls[k])));
+    publishers.push_back(
+        node.start([](ServiceContext& services, std::string key, std::vector<RequestContext>& out) -> Task<Revision> {
+          Revision last = 0;
+          for (std::size_t i = 0; i < out.size(); ++i) {
+            const auto change = co_await service::publish(
+                services, out[i],
+                {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = Format::text});
+            last = change.value().revision;
+          }
+          co_return last;
+        }(node.services(), keys[k], calls[k])));
   }
   std::vector<std::shared_ptr<TestNode::TaskHandle<Revision>>> watchers;
   for (const std::string& key : keys) {
     watchers.push_back(node.start([](ServiceContext& services, SessionPtr session, std::string out) -> Task<Revision> {
       Revision seen = 0;
       for (;;) {
-        const WatchOutcome ended = co_await watch(services, session, {{.address = out, .after_revision = seen}}, SteadyTime::max());
+        const WatchOutcome ended =
+            co_await watch(services, session, {{.address = out, .after_revision = seen}}, SteadyTime::max());
         if (ended.revisions.empty() || ended.revisions.front() <= seen) throw std::runtime_error("went back");
         seen = ended.revisions.front();
         if (services.view.find(out)->content.unchecked_bytes() == std::to_string(kPerPublisher - 1)) co_return seen;
@@ -214,8 +220,9 @@ TEST_F(WatchTest, EndsAtShutdown) {
 TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
   const std::string token = node.make_bearer_token("admin");
   const SessionPtr session = node.make_context(token).session;
-  auto watching =
-      start({{.address = "dev/shop/default/a", .after_revision = 0}, {.address = "dev/", .is_prefix = true, .after_revision = 0}}, token);
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0},
+                         {.address = "dev/", .is_prefix = true, .after_revision = 0}},
+                        token);
   EXPECT_EQ(node.view().waiter_count(), 1u);
   EXPECT_EQ(session->waiter_count(), 1u);
   watching->cancel();
@@ -285,9 +292,9 @@ TEST_F(WatchTest, WaitsForARevisionThatOnlyAnotherNodeHas) {
 
 TEST_F(WatchTest, NeverReturnsADecreasingRevision) {
   const auto revision = publish("dev/shop/default/a");
-  auto watching = start(
-      {{.address = "dev/shop/default/a", .after_revision = revision + 7}, {.address = "dev/shop/default/b", .after_revision = revision + 5}},
-      milliseconds(5));
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision + 7},
+                         {.address = "dev/shop/default/b", .after_revision = revision + 5}},
+                        milliseconds(5));
   node.clock().advance(milliseconds(5));
   const auto ended = watching->wait_for_result();
   EXPECT_THAT(ended.keys, IsEmpty());
@@ -310,7 +317,8 @@ TEST_F(WatchTest, EndsWhenTheTokenIsRevoked) {
 }
 
 TEST_F(WatchTest, EndsWhenTheTokenExpires) {
-  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", milliseconds(5)));
+  auto watching =
+      start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", milliseconds(5)));
   EXPECT_FALSE(watching->done());
   node.clock().advance(milliseconds(5));
   const auto ended = watching->wait_for_result();
@@ -319,8 +327,8 @@ TEST_F(WatchTest, EndsWhenTheTokenExpires) {
 }
 
 TEST_F(WatchTest, SupportsTokensThatOutliveEveryWait) {
-  auto watching =
-      start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", std::chrono::hours(24 * 365 * 400)));
+  auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}},
+                        node.make_bearer_token("admin", std::chrono::hours(24 * 365 * 400)));
   node.run_until_idle();  // would not return if the wait ended repeatedly
   EXPECT_FALSE(watching->done());
   EXPECT_EQ(node.view().waiter_count(), 1u);
@@ -376,7 +384,8 @@ TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
   publish("dev/shop/default/first");
   const auto together = node.must_propose(std::move(command)).revision();
   const auto last = publish("dev/shop/default/last");
-  Watch watch(node.services(), node.admin_context().session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
+  Watch watch(node.services(), node.admin_context().session, {},
+              {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
   ASSERT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
   const auto first_part = watch.collect_changes(3);
   EXPECT_EQ(first_part.releases.size(), 11u);

@@ -73,8 +73,8 @@ void run_at_low_priority(const std::function<void()>& work) {
 struct WorkerPools::Job {
   QueueKey key;
   bool was_queued = false;
-  const std::function<void()>* work = nullptr;       // valid until the request is resumed
-  std::move_only_function<void()> resume;            // guarded by mutex_; null when it was taken
+  const std::function<void()>* work = nullptr;          // valid until the request is resumed
+  std::move_only_function<void()> resume;               // guarded by mutex_; null when it was taken
   std::optional<std::list<JobPtr>::iterator> position;  // in OwnerQueue::waiting_jobs; guarded by mutex_
 };
 
@@ -84,7 +84,7 @@ WorkerPools::WorkerPools() {
 }
 
 Task<> WorkerPools::run(WorkKind kind, identity::Owner owner, std::function<void()> work, std::stop_token stop,
-                    bool was_queued) {
+                        bool was_queued) {
   const auto job = std::make_shared<Job>();
   job->key = QueueKey(kind, std::move(owner));
   job->was_queued = was_queued;
@@ -136,7 +136,8 @@ void WorkerPools::start(JobPtr job) {
 // Returns what resumes the request; null for all but the first call.
 std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
   const MutexLock lock(mutex_);
-  if (const auto position = std::exchange(job.position, std::nullopt)) queues_.at(job.key).waiting_jobs.erase(*position);
+  if (const auto position = std::exchange(job.position, std::nullopt))
+    queues_.at(job.key).waiting_jobs.erase(*position);
   return std::exchange(job.resume, nullptr);
 }
 

@@ -30,8 +30,8 @@ enum class WorkKind : unsigned char {
   archive_query,  // queries to PostgreSQL, which may be slow
   sso,            // requests to the single sign-on provider, which may be slow
   outbound,       // requests to servers whose addresses users have configured, which may be slow
-  fan_out,         // questions to the other nodes, which may be slow: up to 100 MiB of memory each
-  validate,          // checking one small document: usually a few milliseconds
+  fan_out,        // questions to the other nodes, which may be slow: up to 100 MiB of memory each
+  validate,       // checking one small document: usually a few milliseconds
   read,           // parsing configs and building responses for applications: server/service/response_queue.h
   ldap,           // requests to the LDAP directory, which may be slow
 };

@@ -45,24 +45,28 @@ void CatchUpTracker::on_log_closed(SteadyTime now) {
 void CatchUpTracker::request_read_index(SteadyTime now) {
   requested_epoch_ = epoch_;
   retry_at_ = now + election_timeout_;  // the question may be refused
-  router_.read_barrier(now + kCommitIndexTimeout, [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
-    if (!delivered) return;
-    std::uint64_t latest = *reached;
-    while (latest < epoch && !reached->compare_exchange_weak(latest, epoch)) {
-    }
-  });
+  router_.read_barrier(now + kCommitIndexTimeout,
+                       [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
+                         if (!delivered) return;
+                         std::uint64_t latest = *reached;
+                         while (latest < epoch && !reached->compare_exchange_weak(latest, epoch)) {
+                         }
+                       });
 }
 
 bool CatchUpTracker::should_divert_clients(bool is_behind_site_peers, SteadyTime now) const {
   // The first lease comes a moment later. A node that is too far from the leader for one serves all the same.
-  if (is_caught_up()) return !had_clients_ && !connectivity_.has_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
+  if (is_caught_up())
+    return !had_clients_ && !connectivity_.has_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
   // The observers of a site lose and find the voters together, so their clients have no better node.
   if (is_observer_ && had_clients_) return false;
-  if (is_observer_ && !connectivity_.can_reach_voter && !leader_found_at_) return leader_search_duration_ < election_timeout_;
+  if (is_observer_ && !connectivity_.can_reach_voter && !leader_found_at_)
+    return leader_search_duration_ < election_timeout_;
   // All nodes are interrupted together by a long apply. Then their clients have no better node either.
   if (leader_found_at_) return !had_clients_ || (is_behind_site_peers && now - *leader_found_at_ >= election_timeout_);
   // With a majority there is or will be a leader. If this node counted as ready, a rolling update would stop the next.
-  return !had_clients_ && (leader_search_duration_ < kSearchTimeouts * election_timeout_ || (connectivity_.can_reach_quorum && !is_observer_));
+  return !had_clients_ && (leader_search_duration_ < kSearchTimeouts * election_timeout_ ||
+                           (connectivity_.can_reach_quorum && !is_observer_));
 }
 
 }  // namespace cc::consensus

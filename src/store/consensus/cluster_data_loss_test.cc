@@ -1,4 +1,4 @@
-// Nodes that lost their data folder, or come back with an old one.
+// Nodes that lost their data directory, or come back with an old one.
 #include <atomic>
 #include <utility>
 
@@ -182,7 +182,7 @@ TEST_F(ClusterTest, FirstNodeOfAGrownGroupJoinsAgain) {
   expect_replicas_converge();
 }
 
-// An uncommitted change that needs the vote of the lost folder, and so can never be committed as it was proposed.
+// An uncommitted change that needs the vote of the lost directory, and so can never be committed as it was proposed.
 TEST_F(ClusterTest, OneOfTwoNodesContinuesAloneAlsoDuringAMembershipChange) {
   configure_cluster(2);
   start_all();
@@ -191,12 +191,14 @@ TEST_F(ClusterTest, OneOfTwoNodesContinuesAloneAlsoDuringAMembershipChange) {
   const NodeNumber lost = find_follower();
   const Index last = log(leader_id).status().last_index;
   stop(lost);
-  EXPECT_FALSE(change_membership(leader_id, {.kind = MembershipChange::Kind::remove, .node_id = lost}, milliseconds(500)));
+  EXPECT_FALSE(
+      change_membership(leader_id, {.kind = MembershipChange::Kind::remove, .node_id = lost}, milliseconds(500)));
   EXPECT_GT(log(leader_id).status().last_index, last) << "it is in the log";
   wipe_data(lost);
   start(lost);
   EXPECT_TRUE(eventually([&] { return leader() == leader_id; }));
-  EXPECT_TRUE(propose_until_accepted(log(leader_id), "alone"));  // it opens its log again, and rejects commands meanwhile
+  EXPECT_TRUE(
+      propose_until_accepted(log(leader_id), "alone"));  // it opens its log again, and rejects commands meanwhile
 }
 
 // The node has never had the first segment of the log.
@@ -285,7 +287,8 @@ TEST_F(ClusterTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
   ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 4, .address = address}));
   EXPECT_TRUE(eventually([&] { return membership(1, 4) == MemberType::voter; }));
   EXPECT_TRUE(eventually([&] {  // on a busy machine the transfer may take too long
-    return leader() == 4 || (change_membership(1, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) && leader() == 4);
+    return leader() == 4 ||
+           (change_membership(1, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) && leader() == 4);
   }));
   stop(1);
   wipe_data(1);

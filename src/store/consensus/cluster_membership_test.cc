@@ -24,7 +24,9 @@ TEST_F(ClusterTest, AddsAndRemovesMembers) {
     EXPECT_TRUE(eventually([&] { return membership(1, id) == MemberType::voter; }));
   }
   expect_replicas_converge();
-  EXPECT_EQ(change_membership(2, {.kind = MembershipChange::Kind::add_voter, .node_id = 3, .address = "127.0.0.1:1"}).error().code,
+  EXPECT_EQ(change_membership(2, {.kind = MembershipChange::Kind::add_voter, .node_id = 3, .address = "127.0.0.1:1"})
+                .error()
+                .code,
             Code::already_exists)
       << "asked of any node";
 
@@ -62,7 +64,8 @@ TEST_F(ClusterTest, VotersWaitForAnObserverOnlyIfBothNameTheSameSite) {
   start(1);
   configure_node(2, reserve_loopback_endpoint()).join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = nodes[2].options.address}));
+  ASSERT_TRUE(change_membership(
+      1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = nodes[2].options.address}));
   // The observer is current only after the two have exchanged reports.
   ASSERT_TRUE(eventually([&] { return log(2).status().members.size() == 2 && !log(2).is_stale(); }));
   expect_replicas_converge();
@@ -151,7 +154,8 @@ TEST_F(LeadershipTransfer, IsRequestedFromAnotherFollower) {
 
 TEST_F(LeadershipTransfer, ToTheCurrentLeaderDoesNothing) {
   const Status before = log(1).status();
-  ASSERT_TRUE(change_membership(find_follower(), {.kind = MembershipChange::Kind::transfer_leadership, .node_id = leader()}));
+  ASSERT_TRUE(
+      change_membership(find_follower(), {.kind = MembershipChange::Kind::transfer_leadership, .node_id = leader()}));
   EXPECT_EQ(log(1).status().term, before.term);
 }
 
@@ -201,7 +205,8 @@ TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
   Options& second = configure_node(2, reserve_loopback_endpoint());
   second.join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.address}));
+  ASSERT_TRUE(
+      change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.address}));
   EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
   expect_replicas_converge();
 }
@@ -209,7 +214,8 @@ TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
 TEST_F(ClusterTest, OnlyVoterStartsWithoutTheOthers) {
   configure_node(1, reserve_loopback_endpoint());
   start(1);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = "127.0.0.1:1"}));
+  ASSERT_TRUE(
+      change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = "127.0.0.1:1"}));
   ASSERT_TRUE(propose_async(log(1), "before").get());
   ASSERT_TRUE(log(1).flush());
   stop(1);

@@ -209,7 +209,8 @@ TEST_F(ClusterTest, FewLargeCommandsAreOnTheWayToTheLeader) {
   std::vector<ResponseFuture> responses;
   for (int i = 0; i < 4; ++i)
     responses.push_back(propose_async(log(requester), std::string(4u << 20, 'x')));
-  EXPECT_TRUE(eventually([&] { return log(leader_id).status().proposal_count >= before + 2 || leader() != leader_id; }));
+  EXPECT_TRUE(
+      eventually([&] { return log(leader_id).status().proposal_count >= before + 2 || leader() != leader_id; }));
   std::this_thread::sleep_for(milliseconds(200));  // can only make the test pass wrongly
   EXPECT_LE(log(leader_id).status().proposal_count, before + 2);
   start(other);
@@ -254,7 +255,9 @@ TEST_F(ClusterTest, RefusedRequestsAreRepeatedAfterLongerPauses) {
   };
   const std::uint64_t before = refusals();
   std::promise<Result<std::string>> responded;
-  log(find_follower()).propose("no room", milliseconds(4000), [&](auto response) { responded.set_value(std::move(response)); });
+  log(find_follower()).propose("no room", milliseconds(4000), [&](auto response) {
+    responded.set_value(std::move(response));
+  });
   EXPECT_FALSE(responded.get_future().get());
   EXPECT_LT(refusals() - before, 80u);  // without longer pauses about 160
 }

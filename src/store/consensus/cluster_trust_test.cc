@@ -51,7 +51,8 @@ class ClusterTrustTest : public ClusterTest {
       node.options.tls_ca_file = authority_.ca_file();
     }
     start_all();
-    ASSERT_TRUE(change_membership(wait_for_leader(), {MembershipChange::Kind::add_observer, 4, nodes[4].options.address}));
+    ASSERT_TRUE(
+        change_membership(wait_for_leader(), {MembershipChange::Kind::add_observer, 4, nodes[4].options.address}));
     expect_all_to_follow();
   }
 
@@ -92,9 +93,9 @@ class ClusterTrustTest : public ClusterTest {
   // Sends the messages, and then a request for a vote. Returns the reply, which comes after the voter has read all.
   Result<std::string> attack(TestNode& attacker, NodeNumber voter, const std::vector<std::string>& messages) {
     const LeaderRequest promotion{.kind = LeaderRequest::Kind::change_membership,
-                            .id = ++requests_,
-                            .timeout = kRequestTimeout,
-                            .membership_change = {.kind = MembershipChange::Kind::promote, .node_id = 4}};
+                                  .id = ++requests_,
+                                  .timeout = kRequestTimeout,
+                                  .membership_change = {.kind = MembershipChange::Kind::promote, .node_id = 4}};
     std::optional<Result<std::string>> outcome;
     const auto has_reply = [&]() REQUIRES(attacker.mutex) {
       for (const std::string& bytes : std::exchange(attacker.messages[voter], {})) {
@@ -150,7 +151,7 @@ TEST_F(ClusterTrustTest, ObserverCannotTakeTheMemberIdOfAVoter) {
   const auto attacker = take_the_observer();
   NodeInfo claimed = attacker->info;
   claimed.member_id = member_id(*attacker, 2);
-  claimed.bootstrapped = false;  // as after the loss of its data folder
+  claimed.bootstrapped = false;  // as after the loss of its data directory
   (*attacker)->set_local_info(claimed);
   EXPECT_THAT(attacker->wait_for_rejection().second, HasReason("member_id_of_another_node"));
   expect_replicas_converge();
@@ -168,7 +169,8 @@ TEST_F(ClusterTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
   (*attacker)->set_local_info(claimed);
   ASSERT_TRUE(attacker->wait_until([&]() REQUIRES(attacker->mutex) {
     return std::ranges::all_of(nodes[1].options.peers, [&](const Peer& voter) REQUIRES(attacker->mutex) {
-      return std::ranges::any_of(attacker->rejections, [&](const auto& rejection) { return rejection.first.id == voter.id; });
+      return std::ranges::any_of(attacker->rejections,
+                                 [&](const auto& rejection) { return rejection.first.id == voter.id; });
     });
   }));
   const auto promoted = change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node_id = 4});
@@ -180,7 +182,9 @@ TEST_F(ClusterTrustTest, ObserverCannotMakeAVoterDiscardItsState) {
   std::atomic<bool> outvoted = false;
   stop(1);
   nodes[1].state_machine = std::make_unique<FakeStateMachine>(temp_dir.path() / "1.state");
-  nodes[1].log = Log::open(nodes[1].options, *nodes[1].state_machine, {.on_state_diverged = [&](Index) { outvoted = true; }}).value();
+  nodes[1].log =
+      Log::open(nodes[1].options, *nodes[1].state_machine, {.on_state_diverged = [&](Index) { outvoted = true; }})
+          .value();
   expect_all_to_follow();
   const auto attacker = take_the_observer();
   const IndexedHash forged{.index = nodes[1].state_machine->commands().back().first, .hash = 12345};
@@ -192,7 +196,8 @@ TEST_F(ClusterTrustTest, ObserverCannotMakeAVoterDiscardItsState) {
 
 TEST_F(ClusterTrustTest, ObserverForwardsCommands) {
   EXPECT_TRUE(propose_async(log(4), "through the observer").get());
-  EXPECT_EQ(change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership}).error().code, Code::permission_denied);
+  EXPECT_EQ(change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership}).error().code,
+            Code::permission_denied);
 }
 
 TEST_F(ClusterTrustTest, VoterFollowsALeaderThatWasPromotedWhileItWasAway) {
@@ -200,7 +205,9 @@ TEST_F(ClusterTrustTest, VoterFollowsALeaderThatWasPromotedWhileItWasAway) {
   stop(away);
   ASSERT_TRUE(change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node_id = 4}));
   ASSERT_TRUE(eventually([&] { return membership(4, 4) == MemberType::voter; }));
-  ASSERT_TRUE(eventually([&] { return change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) || leader() == 4; }));
+  ASSERT_TRUE(eventually([&] {
+    return change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) || leader() == 4;
+  }));
   start(away);
   expect_all_to_follow();
   EXPECT_EQ(membership(away, 4), MemberType::voter);

@@ -27,7 +27,7 @@ constexpr auto kIdleCommitDelay = std::chrono::milliseconds(50);
 
 }  // namespace
 
-// The newest delivery that has ended, and callbacks that wait for one. Deliveries end in order, on any thread.
+// The latest delivery that has ended, and callbacks that wait for one. Deliveries end in order, on any thread.
 class CommitPipeline::DeliveryTracker {
  public:
   // Runs the callbacks once, when everything up to `index` is visible: now, or when that delivery ends.
@@ -49,7 +49,8 @@ class CommitPipeline::DeliveryTracker {
     {
       const MutexLock lock(mutex_);
       finished_index_ = std::max(finished_index_, index);
-      due = extract_if(waiters_, [finished = finished_index_](const DeliveryWaiter& waiter) { return waiter.index <= finished; });
+      due = extract_if(waiters_,
+                       [finished = finished_index_](const DeliveryWaiter& waiter) { return waiter.index <= finished; });
     }
     for (DeliveryWaiter& waiter : due)
       waiter.callback({});
@@ -66,8 +67,9 @@ class CommitPipeline::DeliveryTracker {
   std::vector<DeliveryWaiter> waiters_ GUARDED_BY(mutex_);
 };
 
-CommitPipeline::CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots, StateMachine& state_machine,
-                   ProposalQueue& proposals, const LogCallbacks& callbacks)
+CommitPipeline::CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory,
+                               const SnapshotStore& snapshots, StateMachine& state_machine, ProposalQueue& proposals,
+                               const LogCallbacks& callbacks)
     : clock_(clock),
       latency_monitor_(latency_monitor),
       directory_(std::move(directory)),
@@ -112,7 +114,8 @@ std::unexpected<Error> CommitPipeline::log_mismatch_error(const LocalizedMessage
       .applied = recovered_position_.index,
       .place = index == recovered_position_.index ? location : LocalizedMessage(errors::RaftPlaceLog{}),
       .folder = directory_.string(),
-      .found = index == recovered_position_.index ? LocalizedMessage(errors::RaftAnotherCommand{}) : LocalizedMessage(errors::RaftNoCommand{})});
+      .found = index == recovered_position_.index ? LocalizedMessage(errors::RaftAnotherCommand{})
+                                                  : LocalizedMessage(errors::RaftNoCommand{})});
 }
 
 Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command) {
@@ -154,7 +157,8 @@ Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verifi
   if (!verified) TRYV(snapshots_.verify(snapshots_.file_path(reference), reference));
   TRYV(record_if_failed(state_machine_.restore(snapshots_.file_path(reference))));
   reset();
-  if (recovered_position_.index != reference.last_applied.index || recovered_position_.crc != reference.last_applied.crc) {
+  if (recovered_position_.index != reference.last_applied.index ||
+      recovered_position_.crc != reference.last_applied.crc) {
     return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file_path(reference).string()});
   }
   log_matches_ = true;
@@ -175,9 +179,11 @@ Result<std::unique_ptr<StateMachine::Snapshot>> CommitPipeline::begin_snapshot()
 
 Result<> CommitPipeline::check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const {
   if (recovered_position_.index > last_index) {
-    return fail(errors::StateAheadOfLog{.applied = recovered_position_.index, .folder = directory_.string(), .last = last_index});
+    return fail(errors::StateAheadOfLog{
+        .applied = recovered_position_.index, .folder = directory_.string(), .last = last_index});
   }
-  if (fully_replayed && recovered_position_.index > snapshot_index && !log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
+  if (fully_replayed && recovered_position_.index > snapshot_index && !log_matches_)
+    return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
   return {};
 }
 
@@ -225,7 +231,8 @@ void CommitPipeline::notify_when_delivered(Index index, SteadyTime deadline, Log
 }
 
 void CommitPipeline::expire_waiters(SteadyTime now) {
-  for (DeliveryWaiter& waiter : extract_if(delivery_waiters_, [now](const DeliveryWaiter& candidate) { return candidate.deadline <= now; }))
+  for (DeliveryWaiter& waiter :
+       extract_if(delivery_waiters_, [now](const DeliveryWaiter& candidate) { return candidate.deadline <= now; }))
     waiter.callback(fail(errors::NodeBehindLog{.applied = applied_index_, .needed = waiter.index}));
 }
 
@@ -233,7 +240,8 @@ Result<> CommitPipeline::apply_and_deliver() {
   if (failed_) return fail(Code::internal, "the state machine has failed and was not rolled back");
   TRYV(record_if_failed(apply()));
   const Index delivered_index = std::max(applied_index_, processed_index_);
-  auto due = extract_if(delivery_waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= delivered_index; });
+  auto due =
+      extract_if(delivery_waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= delivered_index; });
   if (applied_in_batch_ == 0 && !delivery_pending_) {
     if (due.empty()) return {};
     if (last_delivery_index_ == applied_index_) {
@@ -253,27 +261,29 @@ Result<> CommitPipeline::apply_and_deliver() {
     start_times.push_back(item.proposal.proposed_at);
     bytes += item.proposal.size_bytes;
   }
-  std::vector<AppliedProposal> for_peers = extract_if(applied_proposals_, [](const AppliedProposal& item) { return item.proposal.from_peer; });
+  std::vector<AppliedProposal> for_peers =
+      extract_if(applied_proposals_, [](const AppliedProposal& item) { return item.proposal.from_peer; });
   auto delivery = std::make_shared<Delivery>();
   delivery->proposals = std::exchange(applied_proposals_, {});
   delivery->waiters = std::move(due);
   // Must precede the answers: a caller that has its answer may propose again, or read its own change.
   proposals_.release_capacity(start_times.size(), bytes);
   delivered_index_.store(applied_index_, std::memory_order_release);
-  auto delivered = record_if_failed(state_machine_.deliver([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
-    deliveries->mark_finished(last_index);
-    for (AppliedProposal& item : delivery->proposals)
-      item.proposal.on_response(std::move(item.result), item.index);
-    for (DeliveryWaiter& waiter : delivery->waiters)
-      waiter.callback({});
-  }));
+  auto delivered =
+      record_if_failed(state_machine_.deliver([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
+        deliveries->mark_finished(last_index);
+        for (AppliedProposal& item : delivery->proposals)
+          item.proposal.on_response(std::move(item.result), item.index);
+        for (DeliveryWaiter& waiter : delivery->waiters)
+          waiter.callback({});
+      }));
   if (!delivered) {
     std::ranges::move(for_peers, std::back_inserter(delivery->proposals));
     proposals_.record_failures(delivery->proposals.size());
     for (AppliedProposal& item : delivery->proposals)
       item.proposal.on_response(fail(to_unavailable_error(delivered.error())), 0);
     delivery_waiters_.insert(delivery_waiters_.end(), std::move_iterator(delivery->waiters.begin()),
-                     std::move_iterator(delivery->waiters.end()));
+                             std::move_iterator(delivery->waiters.end()));
     return delivered;
   }
   // Another node waits for its own delivery, so it need not wait for the end of this one. On a busy machine the replies
@@ -305,7 +315,8 @@ Result<> CommitPipeline::commit() {
 
 SteadyTime CommitPipeline::commit_deadline() const {
   if (uncommitted_count_ == 0) return SteadyTime::max();
-  if (uncommitted_count_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatchBytes)
+  if (uncommitted_count_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted ||
+      last_batch_bytes_ >= kLargeBatchBytes)
     return {};
   return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + kMaxTransactionAge);
 }

@@ -22,8 +22,8 @@
 
 #include "base/mutex.h"
 #include "base/system/file.h"
-#include "store/consensus/log.h"
 #include "store/consensus/latency_monitor.h"
+#include "store/consensus/log.h"
 #include "store/consensus/proposal_queue.h"
 #include "store/consensus/snapshot/snapshot_store.h"
 #include "store/consensus/state_hash_checker.h"
@@ -33,11 +33,12 @@ namespace cc::consensus {
 class CommitPipeline {
  public:
   // `directory` is used in error messages.
-  CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots, StateMachine& state_machine,
-           ProposalQueue& proposals, const LogCallbacks& callbacks);
+  CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots,
+                 StateMachine& state_machine, ProposalQueue& proposals, const LogCallbacks& callbacks);
 
   // --- in flight ---
-  void track_in_flight(std::vector<Proposal> batch, Index first_index);  // `first_index`: the index of the first command
+  void track_in_flight(std::vector<Proposal> batch,
+                       Index first_index);  // `first_index`: the index of the first command
   // This node stopped leading, and it is unknown whether the proposals in flight will be committed. Returns this node's
   // own, to be proposed again; other nodes get `error`.
   std::vector<Proposal> reclaim_in_flight(const Error& error);
@@ -54,8 +55,8 @@ class CommitPipeline {
   // verified.
   Result<> restore(const SnapshotReference& reference, bool verified);
   Result<std::unique_ptr<StateMachine::Snapshot>> begin_snapshot();
-  // After a group was opened: corruption when the machine's state cannot belong to a log that ends at `last_index`. `fully_replayed`:
-  // all committed entries were passed to enqueue_committed(), as in a group of one.
+  // After a group was opened: corruption when the machine's state cannot belong to a log that ends at `last_index`.
+  // `fully_replayed`: all committed entries were passed to enqueue_committed(), as in a group of one.
   Result<> check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const;
 
   // --- the state machine ---
@@ -63,12 +64,13 @@ class CommitPipeline {
   Result<> apply_and_deliver();
   // The same, and ends the transaction. After an error it does nothing until roll_back().
   Result<> commit();
-  // When the machine's transaction should end: no command has come for a moment, or it is large or old. SteadyTime::max():
-  // there is none.
+  // When the machine's transaction should end: no command has come for a moment, or it is large or old.
+  // SteadyTime::max(): there is none.
   SteadyTime commit_deadline() const;
   Index applied_index() const { return applied_index_; }
-  Index visible_index() const;  // after apply_and_deliver(): the newest entry of any kind whose delivery has ended
-  // Runs `callback` once, on any thread, when everything up to `index` has been delivered; with unavailable after `deadline`.
+  Index visible_index() const;  // after apply_and_deliver(): the latest entry of any kind whose delivery has ended
+  // Runs `callback` once, on any thread, when everything up to `index` has been delivered; with unavailable after
+  // `deadline`.
   void notify_when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
   void expire_waiters(SteadyTime now);
   // All commands up to this index were passed to enqueue_committed(); the other entries are no commands.
@@ -79,7 +81,7 @@ class CommitPipeline {
   // Rolls the machine back and rejects all undelivered proposals. Returns their number.
   std::size_t roll_back(const Error& error);
 
-  // Any thread. The newest command that the machine has begun to deliver.
+  // Any thread. The latest command that the machine has begun to deliver.
   Index delivered_index() const { return delivered_index_.load(std::memory_order_acquire); }
 
   // --- waiting for a flush; any thread ---
@@ -126,20 +128,20 @@ class CommitPipeline {
   std::vector<CommittedEntry> committed_entries_;
   std::size_t committed_bytes_ = 0;
   std::vector<AppliedProposal> applied_proposals_;  // applied, not delivered
-  std::vector<DeliveryWaiter> delivery_waiters_;  // waiting for a delivery
+  std::vector<DeliveryWaiter> delivery_waiters_;    // waiting for a delivery
   const std::shared_ptr<DeliveryTracker> delivery_tracker_;
-  Index last_delivery_index_ = 0;           // the newest command that the machine has begun to deliver
-  std::size_t applied_in_batch_ = 0;  // number of commands
-  std::size_t uncommitted_count_ = 0;       // commands in the machine's open transaction
+  Index last_delivery_index_ = 0;      // the latest command that the machine has begun to deliver
+  std::size_t applied_in_batch_ = 0;   // number of commands
+  std::size_t uncommitted_count_ = 0;  // commands in the machine's open transaction
   std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
   SteadyTime batch_started_at_, batch_finished_at_, transaction_started_at_;
-  Index applied_index_ = 0;                // last index in the machine's state, including its open transaction
-  Index processed_index_ = 0;                // like applied_index_, but includes entries that are not commands
+  Index applied_index_ = 0;    // last index in the machine's state, including its open transaction
+  Index processed_index_ = 0;  // like applied_index_, but includes entries that are not commands
   StateMachine::AppliedPosition recovered_position_;  // state of the machine when the group was opened
-  bool failed_ = false;              // the machine failed: only roll_back() is allowed
-  bool delivery_pending_ = false;    // apply_and_deliver() is needed after a failure, even without new commands
-  Index failed_index_ = 0;           // the entry that the machine could not apply
-  bool log_matches_ = false;         // the entry that the machine applied last was found in the log
+  bool failed_ = false;                               // the machine failed: only roll_back() is allowed
+  bool delivery_pending_ = false;  // apply_and_deliver() is needed after a failure, even without new commands
+  Index failed_index_ = 0;         // the entry that the machine could not apply
+  bool log_matches_ = false;       // the entry that the machine applied last was found in the log
 
   std::atomic<Index> delivered_index_ = 0, flushed_index_ = 0;
   mutable Mutex mutex_;

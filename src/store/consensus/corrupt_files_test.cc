@@ -1,4 +1,4 @@
-// Tests how the log opens damaged and incomplete files.
+// Tests how the log opens corrupt and incomplete files.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -209,7 +209,7 @@ class TornWrite : public RecoveryTest {
     EXPECT_EQ(applied_commands(again), applied_commands(state_machine));
     EXPECT_EQ(applied_commands(again).back(), "next");
   }
-  // Expects that the log refuses the damaged file, also at the second attempt, and does not change it.
+  // Expects that the log refuses the corrupt file, also at the second attempt, and does not change it.
   void expect_corrupt() {
     const std::string was = read_file(segment).value();
     for (int i = 0; i < 2; ++i) {

@@ -1,6 +1,6 @@
 // No acknowledged command is lost when the process is killed with SIGKILL at any moment, also during snapshots.
 //
-// The killed process is this program, started again with a filter that selects the test below. Without a folder that
+// The killed process is this program, started again with a filter that selects the test below. Without a directory that
 // test does nothing.
 #include <fcntl.h>
 #include <signal.h>
@@ -53,10 +53,11 @@ TEST(KillTest, DISABLED_Victim) {
   const std::size_t bytes = parse_uint(std::getenv(kBytes), "bytes").value();
   FakeStateMachine state_machine(Path(directory) / "state");
   const auto snapshot_after = static_cast<unsigned>(parse_uint(std::getenv(kSnapshots), "entries").value());
-  auto log = Log::open(options_in(directory, snapshot_after, parse_uint(std::getenv(kCopied), "bytes").value()), state_machine);
+  auto log = Log::open(options_in(directory, snapshot_after, parse_uint(std::getenv(kCopied), "bytes").value()),
+                       state_machine);
   ASSERT_TRUE(log) << log.error().message;
   std::uint64_t next = round * 1'000'000;  // guarded by mutex, so that numbers are proposed in their order
-  RecursiveMutex mutex;              // an answer may run within propose()
+  RecursiveMutex mutex;                    // an answer may run within propose()
   std::function<void()> propose = [&] {
     const RecursiveMutexLock lock(mutex);
     const std::uint64_t id = ++next;

@@ -26,8 +26,9 @@ class EarlyElection {
  private:
   SteadyTime started_at_, deadline_;
   SteadyTime::duration turn_duration_;
-  std::int64_t rank_ = 0, voter_count_ = 0;  // position of this node among the remaining voters; no voters: it has no vote
-  std::int64_t last_turn_ = -1;          // the last turn in which it campaigned
+  std::int64_t rank_ = 0,
+               voter_count_ = 0;  // position of this node among the remaining voters; no voters: it has no vote
+  std::int64_t last_turn_ = -1;   // the last turn in which it campaigned
 };
 
 }  // namespace cc::consensus

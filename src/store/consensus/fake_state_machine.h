@@ -108,7 +108,9 @@ class FakeStateMachine final : public StateMachine {
     class FakeSnapshot final : public Snapshot {
      public:
       FakeSnapshot(std::vector<Command> commands, std::function<Result<>()> before_write, Path state_file)
-          : commands_(std::move(commands)), before_write_(std::move(before_write)), state_file_(std::move(state_file)) {}
+          : commands_(std::move(commands)),
+            before_write_(std::move(before_write)),
+            state_file_(std::move(state_file)) {}
       AppliedPosition last_applied() const override { return last_position(commands_); }
       std::uint64_t size_bytes() const override { return encode(commands_).size(); }
       Result<> write(const Path& file) override {
@@ -187,12 +189,13 @@ class FakeStateMachine final : public StateMachine {
 
   void load(std::string_view content) REQUIRES(mutex_) {
     const std::size_t valid_bytes = decode(content, committed_);
-    if (valid_bytes != content.size()) std::filesystem::resize_file(file_, valid_bytes);  // killed in the middle of a batch
+    if (valid_bytes != content.size())
+      std::filesystem::resize_file(file_, valid_bytes);  // killed in the middle of a batch
   }
 
   const Path file_;
-  std::vector<Command> pending_;  // of the open transaction
-  std::size_t delivered_count_ = 0;     // number of delivered commands among them
+  std::vector<Command> pending_;     // of the open transaction
+  std::size_t delivered_count_ = 0;  // number of delivered commands among them
   bool failed_ = false;
   mutable Mutex mutex_;
   std::vector<Command> committed_ GUARDED_BY(mutex_);

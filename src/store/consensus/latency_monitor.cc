@@ -84,7 +84,8 @@ bool LatencyMonitor::is_write_hung() const {
          (is_committed && write_latency(append, clock_.now()) * append.size_units >= timeout_);
 }
 
-LatencyMonitor::ScopedApplyTimer::ScopedApplyTimer(LatencyMonitor& monitor) : monitor_(monitor), started_at_(monitor.clock_.now()) {
+LatencyMonitor::ScopedApplyTimer::ScopedApplyTimer(LatencyMonitor& monitor)
+    : monitor_(monitor), started_at_(monitor.clock_.now()) {
   monitor_.last_active_at_ = started_at_;
   CHECK(!monitor_.applying_.exchange(true));
 }
@@ -120,12 +121,15 @@ Latencies LatencyMonitor::max_latencies() const {
 // node that notices it first does not take the others for fast.
 void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size) {
   Latencies local{.write = write_latencies_.min(), .apply = transaction_latencies_.min()};
-  if (slow_) local = {.write = write_latencies_.samples[0], .apply = transaction_latencies_.samples[0]};  // until it has been quick once
+  if (slow_)
+    local = {.write = write_latencies_.samples[0],
+             .apply = transaction_latencies_.samples[0]};  // until it has been quick once
   if (slow_ || is_write_hung()) local.write = std::max(local.write, pending_write_latency());
   if (clock_.now() - last_transaction_at_ >= kApplySampleTtlTimeouts * timeout_) local.apply = {};
 
   const auto is_much_longer = [this](SteadyTime::duration time, SteadyTime::duration baseline) {
-    return time > timeout_ / kSlowThresholdDivisor && baseline > SteadyTime::duration{} && time / kSlownessFactor > baseline;
+    return time > timeout_ / kSlowThresholdDivisor && baseline > SteadyTime::duration{} &&
+           time / kSlownessFactor > baseline;
   };
   const auto faster = std::ranges::count_if(peers, [&](const VoterStats& peer) {
     // Some commands take long on every node. The times of a node that has not applied them yet do not show that.
@@ -138,8 +142,8 @@ void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, st
 }
 
 bool LatencyMonitor::should_probe_disk() const {
-  const bool writes =
-      std::ranges::any_of(pending_writes_, [](const PendingWrite& write) { return write.started_at.load() != SteadyTime::max(); });
+  const bool writes = std::ranges::any_of(
+      pending_writes_, [](const PendingWrite& write) { return write.started_at.load() != SteadyTime::max(); });
   const bool is_in_doubt =
       write_latencies_.min() == SteadyTime::duration{} || write_latencies_.max() > timeout_ / kSlowThresholdDivisor;
   return !writes && is_in_doubt && clock_.now() - last_write_at_ >= timeout_;
@@ -158,7 +162,7 @@ std::optional<PendingWork> LatencyMonitor::oldest_pending_work(SteadyTime now) c
   };
   for (const PendingWrite& write : pending_writes_)
     consider(Kind::write, write.started_at);
-  // Beside applying, only the disk can hold the log thread: it syncs a vote, or looks at the folder.
+  // Beside applying, only the disk can hold the log thread: it syncs a vote, or looks at the directory.
   const SteadyTime last_active_at = last_active_at_;
   const bool applying = applying_;
   if (applying || now - last_active_at >= timeout_) consider(applying ? Kind::apply : Kind::write, last_active_at);
@@ -166,7 +170,7 @@ std::optional<PendingWork> LatencyMonitor::oldest_pending_work(SteadyTime now) c
   if (oldest == SteadyTime::max() || now - oldest < timeout_) consider(Kind::commit, uncommitted_since_);
   if (oldest == SteadyTime::max()) return std::nullopt;
   return PendingWork{.kind = kind,
-                        .age = std::chrono::floor<std::chrono::milliseconds>(std::max(now, oldest) - oldest)};
+                     .age = std::chrono::floor<std::chrono::milliseconds>(std::max(now, oldest) - oldest)};
 }
 
 bool LatencyMonitor::is_stalled(const std::optional<PendingWork>& oldest) const {
@@ -178,7 +182,8 @@ bool LatencyMonitor::is_disk_hung(SteadyTime now) const {
     const SteadyTime started_at = write.started_at;
     return started_at < now && now - started_at >= timeout_;
   };
-  return (slow_ && std::ranges::any_of(pending_writes_, is_overdue)) || (!applying_ && now - last_active_at_.load() >= timeout_);
+  return (slow_ && std::ranges::any_of(pending_writes_, is_overdue)) ||
+         (!applying_ && now - last_active_at_.load() >= timeout_);
 }
 
 }  // namespace cc::consensus

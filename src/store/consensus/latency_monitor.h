@@ -68,7 +68,7 @@ class LatencyMonitor {
   bool is_disk_hung(SteadyTime now) const;
 
  private:
-  // The last three times, newest first. Each can be long by chance.
+  // The last three times, latest first. Each can be long by chance.
   struct RecentSamples {
     std::array<SteadyTime::duration, 3> samples{};
     void add(SteadyTime::duration time);
@@ -92,7 +92,7 @@ class LatencyMonitor {
   std::atomic<bool> applying_ = false;
   std::atomic<SteadyTime> uncommitted_since_ = SteadyTime::max();
   Index commit_index_ = 0, appending_index_ = 0;  // the latter: by the append in progress
-  Index uncommitted_index_ = 0;                 // the entry that has waited since then
+  Index uncommitted_index_ = 0;                   // the entry that has waited since then
 
   RecentSamples write_latencies_, transaction_latencies_;
   SteadyTime last_write_at_{}, last_transaction_at_{};

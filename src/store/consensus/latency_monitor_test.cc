@@ -10,7 +10,8 @@ using namespace std::chrono_literals;
 // This node is one of three voters, and the election timeout is a second.
 class LatencyMonitorTest : public testing::Test {
  protected:
-  static constexpr LatencyMonitor::VoterStats kQuick{.delivered_index = 100, .max_latencies = {.write = 5ms, .apply = 1ms}};
+  static constexpr LatencyMonitor::VoterStats kQuick{.delivered_index = 100,
+                                                     .max_latencies = {.write = 5ms, .apply = 1ms}};
 
   void write(std::chrono::milliseconds takes, int times = 1, std::size_t bytes = 100) {
     for (; times > 0; --times) {
@@ -87,7 +88,8 @@ TEST_F(LatencyMonitorTest, TimeOfApplyingDoesNotCountForAWrite) {
 
 TEST_F(LatencyMonitorTest, OnlyANodeThatIsNotNeededBecomesSlowButItStaysSo) {
   write(500ms, 3);
-  const LatencyMonitor::VoterStats alike{.delivered_index = 100, .max_latencies = {.write = 200ms}}, fresh{.delivered_index = 100, .max_latencies = {}};
+  const LatencyMonitor::VoterStats alike{.delivered_index = 100, .max_latencies = {.write = 200ms}},
+      fresh{.delivered_index = 100, .max_latencies = {}};
   EXPECT_FALSE(is_slow_beside({alike, alike}));
   EXPECT_FALSE(is_slow_beside({kQuick, alike}));
   EXPECT_FALSE(is_slow_beside({kQuick, fresh}));

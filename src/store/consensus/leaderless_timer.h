@@ -13,15 +13,19 @@ namespace cc::consensus {
 
 class LeaderlessTimer {
  public:
-  explicit LeaderlessTimer(std::chrono::milliseconds election_timeout) : timeout_(std::max(election_timeout, kMinTimeout)) {}
+  explicit LeaderlessTimer(std::chrono::milliseconds election_timeout)
+      : timeout_(std::max(election_timeout, kMinTimeout)) {}
 
-  // In each iteration of the loop. `last_contact`: RaftNode::last_contact(). `can_reach_quorum`: an election can succeed.
+  // In each iteration of the loop. `last_contact`: RaftNode::last_contact(). `can_reach_quorum`: an election can
+  // succeed.
   void update(SteadyTime last_contact, bool can_reach_quorum, SteadyTime now) {
     // While this thread does not run, it reads no messages. That does not show that there is no leader.
     const SteadyTime::duration elapsed =
         std::min<SteadyTime::duration>(now - std::exchange(updated_at_, now).value_or(now), timeout_ / 4);
     const bool quorum_regained = can_reach_quorum && !can_reach_quorum_;  // an election begins
-    leaderless_time_ = last_contact > last_contact_ || last_contact >= now || quorum_regained ? SteadyTime::duration{} : leaderless_time_ + elapsed;
+    leaderless_time_ = last_contact > last_contact_ || last_contact >= now || quorum_regained
+                           ? SteadyTime::duration{}
+                           : leaderless_time_ + elapsed;
     last_contact_ = last_contact;
     can_reach_quorum_ = can_reach_quorum;
   }

@@ -61,7 +61,8 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
   }
   cc_raft_set_panic_hook([](const char* message) { kLog.error("raft-rs failed", {{"reason", message}}); });
   TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
-  auto thread = std::make_unique<LogThread>(std::move(options), state_machine, std::move(callbacks), std::move(directory));
+  auto thread =
+      std::make_unique<LogThread>(std::move(options), state_machine, std::move(callbacks), std::move(directory));
   TRYV(thread->start());
   return std::unique_ptr<Log>(new Log(std::move(thread)));
 }

@@ -26,8 +26,8 @@
 
 namespace cc::consensus {
 
-// The id of a member in the Raft engine: drawn at random when a data folder is created, and never reused. A node that
-// lost its data folder becomes a new member, because it no longer knows what it had voted for and acknowledged.
+// The id of a member in the Raft engine: drawn at random when a data directory is created, and never reused. A node
+// that lost its data directory becomes a new member, because it no longer knows what it had voted for and acknowledged.
 using MemberId = std::uint64_t;
 using Index = std::uint64_t;
 using Term = std::uint64_t;
@@ -46,7 +46,7 @@ class StateMachine {
   // the first command. Nodes of different groups reject each other. Log thread only.
   virtual std::string cluster_id() const = 0;
 
-  // Versions of the commands: the newest that this machine knows, and the newest that the group may use. Nodes exchange
+  // Versions of the commands: the latest that this machine knows, and the latest that the group may use. Nodes exchange
   // them; a node that does not know the used version is rejected. Log thread only.
   struct CommandVersions {
     std::uint64_t supported = 0, active = 0;
@@ -68,20 +68,23 @@ class StateMachine {
 
   // Called on the leader for commands of other nodes. A returned command replaces this one: the time of a change is
   // that of the leader, whichever node has received the request. Log thread only.
-  virtual std::optional<std::string> correct_command_time(std::string_view /*command*/, Timestamp /*now*/) const { return {}; }
+  virtual std::optional<std::string> correct_command_time(std::string_view /*command*/, Timestamp /*now*/) const {
+    return {};
+  }
 
   // What Log::propose() appends to each command of this node, so that the command names it. Any thread.
   virtual std::string encode_proposer_suffix(const NodeId& /*node*/) const { return {}; }
 
   // Called on the leader for commands of observers. Returns the command to be proposed, or why an observer may not
   // propose it. Log thread only.
-  virtual Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& /*observer*/, Timestamp /*now*/) const {
+  virtual Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& /*observer*/,
+                                                        Timestamp /*now*/) const {
     return std::string(command);
   }
 
-  // Ends a batch: makes everything that was applied since the last one visible, then runs `callback` exactly once, on any
-  // thread. The commands are durable in the log; the machine's own file need not have them yet. After an error `callback`
-  // has not run and never will, and roll_back() follows.
+  // Ends a batch: makes everything that was applied since the last one visible, then runs `callback` exactly once, on
+  // any thread. The commands are durable in the log; the machine's own file need not have them yet. After an error
+  // `callback` has not run and never will, and roll_back() follows.
   virtual Result<> deliver(std::move_only_function<void()> callback) = 0;
   // Commits the transaction, which may span many delivered batches: applied() includes them from now on.
   virtual Result<> commit() = 0;
@@ -93,7 +96,7 @@ class StateMachine {
    public:
     virtual ~Snapshot() = default;
     virtual AppliedPosition last_applied() const = 0;
-    virtual std::uint64_t size_bytes() const = 0;       // approximate size of the file
+    virtual std::uint64_t size_bytes() const = 0;  // approximate size of the file
     virtual Result<> write(const Path& file) = 0;  // any thread, once; `file` is new
     // Instead of write(): guarantees that the machine's own file has at least this state, also after a power failure.
     virtual Result<> sync_in_place() = 0;
@@ -119,13 +122,14 @@ struct Options {
   Path directory;  // created when absent; used by this process only
   NodeId node_id = 1;
   std::string address = "127.0.0.1:7848";
-  std::string site{};       // name of the place where this node runs; empty: the default site
-  std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
-  bool join_existing = false;        // with an empty folder, wait until a group adds this node; do not form one
-  // With an empty folder, ask the group to add this node as a voter or an observer: Status::join_requests.
+  std::string site{};          // name of the place where this node runs; empty: the default site
+  std::vector<Peer> peers;     // members of a new group, this node included; empty: a group of one
+  bool join_existing = false;  // with an empty directory, wait until a group adds this node; do not form one
+  // With an empty directory, ask the group to add this node as a voter or an observer: Status::join_requests.
   std::optional<MemberType> join_as{};
   bool observer_only = false;  // it lacks the secrets of voters, so the others give it no vote
-  // A new group begins with a backup, and is not formed empty: LogCallbacks::on_restore_allowed. The same on all `peers`.
+  // A new group begins with a backup, and is not formed empty: LogCallbacks::on_restore_allowed. The same on all
+  // `peers`.
   bool restore_from_backup = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
   // may be wrong. The only voter then fails to open, with `corruption`.
@@ -133,8 +137,8 @@ struct Options {
   std::string listen_address;  // host:port to listen on for the other nodes; empty: `address`
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
-  std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
-  std::string encryption_public_key{};                             // told to the other nodes: Status::MemberStatus::encryption_public_key
+  std::string previous_secret{};        // also accepted from nodes that connect; empty: none
+  std::string encryption_public_key{};  // told to the other nodes: Status::MemberStatus::encryption_public_key
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // between nodes; all three or none
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds heartbeat_interval{100};
@@ -146,7 +150,7 @@ struct Options {
   // A larger state is copied only when another node needs the copy. Otherwise the log is truncated up to what the
   // machine's own file contains.
   std::uint64_t max_snapshot_copy_bytes = 256u << 20;
-  unsigned trailing_entries = 1024;         // entries kept after a snapshot for slow peers
+  unsigned trailing_entries = 1024;          // entries kept after a snapshot for slow peers
   std::uint64_t min_free_bytes = 64u << 20;  // below this, only essential proposals are accepted
   // Called by the log thread when there is not enough space even for essential proposals; may free some.
   std::function<void()> on_disk_full{};
@@ -169,9 +173,10 @@ struct MembershipChange {
     promote,
     demote,
     remove,
-    update_address,  // the leader does this itself when a node reports a new address
-    transfer_leadership,   // leadership to `node_id`, or to the voter with the longest log; never to one that has lost its state
-    step_down,  // this node transfers leadership to the voter with the longest log; no effect on a follower
+    update_address,       // the leader does this itself when a node reports a new address
+    transfer_leadership,  // leadership to `node_id`, or to the voter with the longest log; never to one that has lost
+                          // its state
+    step_down,            // this node transfers leadership to the voter with the longest log; no effect on a follower
   };
   Kind kind = Kind::add_voter;
   NodeId node_id;
@@ -190,8 +195,8 @@ struct PendingWork {
 };
 std::string_view to_string(PendingWork::Kind kind) noexcept;
 
-// A copy of the latest state of the log thread. Cheap. `oldest_pending_work`, `stalled` and `left_behind` are as of the call,
-// so they are also true while that thread hangs.
+// A copy of the latest state of the log thread. Cheap. `oldest_pending_work`, `stalled` and `left_behind` are as of the
+// call, so they are also true while that thread hangs.
 struct Status {
   Role role = Role::unavailable;
   NodeId node_id, leader_id;
@@ -199,31 +204,31 @@ struct Status {
   Term term = 0;
   Index first_index = 0, last_index = 0, commit_index = 0, applied_index = 0;
   Term last_term = 0;           // of entry `last_index`
-  Index snapshot_index = 0;           // index of the last snapshot
+  Index snapshot_index = 0;     // index of the last snapshot
   std::uint64_t log_bytes = 0;  // on disk
   std::uint64_t snapshot_bytes = 0;
   std::uint64_t election_count = 0, snapshots_taken = 0, proposal_count = 0, failed_proposal_count = 0;
   std::uint64_t pending_proposal_count = 0;
-  std::string error;      // the reason why it is unavailable; otherwise empty
+  std::string error;        // the reason why it is unavailable; otherwise empty
   std::string wait_reason;  // what a node without a log waits for, as text
   struct MemberStatus {
     NodeId id;
     std::string address;
     MemberType type;
-    std::string site{};         // its Options::site. It is in the log, so it is also known without a connection
+    std::string site{};  // its Options::site. It is in the log, so it is also known without a connection
     std::string encryption_public_key{};  // its Options::encryption_public_key; empty while it is not connected
     // Status::slow, stalled and left_behind of this member, by its last report. The leader gets those of all members;
     // other nodes those of the voters and of their site. False without a recent report.
     bool slow = false, stalled = false, left_behind = false;
     // Known to the leader only, for other nodes:
     bool reachable = false;  // heard from within the election timeout
-    Index match_index = 0;         // last index on the disk of this member
+    Index match_index = 0;   // last index on the disk of this member
   };
   std::vector<MemberStatus> members;
-  StateMachine::CommandVersions command_versions;         // of this node
-  std::uint64_t max_common_command_version = 0;  // newest version that all members know; 0: some are not connected
-  std::vector<NodeId> diverged_members;        // members with another StateMachine::running_hash() at the same entry
-  std::vector<ClockSkew> clock_skews;     // members whose clocks differ from those of the others
+  StateMachine::CommandVersions command_versions;  // of this node
+  std::uint64_t max_common_command_version = 0;    // latest version that all members know; 0: some are not connected
+  std::vector<NodeId> diverged_members;  // members with another StateMachine::running_hash() at the same entry
+  std::vector<ClockSkew> clock_skews;    // members whose clocks differ from those of the others
   // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
   // heard from it for longer than the election timeout, or it does not have everything yet that was committed when it
   // found the leader. Always false on the only voter.
@@ -236,11 +241,11 @@ struct Status {
   // Clients should use other nodes: this one has been stale() for ten leases, and another node of its site is not.
   bool left_behind = false;
   std::optional<PendingWork> oldest_pending_work{};
-  // `oldest_pending_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
-  // neither at any other if the leader is stalled.
+  // `oldest_pending_work` is older than two election timeouts, and than two seconds. Changes do not complete at this
+  // node now; neither at any other if the leader is stalled.
   bool stalled = false;
-  // A majority of the voters writes or applies much faster (latency_monitor.h). A slow node does not lead if another can. If its
-  // site has a faster node, it counts as stale(), and no change waits for it.
+  // A majority of the voters writes or applies much faster (latency_monitor.h). A slow node does not lead if another
+  // can. If its site has a faster node, it counts as stale(), and no change waits for it.
   bool slow = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
@@ -253,7 +258,7 @@ struct Status {
     friend bool operator==(const JoinRequest&, const JoinRequest&) = default;
   };
   std::vector<JoinRequest> join_requests{};
-  // Set while so many voters have returned with empty folders that no leader can be elected. It names the
+  // Set while so many voters have returned with empty directories that no leader can be elected. It names the
   // Log::read_recovery_code() of the node with which to continue. Its sentence is also in `error`.
   std::optional<Error> quorum_loss_error{};
 };
@@ -288,7 +293,7 @@ struct PeerQuery {
   NodeId target_node;
   std::string payload;
   std::size_t max_response_bytes = 0;  // a longer answer counts as none
-  NodeId origin_node{};                    // set by the nodes that receive it
+  NodeId origin_node{};                // set by the nodes that receive it
 };
 
 class LogThread;
@@ -303,19 +308,19 @@ class Log {
   // Opens the log and starts the log thread. Returns when what is on disk has been read and, in a group of one,
   // everything committed before the start has been applied, or when that failed:
   //   corruption  the state machine is ahead of the log or of another log; the message says what to do
-  //   conflict    the folder belongs to another node id
+  //   conflict    the directory belongs to another node id
   //   unavailable no room, no permission
   static Result<std::unique_ptr<Log>> open(Options options, StateMachine& state_machine, LogCallbacks callbacks = {});
   // Stops the log thread. Pending proposals are answered with `unavailable`.
   ~Log();
 
-  // Any thread, any node. Runs `on_response` exactly once, on any thread: with the result of apply(), after deliver() has
-  // made it visible on this node and it is propagated_index(); or with `unavailable` (no leader in time, disk failure,
-  // shutdown), `exhausted` or `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless
-  // is_definitely_not_applied(). If the leader changes, the command is proposed again. A node that has had no leader for longer
-  // than an election takes, or cannot reach a majority, does not wait for `timeout`; neither do read_barrier() and
-  // change(). Nor do they wait at a node that is behind the others of its site, and whose disk has not finished a write
-  // for an election timeout.
+  // Any thread, any node. Runs `on_response` exactly once, on any thread: with the result of apply(), after deliver()
+  // has made it visible on this node and it is propagated_index(); or with `unavailable` (no leader in time, disk
+  // failure, shutdown), `exhausted` or `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless
+  // is_definitely_not_applied(). If the leader changes, the command is proposed again. A node that has had no leader
+  // for longer than an election takes, or cannot reach a majority, does not wait for `timeout`; neither do
+  // read_barrier() and change(). Nor do they wait at a node that is behind the others of its site, and whose disk has
+  // not finished a write for an election timeout.
   void propose(std::string command, Timeout timeout, ResponseCallback on_response);
 
   // For linearizable reads. Any thread, any node: runs `callback` once, on any thread, when this node has delivered
@@ -325,13 +330,13 @@ class Log {
   // Any thread; costs at most a look at the clock.
   bool is_stale() const noexcept;
 
-  // The newest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
+  // The latest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
   Index delivered_index() const noexcept;
-  // Each other node of this site has delivered the entries up to here, or is stale(): read_lease.h. The greatest Index if
-  // there is no other. Any thread; costs nothing.
+  // Each other node of this site has delivered the entries up to here, or is stale(): read_lease.h. The greatest Index
+  // if there is no other. Any thread; costs nothing.
   Index propagated_index() const noexcept;
-  // Any thread. Runs `callback` once, on any thread, when `index` is settled, or the log stops. That takes little more than
-  // a lease at most. requires: index <= delivered_index()
+  // Any thread. Runs `callback` once, on any thread, when `index` is settled, or the log stops. That takes little more
+  // than a lease at most. requires: index <= delivered_index()
   void notify_when_propagated(Index index, std::move_only_function<void()> callback);
   // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
   // costs nothing.
@@ -339,23 +344,24 @@ class Log {
   // Whether this node is an observer, or can only become one. Any thread; costs nothing.
   bool is_observer() const noexcept;
 
-  // Passes the request of a client to the leader. Any thread: runs `on_response` once, on any thread, with what that node's
-  // ForwardHandler has answered, after this node has delivered all that the other one had by then, and that is settled.
-  // Errors: as propose(). But a request that a voter may have begun is not sent again.
+  // Passes the request of a client to the leader. Any thread: runs `on_response` once, on any thread, with what that
+  // node's ForwardHandler has answered, after this node has delivered all that the other one had by then, and that is
+  // settled. Errors: as propose(). But a request that a voter may have begun is not sent again.
   void forward_request(std::string request, Timeout timeout, ResponseCallback on_response);
   // Sets what handles forwarded requests; null refuses them, and is the default. It is called on the log thread, must
-  // not block, and is not called any more when this returns. `on_response`: any thread, at most once, while the log exists.
-  // After `unavailable` with kNotAppliedErrorDetails the observer tries again.
+  // not block, and is not called any more when this returns. `on_response`: any thread, at most once, while the log
+  // exists. After `unavailable` with kNotAppliedErrorDetails the observer tries again.
   using ForwardHandler = std::function<void(const NodeId& from, std::string request, ResponseCallback on_response)>;
   void set_forward_handler(ForwardHandler handler);
 
-  // Any thread, any node: runs `callback` once when the change is committed, or the new leader leads; waits while another
-  // change is in progress. invalid_argument, not_found or already_exists for an impossible change. After `timeout` and
-  // `unavailable` the outcome is unknown.
+  // Any thread, any node: runs `callback` once when the change is committed, or the new leader leads; waits while
+  // another change is in progress. invalid_argument, not_found or already_exists for an impossible change. After
+  // `timeout` and `unavailable` the outcome is unknown.
   void change_membership(MembershipChange change, Timeout timeout, DoneCallback callback);
 
-  // Asks another member for something that is not in the log. Any thread: runs `on_response` once, on the log thread, with
-  // the result of that node's responder. Otherwise with `unavailable`, and at once if the node is known to be down.
+  // Asks another member for something that is not in the log. Any thread: runs `on_response` once, on the log thread,
+  // with the result of that node's responder. Otherwise with `unavailable`, and at once if the node is known to be
+  // down.
   void query_peer(PeerQuery query, Timeout timeout, ResponseCallback on_response);
   // Sets what answers the calls of other members; until then they fail. It runs on a thread of its own, for one call at
   // a time, until the log is destroyed.
@@ -363,8 +369,8 @@ class Log {
   void set_query_handler(QueryHandler handler);
 
   // Waits until the machine has committed everything that was delivered before the call: under load it commits many
-  // batches at once. Any thread: runs `callback` once, on the log thread; `unavailable` if the log is closed before that
-  // because of a failure.
+  // batches at once. Any thread: runs `callback` once, on the log thread; `unavailable` if the log is closed before
+  // that because of a failure.
   void flush(DoneCallback callback);
   // The same, blocking; costs nothing when everything is committed. `timeout` when the machine takes longer than
   // `timeout`. Not on the log thread.
@@ -380,7 +386,7 @@ class Log {
   // it are then removed, whatever other members still need. The next entry begins a new segment.
   void request_snapshot();
 
-  // The newest entry of a log. Among several nodes of a group, the one with the greatest value has everything that was
+  // The latest entry of a log. Among several nodes of a group, the one with the greatest value has everything that was
   // acknowledged by a majority that it was part of (section 5.4.1 of the Raft paper): terms are compared before
   // indexes.
   struct EntryId {
@@ -388,22 +394,23 @@ class Log {
     Index index = 0;
     friend auto operator<=>(const EntryId&, const EntryId&) = default;
   };
-  // For a stopped node. Repairs what a crash left in the folder, and changes nothing else. not_found when there is no
-  // log; conflict when the folder belongs to another node id.
+  // For a stopped node. Repairs what a crash left in the directory, and changes nothing else. not_found when there is
+  // no log; conflict when the directory belongs to another node id.
   static Result<EntryId> read_last_entry_id(const Options& options);
   // For a stopped node whose group has permanently lost the majority of its voters: makes this node a group of one, and
   // returns the last entry of its log. Entries that only the lost nodes had are lost. The other nodes must be wiped and
   // join again. Fails like read_last_entry_id().
-  // PeerRecoveryMode::rejoin: the other nodes stay members without a vote, as if they had returned with new folders. So they
-  // join when they are empty, and their old folders are rejected.
+  // PeerRecoveryMode::rejoin: the other nodes stay members without a vote, as if they had returned with new
+  // directories. So they join when they are empty, and their old directories are rejected.
   enum class PeerRecoveryMode { remove, rejoin };
-  static Result<EntryId> force_new_cluster(const Options& options, PeerRecoveryMode peer_mode = PeerRecoveryMode::remove);
-  // For a stopped node: a text that names the node, its folder and its last entry. No other folder has the same, and
-  // neither has this one after force_new_cluster() or any other entry. Fails like read_last_entry_id().
+  static Result<EntryId> force_new_cluster(const Options& options,
+                                           PeerRecoveryMode peer_mode = PeerRecoveryMode::remove);
+  // For a stopped node: a text that names the node, its directory and its last entry. No other directory has the same,
+  // and neither has this one after force_new_cluster() or any other entry. Fails like read_last_entry_id().
   static Result<std::string> read_recovery_code(const Options& options);
   // For a stopped node without a log, when all nodes form a new group from the same backup: creates a log that begins
-  // with a snapshot, as if entry `last_entry` had been applied last. `snapshot` is a file written by the machine, and is
-  // moved. already_exists when there is a log. With Options::restore only this node restores: it is the only voter
+  // with a snapshot, as if entry `last_entry` had been applied last. `snapshot` is a file written by the machine, and
+  // is moved. already_exists when there is a log. With Options::restore only this node restores: it is the only voter
   // until the other initial members have caught up.
   static Result<> create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry);
 

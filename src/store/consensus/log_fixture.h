@@ -40,7 +40,7 @@ class LogFixture : public testing::Test {
     return image;
   }
 
-  // A file of the folder whose name starts with `prefix`.
+  // A file of the directory whose name starts with `prefix`.
   static Path find_file(const Path& directory, std::string_view prefix) {
     for (const auto& entry : std::filesystem::directory_iterator(directory)) {
       if (entry.path().filename().string().starts_with(prefix)) return entry.path();

@@ -31,7 +31,8 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
   MemberList initial_members = initial_members_from_backup(options, last_entry);
   if (initial_members.empty()) return fail(errors::RestoreOnJoiningNode{});
   const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_by_node_id(options.node_id);
-  TRY(const LogDirectory directory, LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
+  TRY(const LogDirectory directory,
+      LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
   TRY(const bool exists, directory.recover());
   if (exists) {
     return fail(errors::RestoreOverExistingLog{.folder = directory.path().string()});
@@ -54,8 +55,11 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
   OfflineStorage storage(directory);
   TRY(const auto unused, (*storage).load());
   TRYV((*storage).save_vote(last_entry.term, 0));
-  return storage.save_snapshot({.index = last_entry.index, .term = last_entry.term, .members = initial_members, .members_index = last_entry.index},
-                              reference.encode(), 0);
+  return storage.save_snapshot({.index = last_entry.index,
+                                .term = last_entry.term,
+                                .members = initial_members,
+                                .members_index = last_entry.index},
+                               reference.encode(), 0);
 }
 
 }  // namespace cc::consensus

@@ -1,4 +1,4 @@
-// The thread of the log: runs a Replica with the system's clock, real files and TCP. Inside this folder only.
+// The thread of the log: runs a Replica with the system's clock, real files and TCP. Inside this directory only.
 #pragma once
 
 #include <atomic>
@@ -31,7 +31,9 @@ class LogThread final : Replica::Disk {
   std::unique_ptr<LogStorage> open_log() override;
   SnapshotStore& snapshots() override { return snapshots_; }
   Result<std::uint64_t> free_bytes() const override { return free_disk_bytes(directory_.path()); }
-  Usage usage() const override { return {.log_bytes = directory_.log_bytes(), .snapshot_bytes = snapshots_.bytes_on_disk()}; }
+  Usage usage() const override {
+    return {.log_bytes = directory_.log_bytes(), .snapshot_bytes = snapshots_.bytes_on_disk()};
+  }
 
   void run(std::promise<Result<>> opened);
   Result<> open();

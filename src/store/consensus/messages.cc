@@ -101,11 +101,11 @@ Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::st
     TRY(origin_node, NodeId::parse(in.origin_node(), "a node"));
   }
   return QueryRequest{.id = in.id(),
-                     .timeout = Log::Timeout(in.timeout_ms()),
-                     .query = {.target_node = std::move(to),
-                                  .payload = std::string(payload),
-                                  .max_response_bytes = in.max_response_bytes(),
-                                  .origin_node = std::move(origin_node)}};
+                      .timeout = Log::Timeout(in.timeout_ms()),
+                      .query = {.target_node = std::move(to),
+                                .payload = std::string(payload),
+                                .max_response_bytes = in.max_response_bytes(),
+                                .origin_node = std::move(origin_node)}};
 }
 
 Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
@@ -122,7 +122,7 @@ Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
                         .stalled = in.stalled(),
                         .left_behind = in.persistently_stale(),
                         .latencies = {.write = nanoseconds(std::min(in.write_ns(), kMaxReportedWorkNs)),
-                                  .apply = nanoseconds(std::min(in.apply_ns(), kMaxReportedWorkNs))}};
+                                      .apply = nanoseconds(std::min(in.apply_ns(), kMaxReportedWorkNs))}};
 }
 
 Result<MessageContent> decode_content(const peer::Message& in, std::string_view payload) {
@@ -134,15 +134,17 @@ Result<MessageContent> decode_content(const peer::Message& in, std::string_view 
     case peer::Message::kReply:
       return decode_reply(in.reply(), payload);
     case peer::Message::kHashes:
-      return StateHashReport{.applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
-                        .confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
+      return StateHashReport{
+          .applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
+          .confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
     case peer::Message::kVoters:
       return decode_voter_list(in.voters());
     case peer::Message::kCall:
       return decode_query_request(in.call(), payload);
     case peer::Message::kCallResponse:
-      return QueryResponse{.id = in.call_response().id(),
-                          .payload = in.call_response().handled() ? std::optional<std::string>(payload) : std::nullopt};
+      return QueryResponse{
+          .id = in.call_response().id(),
+          .payload = in.call_response().handled() ? std::optional<std::string>(payload) : std::nullopt};
     case peer::Message::kProgress:
       return decode_progress_report(in.progress());
     case peer::Message::KIND_NOT_SET:  // also a kind of a later release

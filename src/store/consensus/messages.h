@@ -24,14 +24,14 @@ struct LeaderRequest {
   Kind kind = Kind::propose;
   std::uint64_t id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
-  std::string_view command;  // for Kind::propose; for Kind::forward the request of the client
-  MembershipChange membership_change;          // for Kind::change_membership
+  std::string_view command;            // for Kind::propose; for Kind::forward the request of the client
+  MembershipChange membership_change;  // for Kind::change_membership
 };
 
 struct LeaderResponse {
   std::uint64_t id = 0;
   Result<std::string> result;  // what apply() returned
-  Index index = 0;              // the requesting node answers its client after delivering this entry
+  Index index = 0;             // the requesting node answers its client after delivering this entry
 };
 
 // peer_rpc.h
@@ -61,7 +61,9 @@ struct RaftMessage {
 
 struct DecodedMessage {
   std::shared_ptr<const std::string> buffer;  // `content` refers to these bytes
-  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, QueryRequest, QueryResponse, ProgressReport> content;
+  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, QueryRequest, QueryResponse,
+               ProgressReport>
+      content;
 };
 // Any thread. Ignores unknown fields; corruption for an unknown kind. raft-rs checks the content of a Raft message.
 Result<DecodedMessage> decode_message(std::string bytes);

@@ -30,8 +30,9 @@ class MessagesTest : public testing::TestWithParam<bool> {
  private:
   DecodedMessage last_;
 };
-INSTANTIATE_TEST_SUITE_P(, MessagesTest, testing::Bool(),
-                         [](const auto& param_info) { return param_info.param ? "WithUnknownFields" : "OfThisRelease"; });
+INSTANTIATE_TEST_SUITE_P(, MessagesTest, testing::Bool(), [](const auto& param_info) {
+  return param_info.param ? "WithUnknownFields" : "OfThisRelease";
+});
 
 TEST_P(MessagesTest, CarryMessagesOfRaft) {
   for (const std::size_t size : {0u, 127u, 128u, 5u << 20}) {
@@ -54,14 +55,17 @@ TEST_P(MessagesTest, CarrySnapshotOffers) {
 }
 
 TEST_P(MessagesTest, CarryRequests) {
-  const auto proposal = round_trip<LeaderRequest>(encode(LeaderRequest{.id = ~0ull, .timeout = Log::Timeout(5), .command = "\xff"}));
+  const auto proposal =
+      round_trip<LeaderRequest>(encode(LeaderRequest{.id = ~0ull, .timeout = Log::Timeout(5), .command = "\xff"}));
   EXPECT_EQ(proposal.kind, LeaderRequest::Kind::propose);
   EXPECT_EQ(proposal.id, ~0ull);
   EXPECT_EQ(proposal.timeout.count(), 5);
   EXPECT_EQ(proposal.command, "\xff");
   for (int number = 0; number <= static_cast<int>(MembershipChange::Kind::step_down); ++number) {
-    const MembershipChange change{.kind = static_cast<MembershipChange::Kind>(number), .node_id = number, .address = "a:1"};
-    const auto decoded = round_trip<LeaderRequest>(encode(LeaderRequest{.kind = LeaderRequest::Kind::change_membership, .membership_change = change}));
+    const MembershipChange change{
+        .kind = static_cast<MembershipChange::Kind>(number), .node_id = number, .address = "a:1"};
+    const auto decoded = round_trip<LeaderRequest>(
+        encode(LeaderRequest{.kind = LeaderRequest::Kind::change_membership, .membership_change = change}));
     EXPECT_EQ(decoded.kind, LeaderRequest::Kind::change_membership);
     EXPECT_EQ(decoded.membership_change.kind, change.kind);
     EXPECT_EQ(decoded.membership_change.node_id, change.node_id);
@@ -75,7 +79,8 @@ TEST_P(MessagesTest, CarryReplies) {
   EXPECT_EQ(done.result.value(), "outcome");
   EXPECT_EQ(done.index, 4u);
   const Error error = errors::CommandTooLarge{.size = "2 MiB", .limit = "1 MiB"};
-  const Error decoded = round_trip<LeaderResponse>(encode(LeaderResponse{.result = fail(error, R"({"a":1})")})).result.error();
+  const Error decoded =
+      round_trip<LeaderResponse>(encode(LeaderResponse{.result = fail(error, R"({"a":1})")})).result.error();
   EXPECT_EQ(decoded.code, error.code);
   EXPECT_EQ(decoded.message, error.message);
   EXPECT_EQ(decoded.reason, error.reason);
@@ -104,8 +109,8 @@ TEST_P(MessagesTest, CarryReports) {
 }
 
 TEST_P(MessagesTest, CarryCalls) {
-  const auto call = round_trip<QueryRequest>(encode(
-      QueryRequest{.id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
+  const auto call = round_trip<QueryRequest>(encode(QueryRequest{
+      .id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
   EXPECT_EQ(call.id, 1u);
   EXPECT_EQ(call.timeout.count(), 2);
   EXPECT_EQ(call.query.target_node, 3);
@@ -131,7 +136,8 @@ TEST(Messages, WithAnUnknownErrorKeepItsText) {
   error.set_code("of_a_later_release");
   error.set_reason("of_a_later_release");
   error.set_message("the text");
-  const Error decoded = std::get<LeaderResponse>(decode_message(later.SerializeAsString()).value().content).result.error();
+  const Error decoded =
+      std::get<LeaderResponse>(decode_message(later.SerializeAsString()).value().content).result.error();
   EXPECT_EQ(decoded.code, Code::internal);
   EXPECT_EQ(decoded.message, "the text");
 }
@@ -154,7 +160,8 @@ TEST(Messages, HaveNoTimesThatOverflow) {
   EXPECT_FALSE(decode_message(encode(ProgressReport{.sent_at = SteadyTime::max()})));
   EXPECT_FALSE(decode_message(encode(ProgressReport{.min_receiver_time = SteadyTime::max()})));
   constexpr auto kMax = SteadyTime::duration::max();
-  const DecodedMessage decoded = decode_message(encode(ProgressReport{.latencies = {.write = kMax, .apply = kMax}})).value();
+  const DecodedMessage decoded =
+      decode_message(encode(ProgressReport{.latencies = {.write = kMax, .apply = kMax}})).value();
   const Latencies times = std::get<ProgressReport>(decoded.content).latencies;
   EXPECT_LT(std::max(times.write, times.apply), kMax / 1000);
 }

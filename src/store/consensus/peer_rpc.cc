@@ -22,7 +22,10 @@ std::unexpected<Error> no_response_error(const NodeId& node) {
 }  // namespace
 
 PeerRpc::PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunction send, std::uint64_t first_request_id)
-    : self_(std::move(self)), liveness_timeout_(liveness_timeout), send_(std::move(send)), next_request_id_(first_request_id) {}
+    : self_(std::move(self)),
+      liveness_timeout_(liveness_timeout),
+      send_(std::move(send)),
+      next_request_id_(first_request_id) {}
 
 PeerRpc::~PeerRpc() = default;
 
@@ -38,7 +41,8 @@ void PeerRpc::set_handler(Log::QueryHandler handler) {
 
 void PeerRpc::enqueue_call(Call call) {
   const bool too_large = std::max(call.query.payload.size(), call.query.max_response_bytes) > PeerQuery::kMaxBytes;
-  if (too_large || calls_.size() >= kMaxPendingCalls) return call.on_response(no_response_error(call.query.target_node));
+  if (too_large || calls_.size() >= kMaxPendingCalls)
+    return call.on_response(no_response_error(call.query.target_node));
   calls_.emplace(next_request_id_++, std::move(call));
 }
 
@@ -87,8 +91,8 @@ void PeerRpc::process_calls(const NodeId& leader, SteadyTime now) {
       call.sent_to = next;
       in_flight_bytes_[next] += call.reserved_bytes();
       send_(next, encode(QueryRequest{.id = it->first,
-                                     .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
-                                     .query = call.query}));
+                                      .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
+                                      .query = call.query}));
     }
     ++it;
   }
@@ -104,7 +108,8 @@ void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTim
   const SteadyTime deadline = now + std::min(request.timeout, kMaxCallTimeout);
   if (request.query.origin_node.empty()) request.query.origin_node = from;
   if (request.query.target_node != self_)
-    return enqueue_call({.query = std::move(request.query), .deadline = deadline, .on_response = respond, .relayed = true});
+    return enqueue_call(
+        {.query = std::move(request.query), .deadline = deadline, .on_response = respond, .relayed = true});
 
   Log::QueryHandler handler;
   {
@@ -117,7 +122,8 @@ void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTim
   ++pending_query_count_;
   boost::asio::post(*handler_pool_,
                     [this, respond, deadline, handler = std::move(handler), query = std::move(request.query)] {
-                      if (std::chrono::steady_clock::now() < deadline) respond(handler(query.origin_node, query.payload));
+                      if (std::chrono::steady_clock::now() < deadline)
+                        respond(handler(query.origin_node, query.payload));
                       --pending_query_count_;
                     });
 }

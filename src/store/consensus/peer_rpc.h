@@ -30,11 +30,13 @@ namespace cc::consensus {
 
 class PeerRpc {
  public:
-  static constexpr std::size_t kMaxInFlightBytes = 2u << 20;  // bytes of questions and possible answers, for each connection
-  static constexpr std::size_t kMaxPendingCalls = 1024;     // calls without an answer; the same for questions to this node
+  static constexpr std::size_t kMaxInFlightBytes =
+      2u << 20;                                          // bytes of questions and possible answers, for each connection
+  static constexpr std::size_t kMaxPendingCalls = 1024;  // calls without an answer; the same for questions to this node
 
   using SendFunction = std::function<void(const NodeId& to, std::string bytes)>;  // any thread
-  // `liveness_timeout`: a node that has sent nothing for this time is not waited for. `first_request_id`: as for RequestRouter.
+  // `liveness_timeout`: a node that has sent nothing for this time is not waited for. `first_request_id`: as for
+  // RequestRouter.
   PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunction send, std::uint64_t first_request_id);
   ~PeerRpc();
 
@@ -81,8 +83,8 @@ class PeerRpc {
   CallMap calls_;
   std::uint64_t next_request_id_;
   std::map<NodeId, SteadyTime> last_contact_;
-  std::map<NodeId, std::size_t> in_flight_bytes_;              // Call::bytes() by Call::sent_to
-  std::atomic<std::size_t> pending_query_count_ = 0;              // questions to this node
+  std::map<NodeId, std::size_t> in_flight_bytes_;           // Call::bytes() by Call::sent_to
+  std::atomic<std::size_t> pending_query_count_ = 0;        // questions to this node
   std::unique_ptr<boost::asio::thread_pool> handler_pool_;  // null until the first question
 };
 

@@ -30,7 +30,8 @@ Error with_outcome_details(Error error, bool outcome_unknown) {
   return error;
 }
 
-bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer, Proposal::ResponseCallback on_response) {
+bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer,
+                            Proposal::ResponseCallback on_response) {
   std::optional<Error> rejection;
   if (command.size() > kMaxCommandBytes) {
     rejection =
@@ -42,8 +43,9 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
     if (close_error_ && !(full_disk_mode_ && essential)) {
       rejection = *close_error_;
     } else if (pending_bytes_ + command.size() > max_bytes_) {
-      rejection = Error(errors::TooManyUncommittedChanges{
-          .waiting = format_size(pending_bytes_), .size = format_size(command.size()), .limit = format_size(max_bytes_)});
+      rejection = Error(errors::TooManyUncommittedChanges{.waiting = format_size(pending_bytes_),
+                                                          .size = format_size(command.size()),
+                                                          .limit = format_size(max_bytes_)});
     } else {
       const bool first = waiting_.empty();
       pending_bytes_ += command.size();

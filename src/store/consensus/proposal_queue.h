@@ -27,9 +27,9 @@ struct Proposal {
   ResponseCallback on_response;
   SteadyTime proposed_at{};
   SteadyTime deadline{};
-  bool from_peer = false;  // from another node, which proposes it again itself when this node stops leading
+  bool from_peer = false;             // from another node, which proposes it again itself when this node stops leading
   bool allowed_on_full_disk = false;  // StateMachine::allowed_on_full_disk(), if it was called
-  bool outcome_unknown = false;   // it was written to a log or sent to another node: it may be committed
+  bool outcome_unknown = false;       // it was written to a log or sent to another node: it may be committed
 };
 
 // `error`, with details that say whether nothing was done: see is_definitely_not_applied().
@@ -48,7 +48,8 @@ class ProposalQueue {
 
   // Queues the command, or answers it at once when it is too large, the queue is full, or closed. True: wake the log
   // thread.
-  bool enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer, Proposal::ResponseCallback on_response);
+  bool enqueue(std::string_view command, SteadyTime now, SteadyTime deadline, bool from_peer,
+               Proposal::ResponseCallback on_response);
 
   // The next batch, oldest first: at least one proposal, if there is any.
   std::vector<Proposal> take_batch();
@@ -63,8 +64,9 @@ class ProposalQueue {
   void open();
 
   void release_capacity(std::size_t count, std::uint64_t bytes);  // for taken proposals that were applied
-  void record_failures(std::uint64_t count);                   // counts failed proposals
-  // Answers taken proposals with `error` and drops them. Unless they are in doubt, the details say that nothing was done.
+  void record_failures(std::uint64_t count);                      // counts failed proposals
+  // Answers taken proposals with `error` and drops them. Unless they are in doubt, the details say that nothing was
+  // done.
   void reject(std::vector<Proposal> batch, const Error& error);
   // The same for queued proposals that match. Returns their number.
   std::size_t reject_waiting(

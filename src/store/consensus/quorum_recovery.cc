@@ -48,10 +48,11 @@ Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecovery
   MemberList new_members;
   new_members.items.push_back({.id = directory.member_id(), .address = options.address, .node_id = options.node_id});
   if (peer_mode == PeerRecoveryMode::rejoin) {
-    TRY(InitialRaftState latest, compute_initial_state(loaded.state, directory.member_id(), last_entry_id(loaded.state).index));
+    TRY(InitialRaftState latest,
+        compute_initial_state(loaded.state, directory.member_id(), last_entry_id(loaded.state).index));
     for (Member& member : latest.members.items) {
       if (member.node_id == options.node_id) continue;
-      member.id = generate_member_id();  // no folder has it
+      member.id = generate_member_id();  // no directory has it
       if (member.type == MemberType::voter) member.type = MemberType::joining;
       new_members.items.push_back(std::move(member));
     }

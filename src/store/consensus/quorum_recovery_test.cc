@@ -1,4 +1,4 @@
-// Recovery after the loss of a majority: finds the stopped node with the newest entries, and continues with it alone.
+// Recovery after the loss of a majority: finds the stopped node with the latest entries, and continues with it alone.
 #include <fmt/format.h>
 
 #include "store/consensus/cluster_fixture.h"

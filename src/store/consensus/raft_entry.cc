@@ -52,7 +52,8 @@ Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry) {
     TRY(const std::string_view content, parse_frame_payload(entry.bytes));
     const std::optional<FrameType> frame = parse_frame_type(entry.bytes);
     if (frame == FrameType::command) return std::nullopt;
-    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_ffi_bytes(content))) : std::string(content);
+    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_ffi_bytes(content)))
+                                           : std::string(content);
   }
   TRY(MemberList members, MemberList::decode(list));
   return members;
@@ -80,7 +81,8 @@ std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to
   return changes;
 }
 
-Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index) {
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self,
+                                               Index commit_index) {
   InitialRaftState out{
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
   const Index last = log.entries.empty() ? log.snapshot.index : log.first_index + log.entries.size() - 1;

@@ -35,13 +35,14 @@ std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to
 // The state of a log on disk, for cc_raft_new().
 struct InitialRaftState {
   Index commit_index = 0;  // everything up to here is known to be committed
-  Term term = 0;        // of that entry
+  Term term = 0;           // of that entry
   MemberList members;      // after entry `commit_index`
   Index members_index = 0;
   std::vector<cc_entry> entries;  // also from before `commit_index`; they refer to the bytes in the log
 };
 // `commit_index`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
 // only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
-Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index);
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self,
+                                               Index commit_index);
 
 }  // namespace cc::consensus

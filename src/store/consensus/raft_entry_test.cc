@@ -17,8 +17,9 @@ constexpr Index kNothing = 0;
 MemberList make_voters(std::initializer_list<MemberId> ids) {
   MemberList members;
   for (const MemberId id : ids)
-    members.items.push_back(
-        {.id = id, .address = fmt::format("10.0.0.{}:7848", id), .node_id = NodeId::from_unchecked(std::to_string(id))});
+    members.items.push_back({.id = id,
+                             .address = fmt::format("10.0.0.{}:7848", id),
+                             .node_id = NodeId::from_unchecked(std::to_string(id))});
   return members;
 }
 
@@ -53,8 +54,8 @@ std::vector<std::uint64_t> entry_kinds(const InitialRaftState& start) {
 }
 
 TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
-  LogStorage::PersistentState log{.term = 2,
-                         .entries = {list(make_voters({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
+  LogStorage::PersistentState log{
+      .term = 2, .entries = {list(make_voters({1, 2, 3})), command("a"), command("b"), command("c", 2)}};
   const auto start = compute_initial_state(log, 1, 3);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->commit_index, 3u);
@@ -79,7 +80,8 @@ TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
 }
 
 TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
-  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), command("a"), list(make_voters({2})), command("b")}};
+  const LogStorage::PersistentState log{
+      .entries = {list(make_voters({1, 2, 3})), command("a"), list(make_voters({2})), command("b")}};
   const auto start = compute_initial_state(log, 2, kNothing);
   ASSERT_TRUE(start);
   EXPECT_EQ(start->commit_index, 4u);
@@ -90,7 +92,8 @@ TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
 TEST(RestartPoint, IgnoresACorrectedAddress) {
   MemberList moved = make_voters({1, 2, 3});
   moved.items[2].address = "10.0.0.33:7848";
-  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::membership)}};
+  const LogStorage::PersistentState log{
+      .entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::membership)}};
   const auto start = compute_initial_state(log, 1, 2);
   ASSERT_TRUE(start);
   EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND));

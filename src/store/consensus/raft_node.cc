@@ -21,7 +21,7 @@ constexpr std::size_t kMaxEntriesPerWrite = 8192;  // maximum number of entries 
 constexpr std::size_t kMaxUnpersistedReadies = 65536;
 constexpr int kHeartbeatTicks = 4;
 constexpr int kSlowNodeCampaignTimeouts = 5;  // until it campaigns: time for two elections of the others
-constexpr std::uint64_t kCandidate = 1;  // cc_status::role: asks for votes, after a majority has given its pre-vote
+constexpr std::uint64_t kCandidate = 1;     // cc_status::role: asks for votes, after a majority has given its pre-vote
 constexpr int kSnapshotRetryTimeouts = 20;  // election timeouts until a snapshot is offered again
 
 }  // namespace
@@ -94,7 +94,7 @@ Result<> RaftNode::load(Index applied_index) {
           .folder = storage_.path().string(), .first = reference.last_applied.index, .applied = applied_index});
     }
     kLog.error("the state is missing, or older than the beginning of the log; requesting it from another node",
-              {{"applied", applied_index}, {"needed", reference.last_applied.index}});
+               {{"applied", applied_index}, {"needed", reference.last_applied.index}});
   }
   // A single node sends its log to no other node, so committed entries stay on disk only. A node that joins gets a
   // snapshot.
@@ -111,12 +111,13 @@ Result<> RaftNode::load(Index applied_index) {
       .heartbeat_ticks = kHeartbeatTicks,
       .message_bytes = engine_options_.max_message_bytes,
       .messages_on_the_way = engine_options_.max_inflight_messages,
-      .proposed_bytes = engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
+      .proposed_bytes =
+          engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
       .seed = engine_options_.seed};
   const std::string members = encode_conf_state(members_);
   const cc_snapshot from{.index = start.commit_index, .term = start.term, .members = to_ffi_bytes(members), .data = {}};
-  raft_.reset(cc_raft_new(&raft_options, loaded.state.term, loaded.state.voted_for, start.commit_index, &from, start.entries.data(),
-                          start.entries.size()));
+  raft_.reset(cc_raft_new(&raft_options, loaded.state.term, loaded.state.voted_for, start.commit_index, &from,
+                          start.entries.data(), start.entries.size()));
   if (raft_ == nullptr) {
     return fail(errors::RaftLogLacksEntries{.folder = storage_.path().string()});
   }
@@ -167,7 +168,8 @@ std::chrono::milliseconds RaftNode::tick_interval(const Options& options) {
 void RaftNode::tick() {
   if (!is_running()) return;
   // Without ticks it would also go on refusing its vote, as if it had just heard the leader.
-  fail_on_error(should_defer_campaign() ? cc_raft_forget_leader(raft_.get(), status_.leader) : cc_raft_tick(raft_.get()));
+  fail_on_error(should_defer_campaign() ? cc_raft_forget_leader(raft_.get(), status_.leader)
+                                        : cc_raft_tick(raft_.get()));
   process_ready();
   campaign_early();
   probe_disk();
@@ -227,7 +229,7 @@ void RaftNode::on_hello(MemberId member) {
 void RaftNode::on_peer_exited(MemberId member) {
   if (!is_running() || member == 0 || status_.leader != member || role() == Role::leader) return;
   kLog.info("the leader closed its connections; a new leader will be elected",
-           {{"leader", find_node_id(member).text()}, {"term", term()}});
+            {{"leader", find_node_id(member).text()}, {"term", term()}});
   if (!latency_monitor_.is_slow()) early_election_.emplace(members_, self_, member, options_, clock_.now());
   fail_on_error(cc_raft_forget_leader(raft_.get(), member));
   process_ready();
@@ -269,8 +271,10 @@ void RaftNode::process_ready() {
   const cc_status before = status_;
   cc_raft_status(raft_.get(), &status_);
   if (!failure_) {
-    CHECK(status_.term >= before.term && status_.commit >= before.commit, before.term, term(), before.commit, commit_index());
-    CHECK(applied_.index <= status_.commit && status_.commit <= status_.last, applied_.index, commit_index(), last_index());
+    CHECK(status_.term >= before.term && status_.commit >= before.commit, before.term, term(), before.commit,
+          commit_index());
+    CHECK(applied_.index <= status_.commit && status_.commit <= status_.last, applied_.index, commit_index(),
+          last_index());
   }
   latency_monitor_.on_log_advanced(status_.last, status_.commit);
   snapshotter_.set_copy_requested(status_.snapshot_wanted, status_.last);
@@ -306,7 +310,8 @@ void RaftNode::send(const cc_message& message) {
 // One write at a time, with everything that has accumulated.
 void RaftNode::persist_ready() {
   if (failure_ || closing_ || persisting_count_ > 0 || unpersisted_readies_.empty() || storage_.is_appending()) return;
-  if (const cc_snapshot& snapshot = unpersisted_readies_.front()->snapshot; snapshot.index > 0) return install_fetched_snapshot(snapshot);
+  if (const cc_snapshot& snapshot = unpersisted_readies_.front()->snapshot; snapshot.index > 0)
+    return install_fetched_snapshot(snapshot);
   std::vector<Entry> entries;
   std::size_t ready_count = 0;
   for (const ReadyPtr& ready : unpersisted_readies_) {
@@ -351,7 +356,8 @@ void RaftNode::append_to_disk(std::vector<Entry> entries) {
 void RaftNode::probe_disk() {
   if (!is_running() || members_.items.size() < 2 || !latency_monitor_.should_probe_disk()) return;
   latency_monitor_.on_write_started(LatencyMonitor::WriteKind::probe, 0);
-  storage_.run_in_background([this] { static_cast<void>(storage_.probe_disk()); }, [this] { latency_monitor_.on_write_finished(LatencyMonitor::WriteKind::probe); });
+  storage_.run_in_background([this] { static_cast<void>(storage_.probe_disk()); },
+                             [this] { latency_monitor_.on_write_finished(LatencyMonitor::WriteKind::probe); });
 }
 
 void RaftNode::on_appended(Result<> result, std::chrono::nanoseconds elapsed) {
@@ -431,8 +437,8 @@ Index RaftNode::append(const std::vector<Proposal>& batch) {
 
 // While one write is in progress, the next batch grows. During a transfer the successor must be able to catch up.
 bool RaftNode::can_accept_proposals() const {
-  return is_running() && role() == Role::leader && !is_transferring_leadership() && !has_pending_membership_change() && persisting_count_ == 0 && !failure_ &&
-         !missing_state_;
+  return is_running() && role() == Role::leader && !is_transferring_leadership() && !has_pending_membership_change() &&
+         persisting_count_ == 0 && !failure_ && !missing_state_;
 }
 
 bool RaftNode::has_pending_membership_change() const {
@@ -520,7 +526,9 @@ void RaftNode::fill_status(Status& status) const {
     cc_member progress{};
     server.site = self ? options_.site : members_.items[i].site;
     server.reachable = self || (is_leader && is_recently_active(id));
-    server.match_index = self ? status_.written : is_leader && cc_raft_member(raft_.get(), id, &progress) ? progress.match : 0;
+    server.match_index = self                                                      ? status_.written
+                         : is_leader && cc_raft_member(raft_.get(), id, &progress) ? progress.match
+                                                                                   : 0;
   }
 }
 

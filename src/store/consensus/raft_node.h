@@ -6,8 +6,8 @@
 //                                          ├─► entries, snapshots: one write at a time, then what waits for it is sent
 //                                          └─► committed entries: applied
 //
-// Everything here runs on the log thread, except Snapshot::persist_ready. Clock, disk and network come from outside, so the
-// simulation runs this class, too. After any failure the owner closes this object and creates a new one.
+// Everything here runs on the log thread, except Snapshot::persist_ready. Clock, disk and network come from outside, so
+// the simulation runs this class, too. After any failure the owner closes this object and creates a new one.
 //
 // Besides raft_node.cc: membership_changes.cc (changes of the members and of the leader), raft_node_snapshots.cc
 // (taking and receiving snapshots), raft_node_lost_state.cc (a node that has its log, but not its state).
@@ -26,9 +26,9 @@
 #include "base/clock.h"
 #include "store/consensus/early_election.h"
 #include "store/consensus/engine/cc_raft.h"
+#include "store/consensus/latency_monitor.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
-#include "store/consensus/latency_monitor.h"
 #include "store/consensus/proposal_queue.h"
 #include "store/consensus/snapshot/snapshot_receiver.h"
 #include "store/consensus/snapshot/snapshot_store.h"
@@ -70,13 +70,13 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   };
 
   // `storage` is new, and is used by this object only. It is opened by open(), and closed by close().
-  RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options, LatencyMonitor& latency_monitor,
-           Delegate& delegate, const RaftEngineOptions& engine_options);
+  RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options,
+           LatencyMonitor& latency_monitor, Delegate& delegate, const RaftEngineOptions& engine_options);
   RaftNode(const RaftNode&) = delete;
 
   // Reads the log from disk and applies the entries that are known to be committed: all of them in a group of one.
-  // `applied_index`: the last entry that the state machine has applied. After an error call close(). Without a log it is
-  // is_log_empty(), which is an error if the machine has applied anything.
+  // `applied_index`: the last entry that the state machine has applied. After an error call close(). Without a log it
+  // is is_log_empty(), which is an error if the machine has applied anything.
   Result<> open(Index applied_index);
   // Creates the log of a new group. requires: is_log_empty()
   Result<> bootstrap(const MemberList& members);
@@ -94,7 +94,9 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
   // for the election timeout, unless a majority still hears from it.
   void on_peer_exited(MemberId member);
-  void on_snapshot_fetched(const Path& destination, Result<> result) { snapshot_receiver_.on_fetched(destination, std::move(result)); }
+  void on_snapshot_fetched(const Path& destination, Result<> result) {
+    snapshot_receiver_.on_fetched(destination, std::move(result));
+  }
   // Called in each turn: continues postponed work, and finishes close().
   void poll();
   // Called last in each turn: tells the others what is committed, and writes to disk.
@@ -109,7 +111,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // Returns the index of the entry with the change. unavailable while another change is in progress, or while no
   // voter with a state would be left.
   Result<Index> propose_membership_change(const MembershipChange& change);
-  // A node came back with a new data folder. It becomes a voter again when it has caught up.
+  // A node came back with a new data directory. It becomes a voter again when it has caught up.
   Result<> replace_member_id(const NodeId& node, MemberId new_id);
   // requires: `node` is a member
   Result<Index> set_site(const NodeId& node, const std::string& site);
@@ -140,7 +142,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // There is no log yet: this node waits for a leader to add it, or forms a group.
   bool is_log_empty() const { return status_.last == 0; }
   bool is_bootstrapped() const { return status_.last > 1; }
-  bool is_stale() const;                                  // it has not heard of any leader for an election timeout
+  bool is_stale() const;  // it has not heard of any leader for an election timeout
   SteadyTime last_leader_contact() const { return last_leader_contact_; }  // the last sign of life of any leader
   // The same; on the leader, the time since which it has heard from a majority. SteadyTime::max() on the only voter.
   SteadyTime last_contact() const;
@@ -152,8 +154,10 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   Index commit_index() const { return status_.commit; }
   // This node leads, and has committed an entry of its term. Before that, its commit index may be behind.
   bool has_committed_in_term() const { return role() == Role::leader && status_.reads; }
-  Index applied_index() const { return missing_state_ ? 0 : applied_.index; }                   // passed to the owner
-  Index snapshot_index() const { return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0; }  // the newest snapshot
+  Index applied_index() const { return missing_state_ ? 0 : applied_.index; }  // passed to the owner
+  Index snapshot_index() const {
+    return snapshotter_.has_snapshot() ? snapshotter_.latest().index : 0;
+  }  // the latest snapshot
   const MemberList& members() const { return members_; }
   Index members_index() const { return members_index_; }
   bool has_pending_membership_change() const;
@@ -234,17 +238,17 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
 
   std::deque<ReadyPtr> unpersisted_readies_;  // in order; the first `persisting_count_` are being written
   std::size_t persisting_count_ = 0;
-  Index last_stored_index_ = 0;                   // the last entry that is on disk or being written
-  Term last_term_ = 0;                  // term of the last entry
+  Index last_stored_index_ = 0;             // the last entry that is on disk or being written
+  Term last_term_ = 0;                      // term of the last entry
   std::optional<Error> error_after_write_;  // closes the group after the current write; then this node continues alone
 
   struct AppliedEntry {
     Index index = 0;
     Term term = 0;
   } applied_;
-  MemberList members_;          // after the last applied entry
-  Index members_index_ = 0;  // the entry with this list
-  Index pending_change_index_ = 0;         // the newest membership change in the log of this leader
+  MemberList members_;                 // after the last applied entry
+  Index members_index_ = 0;            // the entry with this list
+  Index pending_change_index_ = 0;     // the latest membership change in the log of this leader
   std::set<Index> unapplied_changes_;  // membership changes on disk that are not applied
   std::map<MemberId, SteadyTime> last_contacts_;
   SteadyTime last_leader_contact_{};
@@ -258,7 +262,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
 
   bool missing_state_ = false;
   std::size_t transfer_attempts_ = 0;  // number of leadership transfers because of the missing state
-  struct NoSuccessorStatus {             // this node leads without a state
+  struct NoSuccessorStatus {           // this node leads without a state
     Term term = 0;
     SteadyTime since{};
     std::string reason;  // empty in the first election timeout

@@ -47,9 +47,8 @@ MemberId RaftNode::choose_successor() {
   Index first = status_.first;
   for (const Member& member : members_.items) {
     cc_member progress{};
-    const bool can_lead = member.type == MemberType::voter && member.id != self_ &&
-                          is_recently_active(member.id) && cc_raft_member(raft_.get(), member.id, &progress) &&
-                          progress.match == status_.last;
+    const bool can_lead = member.type == MemberType::voter && member.id != self_ && is_recently_active(member.id) &&
+                          cc_raft_member(raft_.get(), member.id, &progress) && progress.match == status_.last;
     if (!can_lead) continue;
     const std::optional<Index> log_start = delegate_.first_index_if_state_missing(member.id);
     if (!log_start) {
@@ -70,7 +69,8 @@ std::string RaftNode::no_successor_reason() const {
   for (const Member& member : members_.items) {
     if (!is_recently_active(member.id) || !has_state(member.id)) continue;
     cc_member progress{};
-    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &progress) && progress.match + 1 < status_.first) {
+    if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &progress) &&
+        progress.match + 1 < status_.first) {
       too_old = member.node_id;
     } else if (member.type == MemberType::observer) {
       observer = member.node_id;

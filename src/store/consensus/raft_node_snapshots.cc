@@ -31,8 +31,8 @@ bool RaftNode::take_snapshot() {
 void RaftNode::take_snapshot_if_due(bool force) {
   if (is_writing_snapshot() || snapshot_receiver_.is_busy() || failure_ || closing_ || missing_state_) return;
   if (applied_.index < members_index_ || !snapshotter_.is_due(applied_.index, members_, force)) return;
-  snapshotter_.start({.index = applied_.index, .term = applied_.term, .members = members_, .members_index = members_index_},
-               force);
+  snapshotter_.start(
+      {.index = applied_.index, .term = applied_.term, .members = members_, .members_index = members_index_}, force);
 }
 
 bool RaftNode::has_lagging_member(Index index) const {
@@ -60,7 +60,7 @@ void RaftNode::on_snapshot_saved(Result<> result) {
   }
 }
 
-// Passes the newest snapshot to raft-rs. One without a file lists only this node. So raft-rs offers it to no member,
+// Passes the latest snapshot to raft-rs. One without a file lists only this node. So raft-rs offers it to no member,
 // and reports when a copy is needed.
 void RaftNode::compact(const SnapshotReference& reference, Index compact_index) {
   const SnapshotMetadata& metadata = snapshotter_.latest();
@@ -68,7 +68,8 @@ void RaftNode::compact(const SnapshotReference& reference, Index compact_index) 
   self_only.items.push_back({.id = self_, .type = MemberType::voter});
   const std::string members = encode_conf_state(reference.in_place ? self_only : metadata.members);
   const std::string offer =
-      SnapshotMessage{.reference = reference, .members = metadata.members, .members_index = metadata.members_index}.encode();
+      SnapshotMessage{.reference = reference, .members = metadata.members, .members_index = metadata.members_index}
+          .encode();
   const cc_snapshot snapshot{
       .index = metadata.index, .term = metadata.term, .members = to_ffi_bytes(members), .data = to_ffi_bytes(offer)};
   fail_on_error(cc_raft_compact(raft_.get(), &snapshot, compact_index));
@@ -77,7 +78,9 @@ void RaftNode::compact(const SnapshotReference& reference, Index compact_index) 
 // A single node sends its log to no other node, so applied entries stay on disk only. A node that joins gets a
 // snapshot.
 void RaftNode::evict_entries_if_single_node() {
-  if (cached_entry_bytes_ < kMaxSingleNodeCacheBytes || members_.items.size() != 1 || !is_running() || is_writing_snapshot()) return;
+  if (cached_entry_bytes_ < kMaxSingleNodeCacheBytes || members_.items.size() != 1 || !is_running() ||
+      is_writing_snapshot())
+    return;
   cached_entry_bytes_ = 0;
   fail_on_error(cc_raft_forget_applied(raft_.get()));
   process_ready();
@@ -89,8 +92,9 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
   if (!is_running() || snapshot_receiver_.is_busy()) return;  // the leader offers it again
   last_contacts_[from] = clock_.now();
   cc_snapshot snapshot{};
-  const auto offer = cc_message_snapshot(to_ffi_bytes(message), &snapshot) ? SnapshotMessage::decode(to_string_view(snapshot.data))
-                                                                      : Result<SnapshotMessage>(unknown_message_error());
+  const auto offer = cc_message_snapshot(to_ffi_bytes(message), &snapshot)
+                         ? SnapshotMessage::decode(to_string_view(snapshot.data))
+                         : Result<SnapshotMessage>(unknown_message_error());
   const NodeId node = delegate_.find_node_id(from);
   if (!offer) {
     kLog.warn("a leader offers a snapshot that cannot be used", {{"node", node.text()}, {"reason", offer.error()}});
@@ -102,17 +106,19 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
     snapshot_receiver_.start_without_file({.sender = from, .message = std::move(message)}, offer->reference);
     return step_fetched_snapshot();
   }
-  const auto destination = snapshot_receiver_.start_fetch({.sender = from, .message = std::move(message)}, offer->reference);
+  const auto destination =
+      snapshot_receiver_.start_fetch({.sender = from, .message = std::move(message)}, offer->reference);
   if (!destination) {
     kLog.warn("cannot fetch a snapshot from the leader; this node stays behind",
-             {{"node", node.text()}, {"reason", destination.error()}});
+              {{"node", node.text()}, {"reason", destination.error()}});
     return;
   }
   const Member* leader = offer->members.find(from);
   if (const Member* newer = members_.find(from)) leader = newer;
   kLog.info("fetching a snapshot from the leader",
-           {{"node", node.text()}, {"index", snapshot.index}, {"bytes", offer->reference.size_bytes}});
-  delegate_.fetch_snapshot({.id = node, .address = leader == nullptr ? "" : leader->address}, offer->reference, *destination);
+            {{"node", node.text()}, {"index", snapshot.index}, {"bytes", offer->reference.size_bytes}});
+  delegate_.fetch_snapshot({.id = node, .address = leader == nullptr ? "" : leader->address}, offer->reference,
+                           *destination);
 }
 
 // The file is here and verified before raft-rs learns of the snapshot, because it then discards the log at once.
@@ -122,7 +128,8 @@ void RaftNode::step_fetched_snapshot() {
   const auto offer = snapshot_receiver_.take_verified_offer();
   if (!offer) return;
   step(offer->sender, offer->message);
-  if (std::ranges::none_of(unpersisted_readies_, [](const ReadyPtr& ready) { return ready->snapshot.index > 0; })) snapshot_receiver_.abort_transfer();
+  if (std::ranges::none_of(unpersisted_readies_, [](const ReadyPtr& ready) { return ready->snapshot.index > 0; }))
+    snapshot_receiver_.abort_transfer();
 }
 
 void RaftNode::install_fetched_snapshot(const cc_snapshot& snapshot) {
@@ -130,10 +137,10 @@ void RaftNode::install_fetched_snapshot(const cc_snapshot& snapshot) {
   const auto offer = SnapshotMessage::decode(to_string_view(snapshot.data));
   if (!offer) return fail_on_error(std::unexpected(offer.error()));
   fail_on_error(snapshot_receiver_.install({.index = snapshot.index,
-                             .term = snapshot.term,
-                             .members = offer->members,
-                             .members_index = offer->members_index},
-                            offer->reference));
+                                            .term = snapshot.term,
+                                            .members = offer->members,
+                                            .members_index = offer->members_index},
+                                           offer->reference));
 }
 
 Result<> RaftNode::on_snapshot_installed(const SnapshotMetadata& metadata, const SnapshotReference& reference) {

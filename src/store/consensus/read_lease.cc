@@ -108,12 +108,14 @@ void ReadLease::on_disconnected(const NodeId& node) {
 
 const ProgressReport* ReadLease::last_report(const NodeId& node) const {
   const auto link = peer_states_.find(node);
-  return link != peer_states_.end() && link->second.connection.last_received ? &*link->second.connection.last_received : nullptr;
+  return link != peer_states_.end() && link->second.connection.last_received ? &*link->second.connection.last_received
+                                                                             : nullptr;
 }
 
 const ProgressReport* ReadLease::recent_report(const NodeId& node) const {
   const auto link = peer_states_.find(node);
-  return link != peer_states_.end() && is_active(link->second.connection) ? &*link->second.connection.last_received : nullptr;
+  return link != peer_states_.end() && is_active(link->second.connection) ? &*link->second.connection.last_received
+                                                                          : nullptr;
 }
 
 void ReadLease::update(const ReplicaState& state, SteadyTime now) {
@@ -140,7 +142,8 @@ std::optional<SteadyTime> ReadLease::quorum_confirmed_at(Term term, SteadyTime n
   for (const auto& [same_site, is_voter, connection] : peer_states_ | std::views::values) {
     if (!is_voter) continue;
     ++voters;
-    if (connection.last_received && connection.last_received->follower_term == term) times.push_back(connection.last_received->min_receiver_time);
+    if (connection.last_received && connection.last_received->follower_term == term)
+      times.push_back(connection.last_received->min_receiver_time);
   }
   if (times.size() <= voters / 2) return std::nullopt;
   std::ranges::sort(times, std::ranges::greater());
@@ -156,8 +159,9 @@ void ReadLease::renew_lease(const ReplicaState& state, SteadyTime now) {
     if (!is_visible && now < starts_at + lease) break;
     if (is_visible) expires_at = std::max(expires_at, starts_at + lease);
   }
-  if (state.log_closed) expires_at = {};                            // the others no longer wait for this node
-  if (peer_states_.empty() && state.is_leader) expires_at = SteadyTime::max();  // nothing is committed without this node
+  if (state.log_closed) expires_at = {};  // the others no longer wait for this node
+  if (peer_states_.empty() && state.is_leader)
+    expires_at = SteadyTime::max();  // nothing is committed without this node
   // The others settle entries without a node whose lease has ended, or that is slow, until its next report reaches
   // them. It needs those entries, too. So it is current again only with a lease that begins after that.
   const auto is_better = [this](const PeerState& link) {
@@ -188,15 +192,19 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
   }
   if (delivered_index > (recent_deliveries_.empty() ? overdue_index_ : recent_deliveries_.back().index))
     recent_deliveries_.push_back({.index = delivered_index, .delivered_at = now});
-  for (; !recent_deliveries_.empty() && now - recent_deliveries_.front().delivered_at >= peer_timeout(); recent_deliveries_.pop_front())
+  for (; !recent_deliveries_.empty() && now - recent_deliveries_.front().delivered_at >= peer_timeout();
+       recent_deliveries_.pop_front())
     overdue_index_ = recent_deliveries_.front().index;
   Index propagated = PropagationTracker::kUnbounded;
   for (const auto& [same_site, is_voter, connection] : peer_states_ | std::views::values) {
     if (!same_site) continue;
     const auto& last_received = connection.last_received;
-    const bool is_awaited = is_active(connection) && last_received->delivered_index >= overdue_index_ && (last_received->is_up_to_date || !last_received->slow);
+    const bool is_awaited = is_active(connection) && last_received->delivered_index >= overdue_index_ &&
+                            (last_received->is_up_to_date || !last_received->slow);
     // A node is left out only of what has been delivered so far. It may be back before the next delivery.
-    propagated = std::min(propagated, is_awaited ? last_received->delivered_index : recent_deliveries_.empty() ? overdue_index_ : recent_deliveries_.back().index);
+    propagated = std::min(propagated, is_awaited                   ? last_received->delivered_index
+                                      : recent_deliveries_.empty() ? overdue_index_
+                                                                   : recent_deliveries_.back().index);
   }
   propagation_tracker_->set_propagated_index(propagated);
 }
@@ -220,12 +228,15 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
                         .latencies = state.latencies};
     // The receiver's clock has run for at least as long as this one since its report arrived. That is true enough only
     // for a short time.
-    if (last_received && now - received_at < peer_timeout()) next.min_receiver_time = last_received->sent_at + (now - received_at);
-    const bool is_awaited = last_received && last_received->has_waiters && last_sent.delivered_index < next.delivered_index;
-    const bool has_changed = (next.has_waiters && !last_sent.has_waiters) || next.is_up_to_date != last_sent.is_up_to_date ||
-                          (next.min_receiver_time != SteadyTime{} && last_sent.min_receiver_time == SteadyTime{}) ||
-                          (next.commit_index != 0 && last_sent.commit_index == 0) || next.follower_term > last_sent.follower_term ||
-                          next.slow != last_sent.slow;
+    if (last_received && now - received_at < peer_timeout())
+      next.min_receiver_time = last_received->sent_at + (now - received_at);
+    const bool is_awaited =
+        last_received && last_received->has_waiters && last_sent.delivered_index < next.delivered_index;
+    const bool has_changed = (next.has_waiters && !last_sent.has_waiters) ||
+                             next.is_up_to_date != last_sent.is_up_to_date ||
+                             (next.min_receiver_time != SteadyTime{} && last_sent.min_receiver_time == SteadyTime{}) ||
+                             (next.commit_index != 0 && last_sent.commit_index == 0) ||
+                             next.follower_term > last_sent.follower_term || next.slow != last_sent.slow;
     if (!is_awaited && !has_changed && now - last_sent.sent_at < report_interval()) continue;
     last_sent = next;
     send_(node, next);

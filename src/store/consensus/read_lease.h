@@ -18,8 +18,8 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
-#include "store/consensus/log.h"
 #include "store/consensus/latency_monitor.h"
+#include "store/consensus/log.h"
 
 namespace cc::consensus {
 
@@ -29,19 +29,19 @@ struct ProgressReport {
   SteadyTime sent_at{};  // by the sender's clock
   // The receiver's clock showed at least this when the report was sent. Zero: unknown.
   SteadyTime min_receiver_time{};
-  Term follower_term = 0;     // the sender follows the receiver in this term; 0: it does not
+  Term follower_term = 0;  // the sender follows the receiver in this term; 0: it does not
   Index commit_index = 0;  // from a leader that a majority has confirmed within a lease: its commit index. Otherwise 0
   bool is_up_to_date = false;
   bool has_waiters = false;  // the sender has clients that wait: it wants a report after each delivery
   bool slow = false, stalled = false, left_behind = false;  // as in Status
-  Latencies latencies{};                                        // LatencyMonitor::longest()
+  Latencies latencies{};                                    // LatencyMonitor::longest()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 
   // False while the log of the sender is closed, or it has no state.
   bool has_open_log() const { return delivered_index != 0; }
 };
 
-// The newest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
+// The latest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
 class PropagationTracker {
  public:
   static constexpr Index kUnbounded = std::numeric_limits<Index>::max();  // there is no node to wait for
@@ -69,7 +69,8 @@ class PropagationTracker {
 class ReadLease {
  public:
   using SendFunction = std::function<void(const NodeId& to, const ProgressReport& report)>;
-  ReadLease(std::shared_ptr<PropagationTracker> propagation_tracker, SendFunction send) : propagation_tracker_(std::move(propagation_tracker)), send_(std::move(send)) {}
+  ReadLease(std::shared_ptr<PropagationTracker> propagation_tracker, SendFunction send)
+      : propagation_tracker_(std::move(propagation_tracker)), send_(std::move(send)) {}
 
   // A site without voters is further from the leader, so its lease is longer.
   static SteadyTime::duration lease_duration(const Options& options, bool site_has_voters);
@@ -85,14 +86,16 @@ class ReadLease {
 
   // The last report on the present connection, however old; null: there is none.
   const ProgressReport* last_report(const NodeId& node) const;
-  SteadyTime last_contact(const NodeId& node) const { return peer_states_.at(node).connection.received_at; }  // requires: there is one
+  SteadyTime last_contact(const NodeId& node) const {
+    return peer_states_.at(node).connection.received_at;
+  }  // requires: there is one
   // The last report, unless the node has been silent for longer than a lease.
   const ProgressReport* recent_report(const NodeId& node) const;
 
   struct ReplicaState {
     Index delivered_index = 0;  // requests that arrive from now on see it
     Index visible_index = 0;    // so do those that have arrived before. It includes the entries that are no commands
-    NodeId leader{};      // empty: there is none, or this node leads
+    NodeId leader{};            // empty: there is none, or this node leads
     bool is_leader = false, is_voter = false;
     Term term = 0;
     Index commit_index = 0;  // on a leader that has committed an entry of its own term; otherwise 0
@@ -133,7 +136,9 @@ class ReadLease {
     Connection connection;
   };
 
-  bool is_active(const Connection& connection) const { return connection.last_received && connection.idle_duration < peer_timeout(); }
+  bool is_active(const Connection& connection) const {
+    return connection.last_received && connection.idle_duration < peer_timeout();
+  }
   SteadyTime::duration peer_timeout() const;
   SteadyTime::duration report_interval() const;
   std::optional<SteadyTime> quorum_confirmed_at(Term term, SteadyTime now) const;
@@ -151,14 +156,14 @@ class ReadLease {
 
   std::deque<Lease> offered_leases_;  // leases whose entries this node lacks, oldest first
   SteadyTime lease_expires_at_{};
-  SteadyTime resumes_at_{};            // leases that begin earlier do not make this node current
+  SteadyTime resumes_at_{};     // leases that begin earlier do not make this node current
   bool lease_yielded_ = false;  // it is slow, and has given up its lease
   std::atomic<SteadyTime> up_to_date_until_ = SteadyTime::max();
   std::atomic<SteadyTime> last_up_to_date_at_ = SteadyTime{};
 
   std::deque<Delivery> recent_deliveries_;  // this node's deliveries after `overdue_index_`, oldest first
-  Index overdue_index_ = 0;            // delivered for so long that no node is waited for
-  SteadyTime has_waiters_until_{};           // ProgressReport::has_waiters
+  Index overdue_index_ = 0;                 // delivered for so long that no node is waited for
+  SteadyTime has_waiters_until_{};          // ProgressReport::has_waiters
 
   mutable Mutex site_mutex_;  // also serializes changes of peers_
   // Reports of current nodes of this site have arrived from the first time until the second, without a long pause.

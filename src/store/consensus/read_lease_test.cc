@@ -30,21 +30,23 @@ class TwoSites : public testing::Test {
     std::chrono::milliseconds disk{0};  // further delay of entries
     std::deque<std::pair<SteadyTime, Index>> entries;
     std::array<std::deque<std::pair<SteadyTime, std::string>>, kNodes> reports;  // by sender
-    std::deque<std::pair<std::size_t, ProgressReport>> arrived;            // not seen by the log thread yet
+    std::deque<std::pair<std::size_t, ProgressReport>> arrived;                  // not seen by the log thread yet
     std::size_t sent = 0;
   };
 
   TwoSites() {
     for (std::size_t self = 0; self < kNodes; ++self) {
-      nodes[self].read_lease.emplace(nodes[self].propagated, [this, self](const NodeId& to, const ProgressReport& report) {
-        Simulated& other = nodes[to.number() - 1];
-        other.reports[self].emplace_back(clock.now() + delay(self, to.number() - 1), encode(report));
-        ++nodes[self].sent;
-      });
+      nodes[self].read_lease.emplace(
+          nodes[self].propagated, [this, self](const NodeId& to, const ProgressReport& report) {
+            Simulated& other = nodes[to.number() - 1];
+            other.reports[self].emplace_back(clock.now() + delay(self, to.number() - 1), encode(report));
+            ++nodes[self].sent;
+          });
       std::vector<ReadLease::PeerInfo> others;
       for (std::size_t other = 0; other < kNodes; ++other) {
         if (other != self)
-          others.push_back({.node = name(other), .same_site = is_voter(other) == is_voter(self), .is_voter = is_voter(other)});
+          others.push_back(
+              {.node = name(other), .same_site = is_voter(other) == is_voter(self), .is_voter = is_voter(other)});
       }
       nodes[self].read_lease->set_peers(others, ReadLease::lease_duration(Options(), is_voter(self)));
     }
@@ -99,14 +101,14 @@ class TwoSites : public testing::Test {
     for (const auto& [from, report] : std::exchange(node.arrived, {}))
       node.read_lease->on_report(name(from), report, now);
     node.read_lease->update({.delivered_index = node.delivered,
-                        .visible_index = node.delivered,
-                        .leader = self == 0 ? NodeId() : name(0),
-                        .is_leader = self == 0,
-                        .is_voter = is_voter(self),
-                        .term = 1,
-                        .commit_index = self == 0 ? committed : 0,
-                        .slow = node.slow},
-                       now);
+                             .visible_index = node.delivered,
+                             .leader = self == 0 ? NodeId() : name(0),
+                             .is_leader = self == 0,
+                             .is_voter = is_voter(self),
+                             .term = 1,
+                             .commit_index = self == 0 ? committed : 0,
+                             .slow = node.slow},
+                            now);
   }
 
   // The time from a commit until a client of this node may be told of it.
@@ -260,7 +262,9 @@ TEST(Settling, CostsASingleNodeNothing) {
   const auto propagated = std::make_shared<PropagationTracker>([] { FAIL(); });
   ReadLease read_lease(propagated, [](const NodeId&, const ProgressReport&) { FAIL(); });
   const ManualClock clock;
-  read_lease.update({.delivered_index = 7, .visible_index = 7, .is_leader = true, .is_voter = true, .term = 1, .commit_index = 7}, clock.now());
+  read_lease.update(
+      {.delivered_index = 7, .visible_index = 7, .is_leader = true, .is_voter = true, .term = 1, .commit_index = 7},
+      clock.now());
   EXPECT_EQ(propagated->propagated_index(), PropagationTracker::kUnbounded);
   EXPECT_TRUE(read_lease.is_up_to_date(clock));
 }

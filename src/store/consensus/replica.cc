@@ -28,7 +28,8 @@ Replica::Replica(Dependencies dependencies, Options options, StateMachine& state
       options_(std::move(options)),
       state_machine_(state_machine),
       callbacks_(std::move(callbacks)),
-      proposals_(options_.max_pending_bytes, [this](std::string_view command) { return state_machine_.is_allowed_on_full_disk(command); }),
+      proposals_(options_.max_pending_bytes,
+                 [this](std::string_view command) { return state_machine_.is_allowed_on_full_disk(command); }),
       router_(
           proposals_, pipeline_, [this](const NodeId& to, std::string bytes) { send(to, std::move(bytes)); },
           dependencies.first_request_id),
@@ -51,16 +52,20 @@ void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Respo
 
 void Replica::forward_request(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response) {
   const SteadyTime now = clock_.now();
-  if (auto error = hung_disk_error(now)) return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
+  if (auto error = hung_disk_error(now))
+    return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
   router_.forwarder().enqueue(std::move(request), now + timeout, defer_until_propagated(std::move(on_response)));
   wake_();
 }
 
 RequestForwarder::ResponseCallback Replica::defer_until_propagated(Log::ResponseCallback on_response) const {
-  return [on_response = std::move(on_response), propagated = propagation_tracker_](Result<std::string> outcome, Index index) mutable {
+  return [on_response = std::move(on_response), propagated = propagation_tracker_](Result<std::string> outcome,
+                                                                                   Index index) mutable {
     if (!outcome || index <= propagated->propagated_index()) return on_response(std::move(outcome));
-    propagated->notify_when_reached(
-        index, [on_response = std::move(on_response), outcome = std::move(outcome)]() mutable { on_response(std::move(outcome)); });
+    propagated->notify_when_reached(index,
+                                    [on_response = std::move(on_response), outcome = std::move(outcome)]() mutable {
+                                      on_response(std::move(outcome));
+                                    });
   };
 }
 
@@ -72,7 +77,8 @@ void Replica::read_barrier(Log::Timeout timeout, Log::DoneCallback callback) {
 }
 
 void Replica::change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback) {
-  const bool adds = change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::add_observer;
+  const bool adds =
+      change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::add_observer;
   if (adds && options_.secret.empty()) return callback(fail(errors::RaftSecretNeededToAddNode{}));
   const SteadyTime now = clock_.now();
   if (auto error = hung_disk_error(now)) return callback(std::unexpected(*std::move(error)));
@@ -137,7 +143,9 @@ SteadyTime Replica::poll() {
     pipeline_.complete_flush_waiters(fail(error_));
   }
   finish_close();
-  return lease_update_due_ ? now : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.commit_deadline()});
+  return lease_update_due_
+             ? now
+             : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.commit_deadline()});
 }
 
 // Ticks that were missed are not made up for: a thread that has not run has not listened either.
@@ -169,12 +177,13 @@ void Replica::tick(SteadyTime now) {
 
 void Replica::handle_requests(SteadyTime now) {
   if (snapshot_requested_ && raft_->take_snapshot()) snapshot_requested_ = false;
-  if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_persisting())) check_disk_space();
+  if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_persisting()))
+    check_disk_space();
   catch_up_.update(*raft_,
-                  {.can_reach_voter = discovery_.can_reach_voter(raft_->members()),
-                   .can_reach_quorum = discovery_.can_reach_quorum(raft_->members()),
-                   .has_lease = read_lease_.is_up_to_date(clock_)},
-                  now);
+                   {.can_reach_voter = discovery_.can_reach_voter(raft_->members()),
+                    .can_reach_quorum = discovery_.can_reach_quorum(raft_->members()),
+                    .has_lease = read_lease_.is_up_to_date(clock_)},
+                   now);
   // First: callers that router_ answers expect the current status.
   if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_index_) publish_status();
   fail_fast_if_unavailable(now);
@@ -193,7 +202,8 @@ Result<> Replica::apply(Index index, std::string_view command) {
 void Replica::apply_committed() {
   pipeline_.advance_processed_index(raft_->applied_index());
   Result<> result = pipeline_.apply_and_deliver();
-  if (result && (pipeline_.commit_deadline() <= clock_.now() || pipeline_.is_flush_requested())) result = pipeline_.commit();
+  if (result && (pipeline_.commit_deadline() <= clock_.now() || pipeline_.is_flush_requested()))
+    result = pipeline_.commit();
   if (!result) on_failure(std::move(result).error());
 }
 
@@ -220,8 +230,9 @@ void Replica::update_role() {
 
 void Replica::update_read_lease() {
   const SteadyTime now = clock_.now();
-  ReadLease::ReplicaState state{
-      .slow = latency_monitor_.is_slow(), .stalled = latency_monitor_.is_stalled(latency_monitor_.oldest_pending_work(now)), .latencies = latency_monitor_.max_latencies()};
+  ReadLease::ReplicaState state{.slow = latency_monitor_.is_slow(),
+                                .stalled = latency_monitor_.is_stalled(latency_monitor_.oldest_pending_work(now)),
+                                .latencies = latency_monitor_.max_latencies()};
   if (phase_ == Phase::open) {
     state.delivered_index = pipeline_.applied_index();
     state.visible_index = last_progress_.visible_index = pipeline_.visible_index();
@@ -269,12 +280,14 @@ Result<> Replica::open_raft() {
   pipeline_.reset();
   storage_ = disk_.open_log();
   RaftNode::Delegate& owner = *this;
-  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner, engine_options_);
+  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner,
+                                     engine_options_);
   TRYV(raft_->open(pipeline_.applied_index()));
   if (raft_->is_log_empty() && options_.secret.empty() && !options_.join_existing && !options_.restore_from_backup) {
     TRYV(raft_->bootstrap(evaluate_bootstrap(options_, disk_.member_id(), {}).members));
   }
-  if (!raft_->is_log_empty()) TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
+  if (!raft_->is_log_empty())
+    TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
   TRYV(pipeline_.commit());
   failure_count_ = 0;
   phase_ = Phase::open;

@@ -1,6 +1,6 @@
 // This node's copy of the log: turns proposals into batches of entries, and committed batches into transactions of the
 // state machine. It has no thread, socket or clock of its own: LogThread runs it in a node, and the simulation runs
-// many in one thread. Inside this folder only.
+// many in one thread. Inside this directory only.
 //
 // Besides replica.cc: replica_peers.cc (messages of other nodes), replica_trust.cc (what they may do),
 // replica_health.cc (slow nodes, full disks, the status).
@@ -19,23 +19,23 @@
 #include "base/mutex.h"
 #include "store/consensus/catch_up_tracker.h"
 #include "store/consensus/commit_pipeline.h"
-#include "store/consensus/request_router.h"
+#include "store/consensus/latency_monitor.h"
 #include "store/consensus/leaderless_timer.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_discovery.h"
 #include "store/consensus/messages.h"
-#include "store/consensus/latency_monitor.h"
 #include "store/consensus/peer_rpc.h"
 #include "store/consensus/proposal_queue.h"
 #include "store/consensus/raft_node.h"
 #include "store/consensus/read_lease.h"
+#include "store/consensus/request_router.h"
 #include "store/consensus/transport/network.h"
 
 namespace cc::consensus {
 
 class Replica final : RaftNode::Delegate, public Network::Receiver {
  public:
-  // The folder of the log.
+  // The directory of the log.
   class Disk {
    public:
     virtual ~Disk() = default;
@@ -53,7 +53,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   struct Dependencies {
     const Clock& clock;
     Disk& disk;
-    std::function<void()> wake;  // any thread: asks for poll() soon
+    std::function<void()> wake;          // any thread: asks for poll() soon
     std::uint64_t first_request_id = 0;  // of requests to other nodes. It must differ widely between all processes
     RaftEngineOptions engine_options{};
   };
@@ -85,7 +85,9 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void flush(Log::DoneCallback callback);
   bool is_flushed() const { return pipeline_.is_flushed(); }
   void request_snapshot();
-  bool is_stale() const noexcept { return stale_.load(std::memory_order_relaxed) || !read_lease_.is_up_to_date(clock_); }
+  bool is_stale() const noexcept {
+    return stale_.load(std::memory_order_relaxed) || !read_lease_.is_up_to_date(clock_);
+  }
   bool is_single_node() const noexcept { return single_node_.load(std::memory_order_relaxed); }
   Index delivered_index() const noexcept { return pipeline_.delivered_index(); }
   PropagationTracker& propagation_tracker() const noexcept { return *propagation_tracker_; }
@@ -163,7 +165,8 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   // Whether the message is to be handled. Removes from it what its sender may not say.
   bool admit_message(const NodeId& from, DecodedMessage& decoded);
   // `bytes` gets the command to which the request refers afterwards.
-  Result<> restrict_observer_request(const NodeId& from, LeaderRequest& request, std::shared_ptr<const std::string>& bytes);
+  Result<> restrict_observer_request(const NodeId& from, LeaderRequest& request,
+                                     std::shared_ptr<const std::string>& bytes);
   void warn_about_untrusted_peer(const NodeId& from);
   void record_voters(SteadyTime now);
   void broadcast_voters(SteadyTime now);
@@ -192,16 +195,19 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   // Each of these says which of its members other threads may use.
   LatencyMonitor latency_monitor_{clock_, options_};
   ProposalQueue proposals_;
-  CommitPipeline pipeline_{clock_, latency_monitor_, options_.directory, disk_.snapshots(), state_machine_, proposals_, callbacks_};
+  CommitPipeline pipeline_{clock_,         latency_monitor_, options_.directory, disk_.snapshots(),
+                           state_machine_, proposals_,       callbacks_};
   RequestRouter router_;
   PeerRpc peer_rpc_;
   const std::shared_ptr<PropagationTracker> propagation_tracker_ = std::make_shared<PropagationTracker>(wake_);
-  ReadLease read_lease_{propagation_tracker_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
+  ReadLease read_lease_{propagation_tracker_,
+                        [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
 
   std::atomic<bool> stopping_ = false, snapshot_requested_ = false;
   std::atomic<bool> stale_ = true, single_node_ = false, is_observer_ = false;
   mutable Mutex status_mutex_;
-  Status status_;  // changed under status_mutex_ by the log thread, which reads it without; status() adds what must not wait for a turn
+  Status status_;  // changed under status_mutex_ by the log thread, which reads it without; status() adds what must not
+                   // wait for a turn
   Mutex events_mutex_;
   std::vector<std::move_only_function<void()>> events_ GUARDED_BY(events_mutex_);
 
@@ -216,9 +222,9 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   std::unique_ptr<RaftNode> raft_;
 
   Phase phase_ = Phase::closed;
-  bool raft_closed_ = false;          // RaftNode::close() has finished
+  bool raft_closed_ = false;      // RaftNode::close() has finished
   std::optional<Error> failure_;  // why the group must be closed
-  unsigned failure_count_ = 0;        // since the log was last open
+  unsigned failure_count_ = 0;    // since the log was last open
   SteadyTime next_tick_at_{}, next_periodic_check_at_{}, reopen_at_ = SteadyTime::max();
   Error error_;  // why changes are refused; its message is empty if they are not
   Role role_ = Role::unavailable;
@@ -226,9 +232,9 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   struct Progress {
     Index commit_index = 0, visible_index = 0;
   } last_progress_;                    // while the log was last open
-  bool sole_voter_ = false;      // this node was the only voter when the group was last open
+  bool sole_voter_ = false;            // this node was the only voter when the group was last open
   Index published_members_index_ = 0;  // log index of the members in status_
-  bool restoring_ = false;       // LogCallbacks::may_restore was called
+  bool restoring_ = false;             // LogCallbacks::may_restore was called
   std::uint64_t election_count_ = 0, snapshots_taken_ = 0;
   Disk::Usage disk_usage_;
 
@@ -244,19 +250,19 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   SteadyTime::duration previous_apply_time_{};  // LatencyMonitor::time_applying() at the end of the last turn
 
   bool disk_full_ = false;
-  bool rejecting_proposals_ = false;             // proposals are refused because the disk is full
-  bool full_disk_mode_ = false;     // except essential ones
-  SteadyTime last_transfer_at_{};             // the last attempt to transfer leadership because of the full disk
+  bool rejecting_proposals_ = false;    // proposals are refused because the disk is full
+  bool full_disk_mode_ = false;         // except essential ones
+  SteadyTime last_transfer_at_{};       // the last attempt to transfer leadership because of the full disk
   std::set<NodeId> tried_transferees_;  // nodes to which a transfer was tried in this minute
 
-  bool clock_skewed_ = false;  // that of this node
-  StateHashReport last_hash_report_;         // to the other members
+  bool clock_skewed_ = false;         // that of this node
+  StateHashReport last_hash_report_;  // to the other members
   SteadyTime hash_reported_at_{};
   Index reported_voters_index_ = 0;  // the index of the last VoterList that was sent
   SteadyTime voters_reported_at_{};
   unsigned dropped_message_count_ = 0;  // messages of untrusted nodes since dropping_since_
   SteadyTime dropping_since_{};
-  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;     // of the nodes that vote, or did a moment ago
+  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;        // of the nodes that vote, or did a moment ago
   std::map<NodeId, SteadyTime> proposal_budget_refilled_at_;  // of the observers that have proposed commands
 };
 

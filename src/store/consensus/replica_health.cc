@@ -39,17 +39,21 @@ void Replica::compare_latencies() {
   latency_monitor_.compare_with_peers(peers, raft_->members().quorum_size());
   if (latency_monitor_.is_slow() == was_slow) return;
   if (was_slow) return kLog.info("this node is no longer much slower than the others");
-  const auto to_ms = [](SteadyTime::duration time) { return std::chrono::floor<std::chrono::milliseconds>(time).count(); };
+  const auto to_ms = [](SteadyTime::duration time) {
+    return std::chrono::floor<std::chrono::milliseconds>(time).count();
+  };
   kLog.error("this node is much slower than the others, and steps aside: check its disk and its processors",
-            {{"write_ms", to_ms(latency_monitor_.max_latencies().write)},
-             {"apply_ms", to_ms(latency_monitor_.max_latencies().apply)},
-             {"folder", options_.directory.string()}});
+             {{"write_ms", to_ms(latency_monitor_.max_latencies().write)},
+              {"apply_ms", to_ms(latency_monitor_.max_latencies().apply)},
+              {"folder", options_.directory.string()}});
 }
 
 // A transfer needs no write of this node: the successor has all entries, and the others elect it. One that fails holds
 // up proposals for an election timeout, so they get the same time before the next.
 void Replica::transfer_leadership_if_slow(SteadyTime now) {
-  if (!latency_monitor_.is_slow() || raft_->role() != Role::leader || raft_->is_transferring_leadership() || now < transfer_attempts_.next_attempt_at) return;
+  if (!latency_monitor_.is_slow() || raft_->role() != Role::leader || raft_->is_transferring_leadership() ||
+      now < transfer_attempts_.next_attempt_at)
+    return;
   const std::vector<NodeId> candidates = raft_->transfer_candidates();
   if (candidates.empty()) return;
   const NodeId& successor = candidates[transfer_attempts_.count++ % candidates.size()];
@@ -61,11 +65,14 @@ void Replica::transfer_leadership_if_slow(SteadyTime now) {
 
 void Replica::record_long_apply() {
   constexpr int kGraceFactor = 4;  // another node may need so many times as long
-  const SteadyTime::duration elapsed = latency_monitor_.total_apply_time() - std::exchange(previous_apply_time_, latency_monitor_.total_apply_time());
+  const SteadyTime::duration elapsed =
+      latency_monitor_.total_apply_time() - std::exchange(previous_apply_time_, latency_monitor_.total_apply_time());
   if (elapsed < options_.heartbeat_interval) return;
   const SteadyTime now = clock_.now();
   const SteadyTime::duration remaining = long_apply_.grace_period - (now - long_apply_.finished_at);
-  long_apply_ = {.index = pipeline_.applied_index(), .finished_at = now, .grace_period = std::max(remaining, kGraceFactor * elapsed)};
+  long_apply_ = {.index = pipeline_.applied_index(),
+                 .finished_at = now,
+                 .grace_period = std::max(remaining, kGraceFactor * elapsed)};
 }
 
 // A node sends nothing while it applies. This node has applied the same, so it knows how long that may take. A follower
@@ -76,7 +83,8 @@ void Replica::mark_busy_peers_alive(SteadyTime now) {
     const ProgressReport* const report = read_lease_.last_report(member.node_id);
     if (report == nullptr || !report->has_open_log() || report->delivered_index >= long_apply_.index || report->slow)
       continue;
-    const SteadyTime followed_at = report->follower_term == raft_->term() ? read_lease_.last_contact(member.node_id) : SteadyTime{};
+    const SteadyTime followed_at =
+        report->follower_term == raft_->term() ? read_lease_.last_contact(member.node_id) : SteadyTime{};
     if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period) raft_->mark_alive(member.id);
   }
 }
@@ -123,7 +131,7 @@ void Replica::check_disk_space() {
                                       .folder = options_.directory.string(),
                                       .least = format_size(options_.min_free_bytes)};
       kLog.error("the disk is nearly full; changes are refused",
-                {{"folder", options_.directory.string()}, {"free", *free_bytes}});
+                 {{"folder", options_.directory.string()}, {"free", *free_bytes}});
     } else {
       error_ = {};
       kLog.info("the disk has enough space again; changes are accepted");
@@ -172,7 +180,8 @@ void Replica::publish_status() {
   const SteadyTime now = clock_.now();
   if (phase_ == Phase::open) {
     if (options_.clock != nullptr && raft_->members_index() != published_members_index_)
-      options_.clock->set_members(options_.node_id, node_ids(raft_->members()), make_voter_list(raft_->members(), 0).nodes);
+      options_.clock->set_members(options_.node_id, node_ids(raft_->members()),
+                                  make_voter_list(raft_->members(), 0).nodes);
   } else {
     catch_up_.on_log_closed(now);
   }
@@ -190,7 +199,8 @@ void Replica::publish_status() {
     published_members_index_ = raft_->members_index();
     sole_voter_ = raft_->is_sole_voter();
     status_.command_versions = state_machine_.command_versions();
-    status_.max_common_command_version = discovery_.max_common_command_version(raft_->members(), status_.command_versions.supported);
+    status_.max_common_command_version =
+        discovery_.max_common_command_version(raft_->members(), status_.command_versions.supported);
     status_.join_requests = discovery_.join_requests(raft_->members());
   } else {
     status_.role = Role::unavailable;

@@ -18,13 +18,16 @@ void Replica::send(const NodeId& to, std::string bytes) {
 void Replica::on_message(NodeId from, std::string message) {
   auto decoded = decode_message(std::move(message));
   if (!decoded) {  // a later release may send such messages all the time
-    if (unknown_message_warned_at_ != SteadyTime{} && clock_.now() - unknown_message_warned_at_ < std::chrono::minutes(1)) return;
+    if (unknown_message_warned_at_ != SteadyTime{} &&
+        clock_.now() - unknown_message_warned_at_ < std::chrono::minutes(1))
+      return;
     unknown_message_warned_at_ = clock_.now();
     kLog.warn("dropped an unknown message", {{"node", from.text()}, {"reason", decoded.error()}});
     return;
   }
   // Here, because a node whose log thread hangs must learn that its clients have a better one.
-  if (const auto* report = std::get_if<ProgressReport>(&decoded->content)) read_lease_.record_report_arrival(from, *report, clock_.now());
+  if (const auto* report = std::get_if<ProgressReport>(&decoded->content))
+    read_lease_.record_report_arrival(from, *report, clock_.now());
   {
     constexpr std::size_t kMaxEvents = 65536;  // the log thread hangs. Messages may be lost at any time
     const MutexLock lock(events_mutex_);
@@ -64,7 +67,7 @@ void Replica::on_rejected(const Peer& peer, const Error& error) {
   post([this, peer, error] {
     if (!is_trusted(peer.id)) {  // it must not make this node stop
       kLog.error("this node and another one refuse each other",
-                {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
+                 {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
     } else if (discovery_.on_rejected(peer, error, raft())) {
       callbacks_.on_rejected_by_peers(error);
     }
@@ -128,7 +131,8 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
     // hangs does not count: it would keep a leader in office that cannot commit.
     constexpr int kHungDiskTimeouts = 10;
     const bool is_hung = progress->slow && progress->latencies.write >= kHungDiskTimeouts * options_.election_timeout;
-    if (role_ == Role::leader && progress->follower_term == raft_->term() && !is_hung) raft_->mark_alive(find_member_id(from));
+    if (role_ == Role::leader && progress->follower_term == raft_->term() && !is_hung)
+      raft_->mark_alive(find_member_id(from));
   } else if (const auto* report = std::get_if<StateHashReport>(&decoded.content)) {
     if (const MemberId member = find_member_id(from); raft_->members().find(member) != nullptr)
       pipeline_.hash_checker().on_report(member, *report);
@@ -164,11 +168,12 @@ void Replica::fetch_snapshot(const Peer& from, const SnapshotReference& referenc
   // The leader may have joined after the snapshot, whose members are all that a new node knows.
   if (const NodeInfo* const info = discovery_.find_peer_info(leader.id); info != nullptr && leader.address.empty())
     leader.address = info->address;
-  network_->fetch_file(leader, disk_.snapshots().file_path(reference).filename().string(), destination, [this, destination](Result<> result) {
-    post([this, destination, result = std::move(result)]() mutable {
-      if (raft_) raft_->on_snapshot_fetched(destination, std::move(result));
-    });
-  });
+  network_->fetch_file(leader, disk_.snapshots().file_path(reference).filename().string(), destination,
+                       [this, destination](Result<> result) {
+                         post([this, destination, result = std::move(result)]() mutable {
+                           if (raft_) raft_->on_snapshot_fetched(destination, std::move(result));
+                         });
+                       });
 }
 
 // What a node says of itself is newer than the log. Observers that name no site may be far away, so they form a site of
@@ -197,7 +202,7 @@ void Replica::check_clock_skew() {
   const bool differs = local != clocks.end();
   if (differs && !clock_skewed_) {
     kLog.warn("the clock of this node differs from those of the other nodes: synchronise it",
-             {{"ahead_ms", local->offset.count()}});
+              {{"ahead_ms", local->offset.count()}});
   } else if (!differs && clock_skewed_) {
     kLog.info("the clock of this node agrees with those of the other nodes again");
   }
@@ -207,7 +212,8 @@ void Replica::check_clock_skew() {
 }
 
 void Replica::check_state_hashes(SteadyTime now) {
-  StateHashChecker::CheckResult result = pipeline_.hash_checker().compare_with_peers(raft_->members(), disk_.member_id());
+  StateHashChecker::CheckResult result =
+      pipeline_.hash_checker().compare_with_peers(raft_->members(), disk_.member_id());
   if (result.diverged_index != 0) callbacks_.on_state_diverged(result.diverged_index);
   // An unchanged report is repeated, because messages may be lost.
   if (result.report != last_hash_report_ || now - hash_reported_at_ >= options_.election_timeout) {

@@ -36,8 +36,10 @@ bool Replica::is_trusted(const NodeId& node) const {
   return raft_ && trust_.is_voter(node, raft_->members(), raft_->members_index());
 }
 
-Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& request, std::shared_ptr<const std::string>& bytes) {
-  if (request.kind == LeaderRequest::Kind::forward) return {};  // it is authenticated like any other request of a client
+Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& request,
+                                            std::shared_ptr<const std::string>& bytes) {
+  if (request.kind == LeaderRequest::Kind::forward)
+    return {};  // it is authenticated like any other request of a client
   if (request.kind == LeaderRequest::Kind::change_membership)
     return has_certificates() ? Result<>(fail(errors::ObserverCannotChangeMembers{})) : Result<>();
   if (last_seen_as_voter_at_.contains(from)) return {};  // it has begun this command before it was demoted
@@ -74,7 +76,9 @@ bool Replica::admit_message(const NodeId& from, DecodedMessage& decoded) {
   if (raft_->members().find_by_node_id(from) == nullptr) return false;
   if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     const Result<> allowed = restrict_observer_request(from, *request, decoded.buffer);
-    if (!allowed) send(from, encode(LeaderResponse{.id = request->id, .result = fail(with_outcome_details(allowed.error(), false))}));
+    if (!allowed)
+      send(from,
+           encode(LeaderResponse{.id = request->id, .result = fail(with_outcome_details(allowed.error(), false))}));
     return allowed.has_value();
   }
   // What a majority has confirmed makes a node discard its state.
@@ -106,7 +110,8 @@ void Replica::record_voters(SteadyTime now) {
 }
 
 void Replica::broadcast_voters(SteadyTime now) {
-  const bool due = raft_->members_index() != reported_voters_index_ || now - voters_reported_at_ >= options_.election_timeout;
+  const bool due =
+      raft_->members_index() != reported_voters_index_ || now - voters_reported_at_ >= options_.election_timeout;
   if (!due || !has_certificates()) return;
   reported_voters_index_ = raft_->members_index();
   voters_reported_at_ = now;

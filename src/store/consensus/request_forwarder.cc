@@ -36,7 +36,8 @@ void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
   drain_inbox();
   for (const NodeId& voter : std::exchange(suspects_, {})) {
     for (auto& [id, pending] : in_flight_by_id_) {
-      if (pending.sent_to == voter) pending.deadline = std::min<SteadyTime>(pending.deadline, now + kSuspectVoterTimeout);
+      if (pending.sent_to == voter)
+        pending.deadline = std::min<SteadyTime>(pending.deadline, now + kSuspectVoterTimeout);
     }
   }
   if (leader.empty() || now < retry_at_) return;
@@ -46,7 +47,9 @@ void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
     waiting_.pop_front();
     request.sent_to = leader;
     in_flight_bytes_ += request.payload.size();
-    send_(leader, encode(LeaderRequest{.kind = LeaderRequest::Kind::forward, .id = id, .command = request.payload, .membership_change = {}}));
+    send_(leader,
+          encode(LeaderRequest{
+              .kind = LeaderRequest::Kind::forward, .id = id, .command = request.payload, .membership_change = {}}));
   }
 }
 
@@ -58,11 +61,12 @@ bool RequestForwarder::try_handle_response(LeaderResponse& response, SteadyTime 
   if (response.result) {
     // Answered after this node has delivered the entry, so that later reads on this node see it.
     pipeline_.notify_when_delivered(response.index, request.deadline,
-                             [on_response = std::move(request.on_response), outcome = std::move(response.result),
-                              index = response.index](Result<> delivered) mutable {
-                               if (!delivered) outcome = fail(with_outcome_details(std::move(delivered).error(), true));
-                               on_response(std::move(outcome), index);
-                             });
+                                    [on_response = std::move(request.on_response), outcome = std::move(response.result),
+                                     index = response.index](Result<> delivered) mutable {
+                                      if (!delivered)
+                                        outcome = fail(with_outcome_details(std::move(delivered).error(), true));
+                                      on_response(std::move(outcome), index);
+                                    });
   } else if (response.result.error().code == Code::unavailable && is_definitely_not_applied(response.result.error())) {
     retry_at_ = now + kForwardRetryDelay;
     waiting_.push_front(std::move(request));

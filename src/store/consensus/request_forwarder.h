@@ -63,8 +63,8 @@ class RequestForwarder {
 
   std::deque<PendingRequest> waiting_;
   std::map<std::uint64_t, PendingRequest> in_flight_by_id_;  // by id
-  std::size_t in_flight_bytes_ = 0;             // of these
-  std::vector<NodeId> suspects_;            // since the last turn
+  std::size_t in_flight_bytes_ = 0;                          // of these
+  std::vector<NodeId> suspects_;                             // since the last turn
   std::uint64_t next_request_id_;
   SteadyTime retry_at_{};  // after a refusal
 };

@@ -15,8 +15,8 @@ namespace {
 constexpr auto kMinLeaderBackoff = std::chrono::milliseconds(20), kMaxLeaderBackoff = std::chrono::milliseconds(500);
 constexpr auto kReadIndexRetryDelay = std::chrono::milliseconds(100);  // raft-rs does not report lost reads
 constexpr int kMaxTransferAttempts = 3;                                // attempts to transfer leadership
-constexpr std::size_t kMaxOutstanding = 8192;                      // commands sent to the leader without a reply
-constexpr std::size_t kMaxInFlight = 4096;                   // commands in the log, not committed
+constexpr std::size_t kMaxOutstanding = 8192;                          // commands sent to the leader without a reply
+constexpr std::size_t kMaxInFlight = 4096;                             // commands in the log, not committed
 // The network drops messages for a node when many bytes wait, also the answers to heartbeats.
 constexpr std::size_t kMaxOutstandingBytes = 8u << 20;
 
@@ -35,7 +35,8 @@ Error change_outcome_unknown_error() {
 
 }  // namespace
 
-RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id)
+RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline, SendFunction send,
+                             std::uint64_t first_request_id)
     : proposals_(proposals),
       pipeline_(pipeline),
       send_(std::move(send)),
@@ -50,11 +51,14 @@ void RequestRouter::read_barrier(SteadyTime deadline, Log::DoneCallback callback
 
 void RequestRouter::change_membership(MembershipChange change, SteadyTime deadline, Log::DoneCallback callback) {
   const MutexLock lock(mutex_);
-  new_changes_.push_back({.change = std::move(change), .deadline = deadline, .on_done = defer_until_delivered(deadline, std::move(callback))});
+  new_changes_.push_back({.change = std::move(change),
+                          .deadline = deadline,
+                          .on_done = defer_until_delivered(deadline, std::move(callback))});
 }
 
 // Answers after this node has delivered the entry, so that later reads on this node see it.
-std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivered(SteadyTime deadline, Log::DoneCallback callback) {
+std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivered(SteadyTime deadline,
+                                                                                  Log::DoneCallback callback) {
   return [this, deadline, callback = std::move(callback)](Result<Index> index) mutable {
     if (!index) return callback(std::unexpected(std::move(index).error()));
     pipeline_.notify_when_delivered(*index, deadline, std::move(callback));
@@ -112,7 +116,8 @@ void RequestRouter::process_as_leader(RaftNode& raft, bool can_append) {
     if (pending.index == 0) start_change(raft, pending);
     if (pending.on_done) changes_.push_back(std::move(pending));
   }
-  if (!can_append || !raft.can_accept_proposals() || proposals_.empty() || pipeline_.in_flight_count() >= kMaxInFlight) return;
+  if (!can_append || !raft.can_accept_proposals() || proposals_.empty() || pipeline_.in_flight_count() >= kMaxInFlight)
+    return;
   std::vector<Proposal> batch = proposals_.take_batch();
   if (const Index first = raft.append(batch); first != 0) {
     pipeline_.track_in_flight(std::move(batch), first);
@@ -177,8 +182,9 @@ void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
     for (Proposal& proposal : proposals_.take_batch()) {
       const Entry entry = proposal.entry;
       const auto command = parse_frame_payload(entry.bytes);
-      const LeaderRequest request{
-          .kind = LeaderRequest::Kind::propose, .timeout = remaining_timeout(proposal.deadline, now), .command = *command};
+      const LeaderRequest request{.kind = LeaderRequest::Kind::propose,
+                                  .timeout = remaining_timeout(proposal.deadline, now),
+                                  .command = *command};
       in_flight_bytes_ += proposal.size_bytes;
       send_request(leader, request, std::move(proposal));
     }
@@ -189,7 +195,9 @@ void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
       continue;
     }
     pending.original_leader = leader;
-    const LeaderRequest request{.kind = LeaderRequest::Kind::change_membership, .timeout = remaining_timeout(pending.deadline, now), .membership_change = pending.change};
+    const LeaderRequest request{.kind = LeaderRequest::Kind::change_membership,
+                                .timeout = remaining_timeout(pending.deadline, now),
+                                .membership_change = pending.change};
     send_request(leader, request, std::move(pending));
   }
 }
@@ -201,7 +209,8 @@ void RequestRouter::send_request(NodeId leader, LeaderRequest request, Forwarded
 }
 
 Log::Timeout RequestRouter::remaining_timeout(SteadyTime deadline, SteadyTime now) const {
-  return std::clamp(std::chrono::ceil<Log::Timeout>(deadline - now), Log::Timeout(1), Log::Timeout(std::chrono::hours(1)));
+  return std::clamp(std::chrono::ceil<Log::Timeout>(deadline - now), Log::Timeout(1),
+                    Log::Timeout(std::chrono::hours(1)));
 }
 
 // --- requests from other nodes ---
@@ -221,7 +230,8 @@ void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequ
       proposals_.enqueue(request.command, now, deadline, true, reply);
       break;
     case LeaderRequest::Kind::change_membership:
-      changes_.push_back({.change = request.membership_change, .deadline = deadline, .on_done = on_done, .from_peer = true});
+      changes_.push_back(
+          {.change = request.membership_change, .deadline = deadline, .on_done = on_done, .from_peer = true});
       break;
     case LeaderRequest::Kind::forward:
       forwarder_.handle_request(from, request);
@@ -259,15 +269,17 @@ void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
     if (!response.result) {
       proposals_.record_failures(1);
       const bool in_doubt = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
-      return proposal->on_response(std::unexpected(with_outcome_details(std::move(response.result).error(), in_doubt)), 0);
+      return proposal->on_response(std::unexpected(with_outcome_details(std::move(response.result).error(), in_doubt)),
+                                   0);
     }
     // Answered after this node has delivered the entry, so that later reads on this node see it.
-    pipeline_.notify_when_delivered(response.index, proposal->deadline,
-                             [on_response = std::move(proposal->on_response), outcome = std::move(response.result),
-                              index = response.index](Result<> delivered) mutable {
-                               if (!delivered) outcome = std::unexpected(std::move(delivered).error());
-                               on_response(std::move(outcome), index);
-                             });
+    pipeline_.notify_when_delivered(
+        response.index, proposal->deadline,
+        [on_response = std::move(proposal->on_response), outcome = std::move(response.result),
+         index = response.index](Result<> delivered) mutable {
+          if (!delivered) outcome = std::unexpected(std::move(delivered).error());
+          on_response(std::move(outcome), index);
+        });
     return;
   }
   auto& pending = std::get<PendingMembershipChange>(forwarded);
@@ -338,7 +350,7 @@ void RequestRouter::reject_all(const Error& error) {
 Error RequestRouter::change_timeout_error(const PendingMembershipChange& pending, const Error& error) {
   if (pending.index != 0) {
     return is_leadership_transfer(pending.change) ? Error(errors::NewLeaderNotKnownYet{})
-                                             : Error(errors::MembershipChangeNotCommittedYet{});
+                                                  : Error(errors::MembershipChangeNotCommittedYet{});
   }
   return errors::MembershipChangeNotStarted{.cause = pending.last_error.value_or(error)};
 }

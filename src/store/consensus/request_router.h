@@ -20,11 +20,11 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "store/consensus/commit_pipeline.h"
-#include "store/consensus/request_forwarder.h"
 #include "store/consensus/log.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/proposal_queue.h"
 #include "store/consensus/raft_node.h"
+#include "store/consensus/request_forwarder.h"
 
 namespace cc::consensus {
 
@@ -45,7 +45,9 @@ class RequestRouter {
   // Answers requests whose deadline has passed.
   void expire_requests(SteadyTime now) { expire_requests(now, last_rejection_); }
   // Answers all requests as if their deadlines had passed. `error`: the reason, if it is not that there is no leader.
-  void expire_all(const std::optional<Error>& error) { expire_requests(SteadyTime::max(), error ? error : last_rejection_); }
+  void expire_all(const std::optional<Error>& error) {
+    expire_requests(SteadyTime::max(), error ? error : last_rejection_);
+  }
   // This node no longer leads, or the group is closed. `commit_index`: the commit index at that time.
   void on_leadership_lost(const Error& error, Index commit_index);
   // The group is closed: answers all pending requests with `error`.
@@ -65,9 +67,9 @@ class RequestRouter {
     SteadyTime deadline;
     std::move_only_function<void(Result<Index>)> on_done;
     bool from_peer = false;
-    Index index = 0;               // of its log entry, once proposed; 1 for a leadership transfer
-    NodeId original_leader;                 // leadership transfer: the leader at the time of the request
-    int attempt_count = 0;              // leadership transfer: number of failed attempts
+    Index index = 0;                  // of its log entry, once proposed; 1 for a leadership transfer
+    NodeId original_leader;           // leadership transfer: the leader at the time of the request
+    int attempt_count = 0;            // leadership transfer: number of failed attempts
     std::optional<Error> last_error;  // the reason why it could not be proposed
   };
   using ForwardedRequest = std::variant<Proposal, PendingMembershipChange>;
@@ -95,17 +97,17 @@ class RequestRouter {
   std::vector<ReadBarrier> new_barriers_ GUARDED_BY(mutex_);
   std::vector<PendingMembershipChange> new_changes_ GUARDED_BY(mutex_);
 
-  std::vector<ReadBarrier> barriers_;                          // not sent yet
+  std::vector<ReadBarrier> barriers_;                                // not sent yet
   std::map<std::uint64_t, std::vector<ReadBarrier>> pending_reads_;  // by the context of their first read request
-  SteadyTime read_requested_at_{};                                      // the time of the last read request
-  std::uint64_t next_read_context_;                   // random start: unique among nodes; its answer also answers earlier reads
-  std::vector<PendingMembershipChange> changes_;             // index == 0: not proposed yet
+  SteadyTime read_requested_at_{};                                   // the time of the last read request
+  std::uint64_t next_read_context_;  // random start: unique among nodes; its answer also answers earlier reads
+  std::vector<PendingMembershipChange> changes_;               // index == 0: not proposed yet
   std::map<std::uint64_t, ForwardedRequest> in_flight_by_id_;  // requests to the leader, by id
-  std::size_t in_flight_bytes_ = 0;               // size of the commands among them
+  std::size_t in_flight_bytes_ = 0;                            // size of the commands among them
   NodeId current_leader_;
-  std::uint64_t next_request_id_;         // random start: a reply may be for the process before a restart
-  SteadyTime retry_at_{};             // earliest time of the next request after the leader has refused one
-  Log::Timeout backoff_{};          // before that request
+  std::uint64_t next_request_id_;        // random start: a reply may be for the process before a restart
+  SteadyTime retry_at_{};                // earliest time of the next request after the leader has refused one
+  Log::Timeout backoff_{};               // before that request
   std::optional<Error> last_rejection_;  // the leader's last refusal
 };
 

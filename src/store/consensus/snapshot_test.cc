@@ -547,7 +547,8 @@ TEST_F(LargeStateCluster, ObserverWithTheOnlyStateCanBePromoted) {
   ASSERT_TRUE(leader_reports("cluster promote 3")) << "in term " << log(1).status().term;
   // After a change of the leader, the outcome of a request is unknown.
   ASSERT_TRUE(eventually([&] {
-    return change_membership(3, {.kind = MembershipChange::Kind::promote, .node_id = 3}) || membership(3, 3) != MemberType::observer;
+    return change_membership(3, {.kind = MembershipChange::Kind::promote, .node_id = 3}) ||
+           membership(3, 3) != MemberType::observer;
   }));
   expect_recovery({1, 2}, 50);
 }
@@ -589,7 +590,7 @@ TEST_F(LargeStateCluster, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
     });
   };
   EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::transfer_leadership, .node_id = 1},
-                         HasReason("node_without_state_cannot_lead", {{"node", 1}})));
+                          HasReason("node_without_state_cannot_lead", {{"node", 1}})));
   EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::step_down}, HasReason("no_other_voter_can_lead")));
   EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::remove, .node_id = 3}, HasReason("only_voter_with_state")));
   EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::demote, .node_id = 3}, HasReason("only_voter_with_state")));

@@ -21,7 +21,7 @@ void StateHashChecker::on_report(MemberId from, const StateHashReport& report) {
   PeerState& peer = peers_[from];
   if (report.applied.index == 0) peer = {};  // it has no state
   check_peer(peer);
-  // The older hash is kept: a node that is always behind would never reach the newest one.
+  // The older hash is kept: a node that is always behind would never reach the latest one.
   const auto keep = [](IndexedHash& pending, IndexedHash reported) {
     if (pending.index == 0 || reported.index < pending.index) pending = reported;
   };

@@ -1,6 +1,6 @@
 // Compares the running hash of this node's state machine with those of the other members.
 //
-// Each node reports its newest hash, and the newest one that a majority of the voters is known to have. The hash is a
+// Each node reports its latest hash, and the latest one that a majority of the voters is known to have. The hash is a
 // chain: equal hashes at one entry mean equal results of all earlier entries. A node is outvoted only by such a
 // confirmed hash. So if all nodes differ from each other, none of them discards its state.
 //
@@ -40,9 +40,9 @@ class StateHashChecker {
   void on_report(MemberId from, const StateHashReport& report);
 
   struct CheckResult {
-    StateHashReport report;              // for the other members
+    StateHashReport report;                // for the other members
     std::vector<NodeId> diverged_members;  // members whose last compared hash was another one
-    Index diverged_index = 0;          // the majority has another hash at this entry; 0: not known
+    Index diverged_index = 0;              // the majority has another hash at this entry; 0: not known
   };
   CheckResult compare_with_peers(const MemberList& members, MemberId self);
 

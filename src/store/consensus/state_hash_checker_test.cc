@@ -40,7 +40,9 @@ class StateHashCheckerTest : public testing::Test {
     }
     return found;
   }
-  std::size_t differing_from(MemberId id) { return nodes_[id].compare_with_peers(members_, id).diverged_members.size(); }
+  std::size_t differing_from(MemberId id) {
+    return nodes_[id].compare_with_peers(members_, id).diverged_members.size();
+  }
 
   MemberList members_;
   std::map<MemberId, StateHashChecker> nodes_;

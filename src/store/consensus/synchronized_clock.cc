@@ -41,7 +41,8 @@ Timestamp SynchronizedClock::wall_time() const {
   return Timestamp(steady + milliseconds(std::max(std::min(offset, latest), earliest)));
 }
 
-void SynchronizedClock::set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters) {
+void SynchronizedClock::set_members(const NodeId& self, const std::vector<NodeId>& members,
+                                    std::vector<NodeId> voters) {
   const MutexLock lock(mutex_);
   voters_ = std::move(voters);
   self_ = self;
@@ -109,7 +110,8 @@ std::string SynchronizedClock::make_pong(std::string_view request) const {
 void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
   const auto in = parse_proto<peer::Pong>(response);
   if (!in || !in->has_wall_ms()) return;
-  const milliseconds sent_at(in->ping_sent_ms()), wall(in->wall_ms()), now = milliseconds_since_epoch(local_clock_.now());
+  const milliseconds sent_at(in->ping_sent_ms()), wall(in->wall_ms()),
+      now = milliseconds_since_epoch(local_clock_.now());
   if (sent_at < milliseconds(0) || sent_at > now || now - sent_at >= kSkewTolerance) return;
   if (wall < milliseconds(0) || wall > kMaxWallTime) return;
   const MutexLock lock(mutex_);

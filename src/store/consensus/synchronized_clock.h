@@ -25,8 +25,8 @@ struct ClockSkew {
 };
 
 // The clock of this node. If a majority of the nodes has another time, the difference is corrected, except for
-// kSkewTolerance. A group of two nodes has no such majority, so each keeps its time there. The other clocks are compared
-// with the monotonic clock of this node, so a jump of its own wall clock has no effect. Thread-safe.
+// kSkewTolerance. A group of two nodes has no such majority, so each keeps its time there. The other clocks are
+// compared with the monotonic clock of this node, so a jump of its own wall clock has no effect. Thread-safe.
 class SynchronizedClock final : public Clock {
  public:
   static constexpr std::chrono::milliseconds kSkewTolerance{1000};

@@ -13,9 +13,9 @@
 #include "base/crypto/crypto.h"
 #include "base/text/replace_all.h"
 #include "base/text/text.h"
+#include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/edit/set_value.h"
 #include "store/encryption/errors.h"
 
 namespace cc::encryption {
@@ -30,7 +30,8 @@ std::string_view find_truncated_value(std::string_view text) {
   constexpr std::size_t kMinPayloadLength = 20;
   for (std::size_t at = text.find(kValuePrefix); at != std::string_view::npos; at = text.find(kValuePrefix, at + 1)) {
     const std::size_t end = std::min(text.size(), text.find_first_not_of(kCharacters, at + kValuePrefix.size()));
-    if (end - at - kValuePrefix.size() >= kMinPayloadLength && find_encrypted_value(text.substr(at, end + 1 - at), 0).empty())
+    if (end - at - kValuePrefix.size() >= kMinPayloadLength &&
+        find_encrypted_value(text.substr(at, end + 1 - at), 0).empty())
       return text.substr(at, end - at);
   }
   return {};
@@ -90,7 +91,8 @@ std::string escape_xml_text(std::string_view text) {
   return out;
 }
 
-// How transform_string_values() and escape_xml_text() write a value within a text of this format, without the quotes around it.
+// How transform_string_values() and escape_xml_text() write a value within a text of this format, without the quotes
+// around it.
 std::string escape_for_format(Format format, std::string_view value) {
   if (format == Format::text) return std::string(value);
   if (format == Format::xml) return escape_xml_text(value);
@@ -137,8 +139,8 @@ Result<> validate_positions(Format format, std::string_view content) {
     return {};
   }
   const auto placeholder = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
-  const auto decrypted =
-      transform_string_values(format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
+  const auto decrypted = transform_string_values(
+      format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
   if (!decrypted) return fail(errors::SealedValueMisplaced{});
   FlatKeyValues expected = flatten_keys(format, content);
   for (FlatKeyValue& entry : expected) {
@@ -245,10 +247,12 @@ std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_vie
   return ids;
 }
 
-std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
+std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+                           std::string_view content) {
   const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
   if (can_flatten(format)) {
-    auto result = transform_string_values(format, content, [&](std::string_view text) { return replace_values(text, decrypt_token); });
+    auto result = transform_string_values(format, content,
+                                          [&](std::string_view text) { return replace_values(text, decrypt_token); });
     return result ? *std::move(result) : std::string(content);
   }
   if (format == Format::text) return replace_values(content, decrypt_token).value_or(std::string(content));
@@ -261,7 +265,8 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
   return replace_values(content, as_xml).value_or(std::string(content));
 }
 
-Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
+Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format,
+                                   std::string_view content) {
   const auto tokens = find_all_values(content);
   if (tokens.size() > kMaxEncryptedValuesPerConfig) {
     return fail(errors::TooManySealedValues{.count = tokens.size(), .limit = kMaxEncryptedValuesPerConfig});
@@ -270,15 +275,16 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
     return line_error(errors::SealedValueIncomplete{.line = line_number_at(content, part)});
   for (const std::string_view token : tokens) {
     if (decrypt_value(keyring, address, token)) continue;
-    return line_error(errors::SealedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
+    return line_error(
+        errors::SealedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
   if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
     return fail(errors::TooLargeForSealedValues{.limit = format_size(kMaxDocumentParseCost)});
   return validate_positions(format, content);
 }
 
-std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content, const ConfigAddress& target,
-                        std::string_view target_content) {
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content,
+                                        const ConfigAddress& target, std::string_view target_content) {
   std::map<std::string, std::string> encrypted;  // by value
   for (const std::string_view token : find_all_values(target_content)) {
     if (auto value = decrypt_value(keyring, target, token)) encrypted.emplace(*std::move(value), token);
@@ -293,12 +299,14 @@ std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddr
   return replace_values(content, rescope).value_or(std::string(content));
 }
 
-Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated, const Deadline& deadline) {
+Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated,
+                                      const Deadline& deadline) {
   TRYV(check_encryption_deadline(deadline));
   // The same document can also be declared as text.
   if (!can_flatten(updated.format) && can_flatten(previous.format) && validate_syntax(previous.format, updated.content))
     updated.format = previous.format;
-  const FlatKeyValues old = flatten_keys(previous.format, previous.content), current = flatten_keys(updated.format, updated.content);
+  const FlatKeyValues old = flatten_keys(previous.format, previous.content),
+                      current = flatten_keys(updated.format, updated.content);
   const auto count = [](const FlatKeyValues& keys, std::string_view encrypted) {
     return std::ranges::count_if(keys, [&](const FlatKeyValue& entry) { return entry.value.contains(encrypted); });
   };
@@ -307,24 +315,27 @@ Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document pre
     if (encrypted.empty()) continue;
     TRYV(check_encryption_deadline(deadline));
     const auto same = std::ranges::find(current, old_entry.key, &FlatKeyValue::key);
-    if (same == current.end() || same->value.empty() || find_all_values(same->value).size() >= encrypted.size()) continue;
+    if (same == current.end() || same->value.empty() || find_all_values(same->value).size() >= encrypted.size())
+      continue;
     // Values can also move to other keys, for example in a list with a new item.
-    if (std::ranges::all_of(encrypted, [&](std::string_view token) { return count(current, token) >= count(old, token); }))
+    if (std::ranges::all_of(encrypted,
+                            [&](std::string_view token) { return count(current, token) >= count(old, token); }))
       continue;
     return fail(errors::SealedValueReplacedByPlain{.key = old_entry.key, .scope = value_scope(address)});
   }
   return {};
 }
 
-Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous, Document updated,
-                                  PlaintextPolicy policy, const Deadline& deadline) {
+Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous,
+                                             Document updated, PlaintextPolicy policy, const Deadline& deadline) {
   const std::vector<KnownValue> known = known_values(keyring, address, previous.content);
   std::string out(updated.content);
   if (previous.format == updated.format || updated.format == Format::text)
     out = restore_unchanged_lines(displayed_lines(keyring, address, previous), out);
   TRYV(check_encryption_deadline(deadline));
   if (can_flatten(updated.format)) {
-    auto encrypted = transform_string_values(updated.format, out, [&](std::string_view text) { return replace_known_values(text, known); });
+    auto encrypted = transform_string_values(updated.format, out,
+                                             [&](std::string_view text) { return replace_known_values(text, known); });
     if (!encrypted && policy == PlaintextPolicy::reject) return encrypted;
     if (encrypted) out = *std::move(encrypted);
   } else {
@@ -340,4 +351,4 @@ Result<std::string> restore_encrypted_values(const Keyring& keyring, const Confi
   return out;
 }
 
-}  // namespace cc::get_keyring
+}  // namespace cc::encryption

@@ -12,7 +12,8 @@ namespace cc::encryption {
 namespace {
 
 const Keyring kKeys = Keyring::generate();
-const ConfigAddress kAddress{.environment = "dev", .application = "shop", .cluster = "default", .name = "application.yaml"};
+const ConfigAddress kAddress{
+    .environment = "dev", .application = "shop", .cluster = "default", .name = "application.yaml"};
 // Characters that are special in some format.
 constexpr std::string_view kHard = "a: \"b\" 'c' #d \\ {e}, [f] & <g> %h\ti\nj = é ";
 
@@ -42,7 +43,8 @@ TEST(SealedValues, RoundTripAnyText) {
   EXPECT_EQ(read(Format::toml, "password = '" + value + "'\n", "password"), kHard);
   EXPECT_EQ(read(Format::properties, "password = " + value + "\n", "password"), kHard);
   EXPECT_EQ(read(Format::yaml, "url: db://shop:" + encrypted("a #b") + "@db\n", "url"), "db://shop:a #b@db");
-  EXPECT_EQ(decrypt_values(kKeys, kAddress, Format::xml, "<a b=\"" + encrypted("\"&") + "\"/>"), "<a b=\"&#34;&#38;\"/>");
+  EXPECT_EQ(decrypt_values(kKeys, kAddress, Format::xml, "<a b=\"" + encrypted("\"&") + "\"/>"),
+            "<a b=\"&#34;&#38;\"/>");
 }
 
 TEST(SealedValues, RemainTexts) {
@@ -58,10 +60,12 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
     EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + encrypted(value) + "@db\n"), "");
     const std::string as_key = "{\"" + encrypted(value) + "\": 1, \"" + encrypted(value) + "\": 2}";
     EXPECT_EQ(refused(Format::json, as_key), english_message(errors::SealedValueMisplaced{}));
-    EXPECT_EQ(refused(Format::yaml, "key: |\n  " + encrypted(value) + "\n"), english_message(errors::SealedValueMisplaced{}));
+    EXPECT_EQ(refused(Format::yaml, "key: |\n  " + encrypted(value) + "\n"),
+              english_message(errors::SealedValueMisplaced{}));
     EXPECT_EQ(refused(Format::text, "a\n" + encrypted(value).substr(0, 60)),
               english_message(errors::SealedValueIncomplete{.line = 2}));
-    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"), HasReason("sealed_value_in_cdata"));
+    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"),
+                HasReason("sealed_value_in_cdata"));
   }
   std::string many;
   for (std::size_t i = 0; i <= kMaxEncryptedValuesPerConfig; ++i)
@@ -89,18 +93,19 @@ TEST(SealedValues, AreNotSealedAgainAfterTheDeadline) {
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
   const std::string content = "password: " + encrypted("correct-horse") + "\n";
   const Document same{.format = Format::yaml, .content = content};
-  EXPECT_EQ(restore_encrypted_values(kKeys, kAddress, same, same, PlaintextPolicy::allow, passed).error().code, Code::timeout);
+  EXPECT_EQ(restore_encrypted_values(kKeys, kAddress, same, same, PlaintextPolicy::allow, passed).error().code,
+            Code::timeout);
   EXPECT_EQ(check_no_plaintext_downgrade(kAddress, same, same, passed).error().code, Code::timeout);
 }
 
 TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
   const std::string content = "a: 1\npassword: " + encrypted("correct-horse") + "\n";
   for (const ConfigAddress& other : {ConfigAddress{.environment = "prod", .application = "shop"},
-                                 ConfigAddress{.environment = "dev", .application = "billing"}}) {
+                                     ConfigAddress{.environment = "dev", .application = "billing"}}) {
     EXPECT_EQ(decrypt_values(kKeys, other, Format::yaml, content), content);
-    EXPECT_EQ(
-        validate_encrypted_values(kKeys, other, Format::yaml, content).error().message,
-        english_message(errors::SealedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
+    EXPECT_EQ(validate_encrypted_values(kKeys, other, Format::yaml, content).error().message,
+              english_message(
+                  errors::SealedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
   }
   EXPECT_TRUE(has_encrypted_values(content));
   EXPECT_FALSE(has_encrypted_values("# write SEALED(…) here, or SEALED(abc)\n"));
@@ -127,7 +132,8 @@ TEST(SealedValues, AreSealedAgainWhenAUserSendsThemInPlainText) {
             "{\n  \"a\": \"" + value + "\",\n  \"b\": 1\n}");
   EXPECT_EQ(again(Format::text, value, "it is correct-horse now"), "it is " + value + " now");
   EXPECT_EQ(again(Format::yaml, before, "pool: 2\n"), "pool: 2\n") << "it may go";
-  const std::string twice = "a:\n  b: " + encrypted("correct-horse") + "\nc:\n  b: " + encrypted("correct-horse") + "\n";
+  const std::string twice =
+      "a:\n  b: " + encrypted("correct-horse") + "\nc:\n  b: " + encrypted("correct-horse") + "\n";
   EXPECT_EQ(again(Format::yaml, twice, decrypt_values(kKeys, kAddress, Format::yaml, twice)), twice);
 }
 
@@ -147,7 +153,8 @@ TEST(SealedValues, WithSeveralLinesDoNotChangeOtherLines) {
 }
 
 TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
-  const std::string before = "users:\n- " + encrypted("correct-horse") + "\n- ann\npassword: " + encrypted("battery") + "\n";
+  const std::string before =
+      "users:\n- " + encrypted("correct-horse") + "\n- ann\npassword: " + encrypted("battery") + "\n";
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n"),
             english_message(errors::SealedValueReplacedByPlain{.key = "password", .scope = "dev/shop"}));
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::allow), "password: staple\n");
@@ -190,11 +197,11 @@ TEST(SealedValues, AreSealedAgainInInvalidDocuments) {
 
 TEST(SealedValues, AreSealedAgainInAnotherFormat) {
   const std::string value = encrypted("correct-horse"), before = "a: " + value + "\n";
-  const auto restored = restore_encrypted_values(kKeys, kAddress, {Format::yaml, before}, {Format::properties, "a=correct-horse\n"},
-                                  PlaintextPolicy::reject);
+  const auto restored = restore_encrypted_values(kKeys, kAddress, {Format::yaml, before},
+                                                 {Format::properties, "a=correct-horse\n"}, PlaintextPolicy::reject);
   ASSERT_TRUE(restored) << restored.error().message;
   EXPECT_EQ(*restored, "a=" + value + "\n");
 }
 
 }  // namespace
-}  // namespace cc::get_keyring
+}  // namespace cc::encryption

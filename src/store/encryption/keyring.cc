@@ -41,19 +41,23 @@ std::string encode_length(std::size_t number) {
   return bytes;
 }
 
-std::string aead_encrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context, std::string_view plain) {
-  CHECK(key.size() == kKeyBytes && nonce.size() == kNonceBytes, key.size(), nonce.size());  // libsodium takes only pointers
+std::string aead_encrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context,
+                         std::string_view plain) {
+  CHECK(key.size() == kKeyBytes && nonce.size() == kNonceBytes, key.size(),
+        nonce.size());  // libsodium takes only pointers
   std::string ciphertext(plain.size() + kTagBytes, '\0');
-  crypto_aead_xchacha20poly1305_ietf_encrypt(as_mutable_uchars(ciphertext), nullptr, as_uchars(plain), plain.size(), as_uchars(encryption_context), encryption_context.size(),
-                                             nullptr, as_uchars(nonce), as_uchars(key));
+  crypto_aead_xchacha20poly1305_ietf_encrypt(as_mutable_uchars(ciphertext), nullptr, as_uchars(plain), plain.size(),
+                                             as_uchars(encryption_context), encryption_context.size(), nullptr,
+                                             as_uchars(nonce), as_uchars(key));
   return ciphertext;
 }
 
-std::optional<std::string> aead_decrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context,
-                                   std::string_view ciphertext) {
+std::optional<std::string> aead_decrypt(std::string_view key, std::string_view nonce,
+                                        std::string_view encryption_context, std::string_view ciphertext) {
   if (key.size() != kKeyBytes || nonce.size() != kNonceBytes || ciphertext.size() < kTagBytes) return std::nullopt;
   std::string plain(ciphertext.size() - kTagBytes, '\0');
-  if (crypto_aead_xchacha20poly1305_ietf_decrypt(as_mutable_uchars(plain), nullptr, nullptr, as_uchars(ciphertext), ciphertext.size(), as_uchars(encryption_context),
+  if (crypto_aead_xchacha20poly1305_ietf_decrypt(as_mutable_uchars(plain), nullptr, nullptr, as_uchars(ciphertext),
+                                                 ciphertext.size(), as_uchars(encryption_context),
                                                  encryption_context.size(), as_uchars(nonce), as_uchars(key)) != 0) {
     return std::nullopt;
   }
@@ -88,7 +92,7 @@ std::string encode_list(const std::vector<std::string>& texts) {
   return bytes;
 }
 
-// Empty if the bytes are damaged.
+// Empty if the bytes are corrupt.
 std::vector<std::string> decode_list(std::string_view list) {
   std::vector<std::string> texts;
   while (!list.empty()) {
@@ -143,8 +147,8 @@ std::string box_encrypt(std::string_view public_key_in_hex, std::string_view pla
   std::string key(crypto_box_PUBLICKEYBYTES, '\0');
   std::string box(plain.size() + crypto_box_SEALBYTES, '\0');
   const bool failed = public_key_in_hex.size() != 2 * key.size() ||
-                      sodium_hex2bin(as_mutable_uchars(key), key.size(), public_key_in_hex.data(), public_key_in_hex.size(), nullptr,
-                                     nullptr, nullptr) != 0 ||
+                      sodium_hex2bin(as_mutable_uchars(key), key.size(), public_key_in_hex.data(),
+                                     public_key_in_hex.size(), nullptr, nullptr, nullptr) != 0 ||
                       crypto_box_seal(as_mutable_uchars(box), as_uchars(plain), plain.size(), as_uchars(key)) != 0;
   return failed ? "" : box;
 }
@@ -153,7 +157,8 @@ std::string box_encrypt(std::string_view public_key_in_hex, std::string_view pla
 std::string box_decrypt(const BoxKeyPair& pair, std::string_view box) {
   if (box.size() < crypto_box_SEALBYTES) return "";
   std::string plain(box.size() - crypto_box_SEALBYTES, '\0');
-  const int failed = crypto_box_seal_open(as_mutable_uchars(plain), as_uchars(box), box.size(), as_uchars(pair.public_key), as_uchars(pair.secret_key));
+  const int failed = crypto_box_seal_open(as_mutable_uchars(plain), as_uchars(box), box.size(),
+                                          as_uchars(pair.public_key), as_uchars(pair.secret_key));
   return failed != 0 ? "" : plain;
 }
 
@@ -168,15 +173,18 @@ std::string derive_public_key(std::string_view encryption_key) {
 }
 
 bool can_unwrap_keyring(std::string_view wrapped_keyring, std::string_view encryption_key) {
-  return std::ranges::count(parse_wrapped_entries(wrapped_keyring, kCompleteWrap), derive_public_key(encryption_key), &WrappedEntry::public_key) != 0;
+  return std::ranges::count(parse_wrapped_entries(wrapped_keyring, kCompleteWrap), derive_public_key(encryption_key),
+                            &WrappedEntry::public_key) != 0;
 }
 
 bool is_wrapped_only_by(std::string_view wrapped_keyring, std::string_view encryption_key) {
-  return can_unwrap_keyring(wrapped_keyring, encryption_key) && parse_wrapped_entries(wrapped_keyring, kCompleteWrap).size() == 1;
+  return can_unwrap_keyring(wrapped_keyring, encryption_key) &&
+         parse_wrapped_entries(wrapped_keyring, kCompleteWrap).size() == 1;
 }
 
 Error secret_not_served_error(std::string_view encryption_context) {
-  return errors::SecretNotServedHere{.name = encryption_context, .environment = context_environment(encryption_context)};
+  return errors::SecretNotServedHere{.name = encryption_context,
+                                     .environment = context_environment(encryption_context)};
 }
 
 // --- keys ---
@@ -297,15 +305,15 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
   std::vector<std::string> complete{has_retired_keys_ ? "retired" : "", encode_list(secrets)};
   for (const ObserverGrant& observer : observer_grants_) {
     complete.push_back(encode_list({observer.node_id, observer.public_key, encode_list(observer.environments)}));
-    wraps.push_back(encode_list(
-        {std::string(kObserverWrap), observer.public_key, box_encrypt(observer.public_key, encode_observer_keys(observer))}));
+    wraps.push_back(encode_list({std::string(kObserverWrap), observer.public_key,
+                                 box_encrypt(observer.public_key, encode_observer_keys(observer))}));
   }
   const std::string plain = encode_list(complete);
   for (const std::string& encryption_key : encryption_keys) {
     const std::string key = derive_wrapping_key(encryption_key);
     const std::string nonce = hmac_sha256(key, plain).substr(0, kNonceBytes);
     wraps.push_back(encode_list({std::string(kCompleteWrap), derive_public_key(encryption_key),
-                             nonce + aead_encrypt(key, nonce, kKeyringMagic, plain)}));
+                                 nonce + aead_encrypt(key, nonce, kKeyringMagic, plain)}));
   }
   return head + encode_list(wraps);
 }
@@ -319,8 +327,9 @@ Result<Keyring> Keyring::unwrap(std::string_view wrapped_keyring, std::span<cons
     const std::string_view bytes = wrap->bytes;
     if (bytes.size() < kNonceBytes) return fail(errors::KeyringDamaged{});
     const std::vector<std::string> complete =
-        decode_list(aead_decrypt(derive_wrapping_key(encryption_key), bytes.substr(0, kNonceBytes), kKeyringMagic, bytes.substr(kNonceBytes))
-                     .value_or(""));
+        decode_list(aead_decrypt(derive_wrapping_key(encryption_key), bytes.substr(0, kNonceBytes), kKeyringMagic,
+                                 bytes.substr(kNonceBytes))
+                        .value_or(""));
     if (complete.size() < 2) return fail(errors::KeyringDamaged{});
     Keyring keyring;
     keyring.has_retired_keys_ = !complete[0].empty();
@@ -329,7 +338,8 @@ Result<Keyring> Keyring::unwrap(std::string_view wrapped_keyring, std::span<cons
     for (const std::string& encoded : std::span(complete).subspan(2)) {
       const std::vector<std::string> texts = decode_list(encoded);
       if (texts.size() != 3) return fail(errors::KeyringDamaged{});
-      keyring.observer_grants_.push_back({.node_id = texts[0], .public_key = texts[1], .environments = decode_list(texts[2])});
+      keyring.observer_grants_.push_back(
+          {.node_id = texts[0], .public_key = texts[1], .environments = decode_list(texts[2])});
     }
     return keyring;
   }
@@ -345,7 +355,8 @@ std::string Keyring::encrypt(std::string_view encryption_context, std::string_vi
   if (reencrypted) content = *reencrypted;
   const std::string nonce_key = hmac_sha256(key, "config-center nonce");
   const std::string nonce =
-      hmac_sha256(nonce_key, fmt::format("{}:{}{}", encryption_context.size(), encryption_context, content)).substr(0, kNonceBytes);
+      hmac_sha256(nonce_key, fmt::format("{}:{}{}", encryption_context.size(), encryption_context, content))
+          .substr(0, kNonceBytes);
   std::string plain = encode_length(content.size()) + md5(content) + sha256(content);
   plain += content;
   plain.resize((plain.size() + kPadding - 1) / kPadding * kPadding);
@@ -356,17 +367,21 @@ std::string Keyring::encrypt(std::string_view encryption_context, std::string_vi
 
 Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, std::string_view ciphertext) const {
   if (!has_data_key(context_environment(encryption_context))) return fail(secret_not_served_error(encryption_context));
-  if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes) return decryption_error(encryption_context, errors::CiphertextDamaged{});
+  if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes)
+    return decryption_error(encryption_context, errors::CiphertextDamaged{});
   const Key* key = find_key(ciphertext.substr(kEncryptedMagic.size(), kKeyIdBytes));
   if (key == nullptr) return decryption_error(encryption_context, errors::CiphertextKeyMissing{});
   const std::string_view nonce = ciphertext.substr(kEncryptedMagic.size() + kKeyIdBytes, kNonceBytes);
-  auto plain = aead_decrypt(key->data_key(encryption_context), nonce, encryption_context, ciphertext.substr(kHeaderBytes));
-  if (!plain || plain->size() < kLengthBytes + kChecksumBytes) return decryption_error(encryption_context, errors::CiphertextChanged{});
+  auto plain =
+      aead_decrypt(key->data_key(encryption_context), nonce, encryption_context, ciphertext.substr(kHeaderBytes));
+  if (!plain || plain->size() < kLengthBytes + kChecksumBytes)
+    return decryption_error(encryption_context, errors::CiphertextChanged{});
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
-  if (size > plain->size() - kLengthBytes - kChecksumBytes) return decryption_error(encryption_context, errors::CiphertextDamaged{});
+  if (size > plain->size() - kLengthBytes - kChecksumBytes)
+    return decryption_error(encryption_context, errors::CiphertextDamaged{});
   DecryptedContent decrypted{.content = {},
-                .md5 = to_hex(std::string_view(*plain).substr(kLengthBytes, kMd5Bytes)),
-                .sha256 = to_hex(std::string_view(*plain).substr(kLengthBytes + kMd5Bytes, kSha256Bytes))};
+                             .md5 = to_hex(std::string_view(*plain).substr(kLengthBytes, kMd5Bytes)),
+                             .sha256 = to_hex(std::string_view(*plain).substr(kLengthBytes + kMd5Bytes, kSha256Bytes))};
   plain->erase(0, kLengthBytes + kChecksumBytes);
   plain->resize(size);
   decrypted.content = *std::move(plain);
@@ -389,7 +404,7 @@ std::optional<std::string> Keyring::decrypt_value(std::string_view scope, std::s
   const Key* key = find_key(ciphertext.substr(0, kKeyIdBytes));
   if (key == nullptr) return std::nullopt;
   auto plain = aead_decrypt(key->data_key(scope), ciphertext.substr(kKeyIdBytes, kNonceBytes), value_context(scope),
-                       ciphertext.substr(kKeyIdBytes + kNonceBytes));
+                            ciphertext.substr(kKeyIdBytes + kNonceBytes));
   if (!plain || plain->size() < kLengthBytes) return std::nullopt;
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kLengthBytes) return std::nullopt;
@@ -465,9 +480,11 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
   if (release && release->gray_releases) {
     TRY(release, decrypt_gray_releases(keyring, *release));
   }
-  if (release && keyring != nullptr && !keyring->has_data_key(context_environment(release->address_text))) return withhold_values(release);
+  if (release && keyring != nullptr && !keyring->has_data_key(context_environment(release->address_text)))
+    return withhold_values(release);
   if (release && is_encrypted(release->content.unchecked_bytes())) {
-    TRY(DecryptedContent decrypted, decrypt_content(keyring, release->address_text, release->content.unchecked_bytes()));
+    TRY(DecryptedContent decrypted,
+        decrypt_content(keyring, release->address_text, release->content.unchecked_bytes()));
     release = with_content(*release, std::move(decrypted));
   }
   if (!release || keyring == nullptr || !has_encrypted_values(release->content.unchecked_bytes())) return release;
@@ -493,4 +510,4 @@ Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft) {
   return draft;
 }
 
-}  // namespace cc::get_keyring
+}  // namespace cc::encryption

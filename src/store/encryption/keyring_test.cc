@@ -86,7 +86,9 @@ TEST(Keyring, DecryptsOldContentAfterARotation) {
 
 TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
   const Keyring voters = Keyring::generate().with_observer_grants(
-      {{.node_id = "some", .public_key = derive_public_key("key of some"), .environments = {"dev", std::string(kVotersOnlyKeyScope)}},
+      {{.node_id = "some",
+        .public_key = derive_public_key("key of some"),
+        .environments = {"dev", std::string(kVotersOnlyKeyScope)}},
        {.node_id = "all", .public_key = derive_public_key("key of all"), .environments = {"*"}},
        {.node_id = "hostile", .public_key = std::string(64, '0'), .environments = {"*"}}});
   const std::string wrapped = voters.wrap(kOld);
@@ -99,13 +101,15 @@ TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
     EXPECT_TRUE(can_decrypt("key of some", context) && can_decrypt("key of all", context)) << context;
     EXPECT_FALSE(can_decrypt("key of a stranger", context)) << context;
   }
-  for (const std::string& context : {std::string("prod/shop/default/a"), access_key_encryption_context("ck_1", "", true)})
+  for (const std::string& context :
+       {std::string("prod/shop/default/a"), access_key_encryption_context("ck_1", "", true)})
     EXPECT_TRUE(!can_decrypt("key of some", context) && can_decrypt("key of all", context)) << context;
-  for (const std::string& context : {password_encryption_context("admin"), access_key_encryption_context("ck_1", "dev", false),
-                                   receiver_encryption_context("chat", "address"), std::string(kGuardEncryptionContext)})
+  for (const std::string& context :
+       {password_encryption_context("admin"), access_key_encryption_context("ck_1", "dev", false),
+        receiver_encryption_context("chat", "address"), std::string(kGuardEncryptionContext)})
     EXPECT_FALSE(can_decrypt("key of some", context) || can_decrypt("key of all", context)) << context;
-  EXPECT_FALSE(
-      Keyring::unwrap_for_observer(wrapped, "key of some").decrypt_value("prod/shop", voters.encrypt_value("prod/shop", "x")));
+  EXPECT_FALSE(Keyring::unwrap_for_observer(wrapped, "key of some")
+                   .decrypt_value("prod/shop", voters.encrypt_value("prod/shop", "x")));
 }
 
 TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
@@ -113,7 +117,9 @@ TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
   const ConfigAddress address{.environment = "dev", .application = "shop", .cluster = "default", .name = "a"};
   const std::string document = "password=" + encrypt_value(before, address, "horse");
   const auto renewed = [&](const std::string& bytes) {
-    return both.reencrypt({.kind = {}, .key = "", .name = "", .encryption_context = std::string(kConfig), .bytes = bytes}).value();
+    return both
+        .reencrypt({.kind = {}, .key = "", .name = "", .encryption_context = std::string(kConfig), .bytes = bytes})
+        .value();
   };
   const std::string plain = renewed(document).value(), secret = renewed(before.encrypt(kConfig, document)).value();
   EXPECT_EQ(decrypt_values(after, address, Format::text, plain), "password=horse");
@@ -145,8 +151,10 @@ TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
   EXPECT_EQ(decrypt_release(&keyring, encrypted).value()->content.unchecked_bytes(), "x");
   EXPECT_EQ(decrypt_release(&keyring, encrypted).value()->md5, md5_hex("x"));
   EXPECT_FALSE(decrypt_release(nullptr, encrypted));
-  EXPECT_EQ(decrypt_draft(&keyring, {.address = std::string(kConfig), .content = keyring.encrypt(kConfig, "abc")})->size_bytes, 3u);
+  EXPECT_EQ(decrypt_draft(&keyring, {.address = std::string(kConfig), .content = keyring.encrypt(kConfig, "abc")})
+                ->size_bytes,
+            3u);
 }
 
 }  // namespace
-}  // namespace cc::get_keyring
+}  // namespace cc::encryption

@@ -24,20 +24,23 @@ ClockSample ClusterClock::sample_older_than(std::chrono::milliseconds age) const
 ClusterClock read_cluster_clock(Database& database) {
   std::vector<ClockSample> samples;
   for (RowCursor rows = database.query("SELECT ms, revision, audit FROM elapsed ORDER BY ms"); rows.next();) {
-    samples.push_back(
-        {.elapsed = std::chrono::milliseconds(rows.get_uint(0)), .revision = rows.get_uint(1), .last_audit_id = rows.get_uint(2)});
+    samples.push_back({.elapsed = std::chrono::milliseconds(rows.get_uint(0)),
+                       .revision = rows.get_uint(1),
+                       .last_audit_id = rows.get_uint(2)});
   }
   return ClusterClock(std::move(samples));
 }
 
 Result<ClusterClock> read_cluster_clock(const Path& state_file) {
-  return catch_sqlite_errors(state_file, [&]() -> Result<ClusterClock> { return read_cluster_clock(*open_read_connection(state_file)); });
+  return catch_sqlite_errors(
+      state_file, [&]() -> Result<ClusterClock> { return read_cluster_clock(*open_read_connection(state_file)); });
 }
 
 void advance_cluster_clock(Database& database, const ClockSample& sample) {
   const auto latest = static_cast<std::int64_t>(database.query_uint("SELECT max(ms) FROM elapsed"));
   if (sample.elapsed.count() <= latest) return;
-  database.execute("INSERT INTO elapsed VALUES (?, ?, ?)", sample.elapsed.count(), sample.revision, sample.last_audit_id);
+  database.execute("INSERT INTO elapsed VALUES (?, ?, ?)", sample.elapsed.count(), sample.revision,
+                   sample.last_audit_id);
   // The distance between two rows is about a fiftieth of their age, so some hundred rows cover a hundred years.
   database.execute(
       "DELETE FROM elapsed WHERE ms = (SELECT ms FROM (SELECT ms, lead(ms) OVER (ORDER BY ms) AS next, "

@@ -5,7 +5,7 @@
 // never ahead: time without a leader, and the last minutes of each leader, are not counted, and data is kept that much
 // longer.
 //
-// The table `elapsed` has the newest revision and audit record at some times of this clock: many recent ones, and fewer
+// The table `elapsed` has the latest revision and audit record at some times of this clock: many recent ones, and fewer
 // old ones.
 #pragma once
 
@@ -23,8 +23,8 @@ class Database;
 
 struct ClockSample {
   std::chrono::milliseconds elapsed{0};
-  Revision revision = 0;    // the newest at that time
-  std::uint64_t last_audit_id = 0;  // the newest id of an audit record at that time
+  Revision revision = 0;            // the latest at that time
+  std::uint64_t last_audit_id = 0;  // the latest id of an audit record at that time
 };
 
 class ClusterClock {
@@ -36,7 +36,9 @@ class ClusterClock {
   // The minimum time since a newer revision exists.
   std::chrono::milliseconds revision_age(Revision revision) const;
   // Audit records up to this id are older than `age`; 0: none.
-  std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).last_audit_id; }
+  std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const {
+    return sample_older_than(age).last_audit_id;
+  }
   Revision last_revision_older_than(std::chrono::milliseconds age) const {
     return sample_older_than(age).revision;
   }  // likewise

@@ -1,4 +1,4 @@
-// Versions of the commands: the newest that a node knows, and the one that the group may use. Nodes that would apply a
+// Versions of the commands: the latest that a node knows, and the one that the group may use. Nodes that would apply a
 // command differently must not share a log.
 //
 // While nodes are upgraded one after the other, the group uses the version of the oldest node. When all nodes know a
@@ -6,13 +6,14 @@
 // know it are rejected.
 //
 // There is one version for each tagged release, and none for a commit. The first change of commands after a tag raises
-// kLatestCommandVersion; all further changes until the next tag share that number. Builds between two tags need not work
-// together.
+// kLatestCommandVersion; all further changes until the next tag share that number. Builds between two tags need not
+// work together.
 //
-// There are two gates. service::require_command_version() refuses a new command before it is proposed. A rolling upgrade works
-// from the previous release, so the change that raises kLatestCommandVersion deletes these gates of the version before.
-// ApplyContext::supports_command_version() keeps the old behaviour where a command is applied. These gates stay until the next major
-// version, because a log can have commands from any earlier release of the same major version.
+// There are two gates. service::require_command_version() refuses a new command before it is proposed. A rolling
+// upgrade works from the previous release, so the change that raises kLatestCommandVersion deletes these gates of the
+// version before. ApplyContext::supports_command_version() keeps the old behaviour where a command is applied. These
+// gates stay until the next major version, because a log can have commands from any earlier release of the same major
+// version.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +29,8 @@ inline constexpr std::uint32_t kLatestCommandVersion = 3;
 inline constexpr std::uint32_t kTestCommandVersion = 1'000'000;
 inline constexpr std::string_view kTestVersionEnvironment = "next-release";
 
-// Returns the newest version that this process can apply: kLatestCommandVersion, or kTestCommandVersion if the environment variable
-// CC_TEST_NEXT_RELEASE is set.
+// Returns the latest version that this process can apply: kLatestCommandVersion, or kTestCommandVersion if the
+// environment variable CC_TEST_NEXT_RELEASE is set.
 std::uint32_t max_supported_command_version();
 
 }  // namespace cc::state

@@ -25,7 +25,8 @@ TEST_F(ClusterClockTest, NeverDecreasesAndFitsACentury) {
   {
     Database database(file, Database::OpenMode::write);
     for (std::uint64_t hour = 1; hour <= 24 * 365; ++hour)
-      advance_cluster_clock(database, {.elapsed = std::chrono::hours(100 * hour), .revision = hour, .last_audit_id = hour});
+      advance_cluster_clock(database,
+                            {.elapsed = std::chrono::hours(100 * hour), .revision = hour, .last_audit_id = hour});
     advance_cluster_clock(database, {.elapsed = 1h, .revision = 1, .last_audit_id = 1});
     EXPECT_LT(database.query_uint("SELECT count(*) FROM elapsed"), 1000u);
   }

@@ -13,7 +13,6 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/tables/mapping_rows.h"
 #include "store/state/hash_mix.h"
 #include "store/state/outcome_error.h"
 #include "store/state/sqlite/checkpointer.h"
@@ -27,6 +26,7 @@
 #include "store/state/sqlite/replace_file.h"
 #include "store/state/sqlite/snapshot.h"
 #include "store/state/tables/identity_rows.h"
+#include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
 
@@ -37,8 +37,8 @@ struct State::Impl {
   // The writing connection. Null after an unrecoverable error; the next transaction opens it again.
   std::unique_ptr<Database> database;
   std::unique_ptr<Checkpointer> checkpointer;  // of `database`
-  std::optional<ApplyState> apply_state;         // absent after a rollback
-  std::string last_command;                  // of the open transaction; only its checksum is stored
+  std::optional<ApplyState> apply_state;       // absent after a rollback
+  std::string last_command;                    // of the open transaction; only its checksum is stored
   bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
   bool failed = false;               // only roll_back() is allowed
   std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
@@ -99,8 +99,8 @@ std::uint32_t compute_replicated_crc(const std::string& encoded) {
 
 // The outcome has the revision, and the versions and hashes of published contents.
 void extend_running_hash(ApplyState& apply_state, const std::string& outcome) {
-  for (const std::uint64_t word :
-       {apply_state.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)}, apply_state.last_release_id, apply_state.last_audit_id})
+  for (const std::uint64_t word : {apply_state.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)},
+                                   apply_state.last_release_id, apply_state.last_audit_id})
     apply_state.position.running_hash = hash_mix(apply_state.position.running_hash, word);
 }
 

@@ -20,11 +20,11 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "model/changed_resources.h"
 #include "model/config_event.h"
 #include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/team.h"
-#include "model/changed_resources.h"
 #include "model/types.h"
 #include "store/state/command_version.h"
 #include "store/state/purge_watermark.h"
@@ -53,27 +53,27 @@ struct ChangeSet {
   std::vector<ConfigEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
   ChangedResourceSet changed_resources;
-  bool keyring_changed = false;                      // the keyring has changed: State::keyring()
-  bool schemas_changed = false;                      // schemas have changed: State::schemas()
-  bool mappings_changed = false;                     // mappings of names have changed: State::mappings()
-  bool identity_changed = false;                     // something in Identity has changed: State::take_identity_update()
+  bool keyring_changed = false;              // the keyring has changed: State::keyring()
+  bool schemas_changed = false;              // schemas have changed: State::schemas()
+  bool mappings_changed = false;             // mappings of names have changed: State::mappings()
+  bool identity_changed = false;             // something in Identity has changed: State::take_identity_update()
   std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
-  std::vector<LoginRecord> logins;          // successful logins that the nodes have recorded
+  std::vector<LoginRecord> logins;           // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
   std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
-  Revision revision = 0;            // newest revision after the batch
-  std::uint32_t command_version = 0;        // command version that the group may use from now on
+  Revision revision = 0;                     // latest revision after the batch
+  std::uint32_t command_version = 0;         // command version that the group may use from now on
 };
 
 struct AppliedPosition {
-  LogIndex applied_index = 0;              // Raft index of the newest command in the file
+  LogIndex applied_index = 0;          // Raft index of the latest command in the file
   std::uint32_t last_command_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
   Revision revision = 0;
-  std::string cluster_id;          // empty before InitializeCluster
-  std::uint32_t command_version = 0;       // command version that the group may use
-  std::uint64_t running_hash = 0;  // State::running_hash()
+  std::string cluster_id;             // empty before InitializeCluster
+  std::uint32_t command_version = 0;  // command version that the group may use
+  std::uint64_t running_hash = 0;     // State::running_hash()
 };
 
 // Everything that is needed to check permissions.
@@ -98,12 +98,13 @@ struct IdentityUpdate {
 };
 
 struct StateOptions {
-  // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
+  // The latest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
   std::uint32_t supported_command_version = max_supported_command_version();
 
   // The limits below affect the state, so they must be equal on all nodes.
 
-  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_store.h) …
+  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_store.h)
+  // …
   std::chrono::milliseconds idempotency_ttl = std::chrono::hours(24);
   // … and up to this number, but each at least for this time.
   std::size_t max_idempotency_keys = 100'000;
@@ -117,10 +118,11 @@ struct StateOptions {
 
 class State {
  public:
-  // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
+  // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is corrupt or of a newer product
   // version; the message says what to do. Damage is also reported to CorruptionListener, now and later. Once `stop` is
   // requested, restore() ends early, with `unavailable`.
-  static Result<std::unique_ptr<State>> open(const Path& file, StateOptions options = {}, const std::stop_token& stop = {});
+  static Result<std::unique_ptr<State>> open(const Path& file, StateOptions options = {},
+                                             const std::stop_token& stop = {});
   ~State();
 
   AppliedPosition position() const;
@@ -148,7 +150,8 @@ class State {
   Result<IdentityUpdate> take_identity_update(bool force_full);
   // See PutKeyring; empty if there is none.
   Result<std::string> read_wrapped_keyring();
-  Result<SchemaSet> read_schemas(const SchemaSet& previous = {});  // shares the unchanged ones with `previous`, of the same history
+  Result<SchemaSet> read_schemas(
+      const SchemaSet& previous = {});  // shares the unchanged ones with `previous`, of the same history
   Result<NameMappings> read_mappings();
   Result<PurgeWatermark> purge_watermark();
 
@@ -162,15 +165,17 @@ class State {
    public:
     virtual ~Snapshot() = default;
     virtual const AppliedPosition& position() const = 0;
-    virtual std::uint64_t size_bytes() const = 0;       // of the file
+    virtual std::uint64_t size_bytes() const = 0;     // of the file
     virtual Result<> write_to(const Path& file) = 0;  // may be called once; creates a SQLite database
-    // Alternative to write_to(): ensures that after a power failure the state's own file has this position or a later one.
+    // Alternative to write_to(): ensures that after a power failure the state's own file has this position or a later
+    // one.
     virtual Result<> make_durable() = 0;
   };
   Result<std::unique_ptr<Snapshot>> begin_snapshot();
 
-  // Replaces the state by a copy of `snapshot_file`, atomically: a crash leaves the old state or the new one. corruption
-  // when it is not a valid state. requires: no open transaction. Query connections notice this and reopen the file.
+  // Replaces the state by a copy of `snapshot_file`, atomically: a crash leaves the old state or the new one.
+  // corruption when it is not a valid state. requires: no open transaction. Query connections notice this and reopen
+  // the file.
   Result<> restore(const Path& snapshot_file);
 
   // --- reading committed data; any thread ---

@@ -1,4 +1,4 @@
-// Fixture for the tests of this folder: a state in a temporary folder, and short functions for commands.
+// Fixture for the tests of this directory: a state in a temporary directory, and short functions for commands.
 #pragma once
 
 #include <functional>
@@ -11,8 +11,8 @@
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
 #include "store/proto/command.pb.h"
-#include "store/state/queries/queries.h"
 #include "store/state/outcome_error.h"
+#include "store/state/queries/queries.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -73,7 +73,8 @@ class CommandFactory {
     return command;
   }
   // `content` and `format` are the checked ones.
-  log::Command publish_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
+  log::Command publish_draft(const std::string& address, const std::string& content,
+                             const std::string& format = "yaml") {
     log::Command command = make_command();
     auto& item = *command.mutable_publish_configs()->add_configs();
     set_address(*item.mutable_address(), address);
@@ -82,8 +83,8 @@ class CommandFactory {
     item.set_format(format);
     return command;
   }
-  static log::PublishConfigs::Item& add_config(log::PublishConfigs& out, const std::string& address, const std::string& content,
-                                       const std::string& format = "yaml") {
+  static log::PublishConfigs::Item& add_config(log::PublishConfigs& out, const std::string& address,
+                                               const std::string& content, const std::string& format = "yaml") {
     auto& item = *out.add_configs();
     set_address(*item.mutable_address(), address);
     item.set_format(format);
@@ -204,7 +205,7 @@ class StateTest : public testing::Test {
     }
     return nullptr;
   }
-  // Newest first.
+  // Latest first.
   std::vector<AuditRecord> audit_records(const AuditFilter& filter = {}) const {
     return queries.list_audit_records(filter, {.limit = 1000}).value().items;
   }

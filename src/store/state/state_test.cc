@@ -226,7 +226,7 @@ std::vector<std::string> random_log(unsigned seed) {
         break;
       default:
         command = created.empty() ? commands.delete_config(any_key())
-                               : created[static_cast<std::size_t>(pick(static_cast<int>(created.size())))];
+                                  : created[static_cast<std::size_t>(pick(static_cast<int>(created.size())))];
         break;
     }
     command.set_time_ms(command.time_ms() + pick(3'600'000));
@@ -246,11 +246,11 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
   const auto log = random_log(GetParam());
   const TempDirectory directory;
   const StateOptions options{.idempotency_ttl = std::chrono::hours(1),
-                        .max_idempotency_keys = 50,
-                        .max_releases_per_config = 5,
-                        .max_change_audit_records = 100,
-                        .max_attempt_audit_records = 30,
-                        .max_revoked_tokens_per_user = 2};
+                             .max_idempotency_keys = 50,
+                             .max_releases_per_config = 5,
+                             .max_change_audit_records = 100,
+                             .max_attempt_audit_records = 30,
+                             .max_revoked_tokens_per_user = 2};
   const Path one_file = directory.path() / "one.db";
   const Path other_file = directory.path() / "other.db";
   auto one = State::open(one_file, options).value();

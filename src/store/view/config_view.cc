@@ -13,8 +13,8 @@
 #include "base/check.h"
 #include "base/lru_cache.h"
 #include "base/system/resources.h"
-#include "store/view/watch_key_search.h"
 #include "store/view/shard_loader.h"
+#include "store/view/watch_key_search.h"
 
 namespace cc::view {
 
@@ -72,8 +72,10 @@ class ChangeCounters {
 
   std::uint64_t get(std::string_view prefix) const {
     const ConfigAddressParts segments = split_config_address(prefix);
-    if (!segments.application.empty()) return by_application_[hash(prefix, segments.application) % by_application_.size()];
-    if (!segments.environment.empty()) return by_environment_[hash(prefix, segments.environment) % by_environment_.size()];
+    if (!segments.application.empty())
+      return by_application_[hash(prefix, segments.application) % by_application_.size()];
+    if (!segments.environment.empty())
+      return by_environment_[hash(prefix, segments.environment) % by_environment_.size()];
     return total_;
   }
 
@@ -109,12 +111,12 @@ struct ConfigView::Impl {
   RevisionIndex& revision_index(const PackedRelease& release) {
     return release.gray_releases() == nullptr ? by_revision : gray_by_change;
   }
-  void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter, Revision max_revision,
-                ReleaseMatches& found) const;
+  void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter,
+                Revision max_revision, ReleaseMatches& found) const;
   // For ConfigView::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
   // `only_oldest`: it may stop within a revision, when it has found a release.
-  ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const ReleaseFilter& filter,
-               const InstanceIdentity& instance, ChangeBatch& changes);
+  ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest,
+                        const ReleaseFilter& filter, const InstanceIdentity& instance, ChangeBatch& changes);
 
   // After load_on_demand(), until all parts are taken. No key of a part is changed before the part is taken.
   struct LoadState {
@@ -124,18 +126,21 @@ struct ConfigView::Impl {
     std::size_t next_shard = 0;  // all parts before this one are taken
   };
   Result<> merge_shard(std::size_t shard);
-  Result<> merge_containing_shard(std::string_view address) { return loading ? merge_shard(loading->shards->find_shard_index(address)) : Result<>(); }
+  Result<> merge_containing_shard(std::string_view address) {
+    return loading ? merge_shard(loading->shards->find_shard_index(address)) : Result<>();
+  }
   std::vector<std::size_t> missing_shards(std::span<const WatchKey> watch_keys) const;
   // The first release whose key is not less than `text`, or with `is_after` greater.
   AddressIndex::const_iterator seek(std::string_view text, bool is_after);
 
   std::optional<LoadState> loading;
-  AddressIndex by_address;            // every release and tombstone
+  AddressIndex by_address;    // every release and tombstone
   RevisionIndex by_revision;  // those without gray releases
   // Releases with gray releases, by PackedRelease::changed(): an instance gets them with this revision, or an earlier
   // one.
   RevisionIndex gray_by_change;
-  LruCache<ReleasePtr> unpacked_cache{per_thread_cache_bytes(kUnpackedCacheSize)};  // by key; null: there is a newer release
+  LruCache<ReleasePtr> unpacked_cache{
+      per_thread_cache_bytes(kUnpackedCacheSize)};  // by key; null: there is a newer release
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
   LruCache<ReleasePtr> replaced_cache{per_thread_cache_bytes(kReplacedCacheSize)};  // by key; each has gray releases
@@ -181,7 +186,8 @@ void ConfigView::Impl::unlink(Registration& registration) {
 
 void ConfigView::Impl::update_stats(const PackedRelease& release, bool add) {
   if (release.deleted()) return;
-  CHECK(add || (config_count > 0 && content_bytes >= release.content_size()), release.address(), config_count, content_bytes);
+  CHECK(add || (config_count > 0 && content_bytes >= release.content_size()), release.address(), config_count,
+        content_bytes);
   config_count += add ? 1 : std::size_t(-1);
   content_bytes += add ? release.content_size() : -release.content_size();
 }
@@ -210,7 +216,8 @@ std::vector<std::size_t> ConfigView::Impl::missing_shards(std::span<const WatchK
     if (watch_key.after_revision >= loading->revision) continue;
     const std::size_t first = shards.find_shard_index(watch_key.address);
     for (std::size_t shard = first; shard < shards.shard_count(); ++shard) {
-      if (shard != first && !(watch_key.is_prefix && shards.shard_start_address(shard).starts_with(watch_key.address))) break;
+      if (shard != first && !(watch_key.is_prefix && shards.shard_start_address(shard).starts_with(watch_key.address)))
+        break;
       if (!loading->is_merged[shard]) missing.push_back(shard);
     }
   }
@@ -224,7 +231,9 @@ AddressIndex::const_iterator ConfigView::Impl::seek(std::string_view text, bool 
   for (std::size_t shard = shards.find_shard_index(text);; ++shard) {
     throw_if_failed(merge_shard(shard));
     const auto it = search();
-    if (shard + 1 == shards.shard_count() || (it != by_address.end() && (*it)->address() < shards.shard_start_address(shard + 1))) return it;
+    if (shard + 1 == shards.shard_count() ||
+        (it != by_address.end() && (*it)->address() < shards.shard_start_address(shard + 1)))
+      return it;
   }
 }
 
@@ -277,13 +286,14 @@ void ConfigView::Impl::add_due(const WaitList& list, Revision revision, std::vec
 void ConfigView::Impl::add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due_waiters) {
   if (release.gray_releases() == nullptr) return add_due(list, release.revision(), due_waiters);
   for (const Registration* entry = list.first; entry != nullptr; entry = entry->next) {
-    if (effective_revision(release, *entry->waiter->instance_) > entry->after_revision) due_waiters.push_back(entry->waiter);
+    if (effective_revision(release, *entry->waiter->instance_) > entry->after_revision)
+      due_waiters.push_back(entry->waiter);
   }
 }
 
 // Adds the matching releases with gray releases, up to this revision.
-void ConfigView::Impl::add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter,
-                          Revision max_revision, ReleaseMatches& found) const {
+void ConfigView::Impl::add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance,
+                                const ReleaseFilter& filter, Revision max_revision, ReleaseMatches& found) const {
   if (gray_by_change.empty() || matcher.min_revision() == std::numeric_limits<Revision>::max()) return;
   for (auto it = gray_by_change.lower_bound({matcher.min_revision() + 1, nullptr}); it != gray_by_change.end(); ++it) {
     const PackedRelease& release = *it->second;
@@ -298,8 +308,8 @@ Waiter::~Waiter() {
 }
 
 bool is_same_release(const ReleasePtr& a, const ReleasePtr& b) {
-  return a == b ||
-         (a && b && a->etag == b->etag && a->md5 == b->md5 && a->address_text == b->address_text && a->gray_releases == b->gray_releases);
+  return a == b || (a && b && a->etag == b->etag && a->md5 == b->md5 && a->address_text == b->address_text &&
+                    a->gray_releases == b->gray_releases);
 }
 
 ConfigView::ConfigView() : impl_(std::make_unique<Impl>()) {}
@@ -399,7 +409,8 @@ void ConfigView::update(std::span<const PackedReleasePtr> releases, Revision rev
   std::vector<Waiter*> due_waiters;
   for (const PackedRelease* release : changed) {
     const std::string_view address = release->address();
-    if (const auto it = impl_->addresses.find(address); it != impl_->addresses.end()) Impl::add_due(it->second, *release, due_waiters);
+    if (const auto it = impl_->addresses.find(address); it != impl_->addresses.end())
+      Impl::add_due(it->second, *release, due_waiters);
     for (const auto& [length, count] : impl_->prefix_lengths) {
       if (length > address.size()) break;
       if (const auto it = impl_->prefixes.find(address.substr(0, length)); it != impl_->prefixes.end())
@@ -479,8 +490,9 @@ std::uint64_t ConfigView::prefix_generation(std::string_view prefix) const {
 // Searches both the releases that match the interests and the revisions after theirs, in alternating steps, and uses
 // the search that ends first. So the cost is the number of recent changes for a watcher that is nearly up to date, the
 // size of the result for one that is far behind, and the number of configs for one with few configs.
-ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const ReleaseFilter& filter,
-                         const InstanceIdentity& instance, ChangeBatch& changes) {
+ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest,
+                                        const ReleaseFilter& filter, const InstanceIdentity& instance,
+                                        ChangeBatch& changes) {
   for (const std::size_t shard : missing_shards(watch_keys))
     throw_if_failed(merge_shard(shard));
   ReleaseMatches found;
@@ -493,7 +505,8 @@ ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, st
   const WatchKeyMatcher matcher(watch_keys);
   ReleaseMatches recent;
   constexpr Revision kLast = std::numeric_limits<Revision>::max();
-  auto next = matcher.min_revision() == kLast ? by_revision.end() : by_revision.lower_bound({matcher.min_revision() + 1, nullptr});
+  auto next = matcher.min_revision() == kLast ? by_revision.end()
+                                              : by_revision.lower_bound({matcher.min_revision() + 1, nullptr});
   Revision scanned_revision = matcher.min_revision();
   while (scan.scan_next(filter, found)) {
     ++changes.scanned_count;
@@ -512,8 +525,9 @@ ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, st
   return found;
 }
 
-ConfigView::OldestChangeResult ConfigView::find_oldest_change(std::span<const WatchKey> watch_keys, const ReleaseFilter& filter,
-                                       const InstanceIdentity& instance) const {
+ConfigView::OldestChangeResult ConfigView::find_oldest_change(std::span<const WatchKey> watch_keys,
+                                                              const ReleaseFilter& filter,
+                                                              const InstanceIdentity& instance) const {
   assert_owner_thread();
   ChangeBatch searched{.releases = {}, .revision = revision_};
   const ReleaseMatches found = impl_->search(watch_keys, 1, true, filter, instance, searched);
@@ -521,12 +535,13 @@ ConfigView::OldestChangeResult ConfigView::find_oldest_change(std::span<const Wa
   return {.found = true, .revision = std::ranges::min(found, {}, &ReleaseMatch::revision).revision};
 }
 
-ConfigView::ChangeBatch ConfigView::find_changes(std::span<const WatchKey> watch_keys, std::size_t limit, const ReleaseFilter& filter,
-                            const InstanceIdentity& instance) const {
+ConfigView::ChangeBatch ConfigView::find_changes(std::span<const WatchKey> watch_keys, std::size_t limit,
+                                                 const ReleaseFilter& filter, const InstanceIdentity& instance) const {
   assert_owner_thread();
   ChangeBatch changes{.releases = {}, .revision = revision_};
   ReleaseMatches found = impl_->search(watch_keys, limit, false, filter, instance, changes);
-  std::ranges::sort(found, {}, [](const ReleaseMatch& entry) { return std::pair(entry.revision, entry.release->address()); });
+  std::ranges::sort(found, {},
+                    [](const ReleaseMatch& entry) { return std::pair(entry.revision, entry.release->address()); });
   const auto repeats = std::ranges::unique(found);
   found.erase(repeats.begin(), repeats.end());
   Revision last = 0;
@@ -560,7 +575,7 @@ bool ConfigView::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
 }
 
 void ConfigView::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
-                const InstanceIdentity& instance) {
+                                 const InstanceIdentity& instance) {
   assert_owner_thread();
   CHECK(!waiter.is_waiting());
   waiter.view_ = this;
@@ -607,12 +622,13 @@ std::string_view ConfigView::lower_bound_address(std::string_view start) const {
   return it == impl_->by_address.end() ? std::string_view() : (*it)->address();
 }
 
-std::vector<PackedReleasePtr> ConfigView::list_by_prefix(std::string_view prefix, std::string_view after_address, std::size_t limit,
-                                  TombstonePolicy tombstones) const {
+std::vector<PackedReleasePtr> ConfigView::list_by_prefix(std::string_view prefix, std::string_view after_address,
+                                                         std::size_t limit, TombstonePolicy tombstones) const {
   assert_owner_thread();
   const AddressIndex& entries = impl_->by_address;
   std::vector<PackedReleasePtr> out;
-  auto it = after_address.empty() || after_address < prefix ? impl_->seek(prefix, false) : impl_->seek(after_address, true);
+  auto it =
+      after_address.empty() || after_address < prefix ? impl_->seek(prefix, false) : impl_->seek(after_address, true);
   while (it != entries.end() && (*it)->address().starts_with(prefix) && out.size() < limit) {
     if (tombstones == TombstonePolicy::include || !(*it)->deleted()) out.push_back(*it);
     it = impl_->loading ? impl_->seek((*it)->address(), true) : std::next(it);

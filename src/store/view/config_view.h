@@ -35,9 +35,9 @@ enum class TombstonePolicy : unsigned char { omit, include };
 // Sees the published releases, and ignores gray releases.
 inline const InstanceIdentity kNonGrayInstance{};
 
-// A watcher, or a request that waits for a revision. The destructor removes it from the view. ConfigView::update calls `on_wake`
-// once, if one of its interests has a newer revision, or if the awaited revision is reached. `on_wake` must not destroy a
-// Waiter or change the view: it must post a task.
+// A watcher, or a request that waits for a revision. The destructor removes it from the view. ConfigView::update calls
+// `on_wake` once, if one of its interests has a newer revision, or if the awaited revision is reached. `on_wake` must
+// not destroy a Waiter or change the view: it must post a task.
 class Waiter {
  public:
   Waiter() = default;
@@ -99,13 +99,13 @@ class ConfigView {
   ReleasePtr find(std::string_view address) const;
   // The release that `instance` gets, which may be a gray release.
   ReleasePtr find(std::string_view address, const InstanceIdentity& instance) const;
-  // What `instance` got before the last change of a config that had gray releases: no history has their contents. Null if
-  // there was no such change, or if the limited memory for this was needed for later ones.
+  // What `instance` got before the last change of a config that had gray releases: no history has their contents. Null
+  // if there was no such change, or if the limited memory for this was needed for later ones.
   ReleasePtr find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const;
   // The packed release, valid until the next load() or update(): for callers that need neither content nor checksums.
   const PackedRelease* find_packed(std::string_view address) const;
-  std::size_t config_count() const;          // number of published configs
-  std::size_t waiter_count() const;          // number of waiters
+  std::size_t config_count() const;     // number of published configs
+  std::size_t waiter_count() const;     // number of waiters
   std::uint64_t content_bytes() const;  // of the parts that it has taken
   // A number that increases whenever a config with this prefix appears, changes, is deleted, or its gray releases
   // change. It also increases for other configs of the application, and rarely for others. Takes constant time.
@@ -116,38 +116,42 @@ class ConfigView {
   struct ChangeBatch {
     std::vector<ReleasePtr> releases;  // oldest first, without duplicates; releases of one revision are never separated
     Revision revision = 0;             // complete up to this revision; equal to revision() if there are no more changes
-    std::size_t scanned_count = 0;         // the number of checked releases
+    std::size_t scanned_count = 0;     // the number of checked releases
   };
   using ReleaseFilter = std::function<bool(const PackedRelease&)>;
-  // Releases and tombstones that match `watch_keys`, as `instance` gets them, are newer than the revision of the interest,
-  // and pass the filter, if any. With a `limit` the result ends with the revision that reaches it, or when too many
-  // releases were checked or unpacked for one call on this thread: call again for changes newer than `revision`. The
-  // cost is proportional to the result, or to the releases that match the interests, whichever is smaller. 0: no limit.
-  ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0, const ReleaseFilter& filter = {},
-                  const InstanceIdentity& instance = kNonGrayInstance) const;
+  // Releases and tombstones that match `watch_keys`, as `instance` gets them, are newer than the revision of the
+  // interest, and pass the filter, if any. With a `limit` the result ends with the revision that reaches it, or when
+  // too many releases were checked or unpacked for one call on this thread: call again for changes newer than
+  // `revision`. The cost is proportional to the result, or to the releases that match the interests, whichever is
+  // smaller. 0: no limit.
+  ChangeBatch find_changes(std::span<const WatchKey> watch_keys, std::size_t limit = 0,
+                           const ReleaseFilter& filter = {}, const InstanceIdentity& instance = kNonGrayInstance) const;
   struct OldestChangeResult {
     bool found = false;
     Revision revision = 0;  // of that change; if none was found, as ChangeBatch::revision
   };
-  // Like find_changes() with a limit of 1. The cost does not depend on the number of releases that a revision has changed.
+  // Like find_changes() with a limit of 1. The cost does not depend on the number of releases that a revision has
+  // changed.
   OldestChangeResult find_oldest_change(std::span<const WatchKey> watch_keys, const ReleaseFilter& filter,
-                             const InstanceIdentity& instance) const;
+                                        const InstanceIdentity& instance) const;
   // Whether find_changes() has to check only a few releases: few match the interests, or few are newer than them.
   bool is_cheap_to_scan(std::span<const WatchKey> watch_keys) const;
 
-  // Wakes the waiter after changes of the releases that `instance` gets. `instance` must exist until the end of the wait.
-  // requires: changes(interests) returns nothing now, and the waiter is not waiting.
+  // Wakes the waiter after changes of the releases that `instance` gets. `instance` must exist until the end of the
+  // wait. requires: changes(interests) returns nothing now, and the waiter is not waiting.
   void wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
-            const InstanceIdentity& instance = kNonGrayInstance);
+                       const InstanceIdentity& instance = kNonGrayInstance);
   // Waits for the first update that makes revision() at least `revision`.
   // requires: revision() < `revision`, and the waiter is not waiting.
   void wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake);
   void remove_waiter(Waiter& waiter);
 
   // Published configs with the prefix, in order of key, from `after_address` (exclusive), at most `limit`.
-  std::vector<PackedReleasePtr> list_by_prefix(std::string_view prefix, std::string_view after_address, std::size_t limit,
-                              TombstonePolicy tombstones = TombstonePolicy::omit) const;
-  // The first key of a config or tombstone that is not less than `start`; "" if there is none. Valid as find_packed() is.
+  std::vector<PackedReleasePtr> list_by_prefix(std::string_view prefix, std::string_view after_address,
+                                               std::size_t limit,
+                                               TombstonePolicy tombstones = TombstonePolicy::omit) const;
+  // The first key of a config or tombstone that is not less than `start`; "" if there is none. Valid as find_packed()
+  // is.
   std::string_view lower_bound_address(std::string_view start) const;
 
  private:

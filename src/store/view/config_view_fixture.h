@@ -13,7 +13,8 @@
 
 namespace cc::view {
 
-inline ReleasePtr make_release(std::string address, Revision revision, std::string content = "x", bool deleted = false) {
+inline ReleasePtr make_release(std::string address, Revision revision, std::string content = "x",
+                               bool deleted = false) {
   auto created = std::make_shared<Release>();
   created->address_text = std::move(address);
   created->revision = revision;
@@ -63,7 +64,8 @@ inline std::vector<std::string> format_releases(const std::vector<PackedReleaseP
   return out;
 }
 
-inline std::vector<std::string> format_changes(const ConfigView& view, std::vector<WatchKey> watch_keys, std::size_t limit = 0) {
+inline std::vector<std::string> format_changes(const ConfigView& view, std::vector<WatchKey> watch_keys,
+                                               std::size_t limit = 0) {
   return format_releases(view.find_changes(watch_keys, limit).releases);
 }
 

@@ -59,7 +59,8 @@ TEST(View, TellsAWokenWaiterUpToWhereNothingHadChanged) {
   watcher.wait(view, {watch_prefix("prod/a/")});
   apply_events(view, {make_event("prod/b/default/x", 7)});
   EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 0U);
-  apply_events(view, {make_event("prod/b/default/x", 8), make_event("prod/a/default/x", 9), make_event("prod/a/default/y", 10)});
+  apply_events(
+      view, {make_event("prod/b/default/x", 8), make_event("prod/a/default/x", 9), make_event("prod/a/default/y", 10)});
   EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 7U);
 }
 
@@ -134,7 +135,10 @@ TEST(View, ReplacesItsContentWhenLoadedAgain) {
 
 TEST(View, ReturnsChangesSinceTheRevisionOfEachInterestOldestFirstAndOnce) {
   ConfigView view;
-  load_view(view, {make_release("prod/a/1", 9), make_release("prod/a/2", 4), make_release("prod/b/1", 6), make_release("dev/a/1", 5)}, 9);
+  load_view(view,
+            {make_release("prod/a/1", 9), make_release("prod/a/2", 4), make_release("prod/b/1", 6),
+             make_release("dev/a/1", 5)},
+            9);
   EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 8)}), ElementsAre("prod/a/1@9"));
   EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 9)}), IsEmpty());
   EXPECT_THAT(format_changes(view, {watch_address("unknown", 0)}), IsEmpty());
@@ -142,7 +146,8 @@ TEST(View, ReturnsChangesSinceTheRevisionOfEachInterestOldestFirstAndOnce) {
   EXPECT_THAT(format_changes(view, {watch_prefix("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
   EXPECT_THAT(format_changes(view, {watch_prefix("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
   EXPECT_THAT(format_changes(view, {watch_prefix("zz", 0)}), IsEmpty());
-  EXPECT_THAT(format_changes(view, {watch_prefix("prod/", 5), watch_address("prod/a/1", 0), watch_address("prod/a/1", 8), watch_prefix("prod/a", 8)}),
+  EXPECT_THAT(format_changes(view, {watch_prefix("prod/", 5), watch_address("prod/a/1", 0),
+                                    watch_address("prod/a/1", 8), watch_prefix("prod/a", 8)}),
               ElementsAre("prod/b/1@6", "prod/a/1@9"));
 }
 
@@ -160,7 +165,8 @@ TEST(View, EndsLimitedChangesWithACompleteRevision) {
   EXPECT_THAT(format_changes(view, {watch_prefix("")}, 1), ElementsAre("a@1"));
   EXPECT_THAT(format_changes(view, {watch_prefix("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
   EXPECT_THAT(format_changes(view, {watch_prefix("", 2)}, 2), ElementsAre("d@3"));
-  EXPECT_THAT(format_changes(view, {watch_address("d"), watch_address("c"), watch_address("b"), watch_address("a")}, 2), ElementsAre("a@1", "b@2", "c@2"));
+  EXPECT_THAT(format_changes(view, {watch_address("d"), watch_address("c"), watch_address("b"), watch_address("a")}, 2),
+              ElementsAre("a@1", "b@2", "c@2"));
 }
 
 TEST(View, ReturnsTheRevisionUpToWhichChangesAreComplete) {
@@ -190,7 +196,8 @@ TEST(View, OmitsFilteredChangesFromTheLimit) {
 // Costs are counted, not timed: the number of checked releases.
 class Costs : public testing::Test {
  protected:
-  static constexpr std::size_t kApplications = 1'000, kConfigsPerApplication = 20, kConfigs = kApplications * kConfigsPerApplication;
+  static constexpr std::size_t kApplications = 1'000, kConfigsPerApplication = 20,
+                               kConfigs = kApplications * kConfigsPerApplication;
 
   Costs() {
     std::vector<ReleasePtr> all;
@@ -198,8 +205,8 @@ class Costs : public testing::Test {
       all.push_back(make_release("prod/" + std::to_string(i % kApplications) + "/default/" + std::to_string(i), i + 1));
     load_view(view, all, kConfigs);
   }
-  // Reads all changes from `after_revision` on, in steps; returns the number of checked releases, in total and for the largest
-  // step.
+  // Reads all changes from `after_revision` on, in steps; returns the number of checked releases, in total and for the
+  // largest step.
   struct Cost {
     std::size_t received = 0, chunks = 0, scanned = 0, max_scanned = 0;
   };
@@ -243,7 +250,8 @@ TEST_F(Costs, AreProportionalToTheConfigsBelowAPrefix) {
 }
 
 TEST_F(Costs, OfHiddenConfigsAreDividedIntoManyParts) {
-  const Cost cost = follow(watch_prefix(""), 100, [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
+  const Cost cost =
+      follow(watch_prefix(""), 100, [](const PackedRelease& entry) { return entry.address().starts_with("prod/7/"); });
   EXPECT_EQ(cost.received, kConfigsPerApplication);
   EXPECT_LE(cost.scanned, kConfigs + 2 * cost.chunks);
   EXPECT_LE(cost.max_scanned, 5'000u);
@@ -286,7 +294,8 @@ TEST(View, ReturnsEachChangeOnceInParts) {
     }
     std::vector<WatchKey> watch_keys;
     for (std::size_t i = 1 + any(5); i > 0; --i)
-      watch_keys.push_back({.address = any(6) == 0 ? "" : name(), .is_prefix = any(2) == 0, .after_revision = any(latest + 3)});
+      watch_keys.push_back(
+          {.address = any(6) == 0 ? "" : name(), .is_prefix = any(2) == 0, .after_revision = any(latest + 3)});
     const char hidden = "ab/-"[any(4)];
     const auto is_visible = [&](std::string_view address) { return address.back() != hidden; };
     const std::size_t limit = any(6);
@@ -294,13 +303,15 @@ TEST(View, ReturnsEachChangeOnceInParts) {
     std::set<std::pair<Revision, std::string>> expected;
     for (const auto& [text, existing] : model) {
       const bool matches = std::ranges::any_of(watch_keys, [&](const WatchKey& entry) {
-        return existing->revision > entry.after_revision && (entry.is_prefix ? text.starts_with(entry.address) : text == entry.address);
+        return existing->revision > entry.after_revision &&
+               (entry.is_prefix ? text.starts_with(entry.address) : text == entry.address);
       });
       if (matches && is_visible(text)) expected.emplace(existing->revision, text);
     }
     std::vector<std::pair<Revision, std::string>> received;
     for (;;) {
-      const auto found = view.find_changes(watch_keys, limit, [&](const PackedRelease& entry) { return is_visible(entry.address()); });
+      const auto found =
+          view.find_changes(watch_keys, limit, [&](const PackedRelease& entry) { return is_visible(entry.address()); });
       for (const auto& entry : found.releases) {
         ASSERT_LE(entry->revision, found.revision);
         received.emplace_back(entry->revision, entry->address_text);
@@ -321,8 +332,10 @@ TEST(View, ReturnsEachChangeOnceInParts) {
 
 TEST(View, ListsPublishedConfigsInPagesByKey) {
   ConfigView view;
-  load_view(view, {make_release("p/c", 1), make_release("p/a", 2), make_release("p/b", 3, "", true), make_release("p/d", 4), make_release("q", 5)},
-       5);
+  load_view(view,
+            {make_release("p/c", 1), make_release("p/a", 2), make_release("p/b", 3, "", true), make_release("p/d", 4),
+             make_release("q", 5)},
+            5);
   EXPECT_THAT(format_releases(view.list_by_prefix("p/", "", 10)), ElementsAre("p/a@2", "p/c@1", "p/d@4"));
   EXPECT_THAT(format_releases(view.list_by_prefix("p/", "", 2)), ElementsAre("p/a@2", "p/c@1"));
   EXPECT_THAT(format_releases(view.list_by_prefix("p/", "p/c", 2)), ElementsAre("p/d@4"));

@@ -44,8 +44,9 @@ struct PackedDetails {
 };
 
 bool has_details(const ReleaseInfo& info) {
-  return info.change_request_id != 0 || !info.draft_author.empty() || !info.warnings_json.empty() || !info.emergency_reason.empty() ||
-         !info.source_json.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
+  return info.change_request_id != 0 || !info.draft_author.empty() || !info.warnings_json.empty() ||
+         !info.emergency_reason.empty() || !info.source_json.empty() || !info.declared_type.empty() ||
+         !info.encrypted_data_key.empty();
 }
 
 std::string pack_details(const ReleaseInfo& info) {
@@ -64,8 +65,8 @@ std::string pack_details(const ReleaseInfo& info) {
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
 bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
-  return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed && !release.gray_releases &&
-         release.gray_name.empty() &&
+  return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed &&
+         !release.gray_releases && release.gray_name.empty() &&
          std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
@@ -93,7 +94,8 @@ void intrusive_ptr_release(const PackedRelease* packed) noexcept {
   ::operator delete(const_cast<PackedRelease*>(packed));
 }
 
-PackedReleasePtr PackedRelease::make(const Release& release, Storage storage, std::span<const std::string_view> trailing_fields) {
+PackedReleasePtr PackedRelease::make(const Release& release, Storage storage,
+                                     std::span<const std::string_view> trailing_fields) {
   std::size_t size = 0;
   for (const std::string_view text : trailing_fields)
     size += text.size();
@@ -114,17 +116,17 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
   const std::string sha256 = release.content.size() > kMaxRehashedBytes ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
   const std::string details = pack_details(release);
-  const std::array<std::string_view, 8> trailing_fields{release.address_text, content, release.author, release.comment, from, md5,
-                                              sha256,           details};
+  const std::array<std::string_view, 8> trailing_fields{
+      release.address_text, content, release.author, release.comment, from, md5, sha256, details};
   const InlineHeader header{.number = release.number,
-                    .time = release.published_at,
-                    .created_revision = release.create_revision,
-                    .flags = release.consul_flags,
-                    .content_size = static_cast<std::uint16_t>(content.size()),
-                    .author_size = static_cast<std::uint16_t>(release.author.size()),
-                    .comment_size = static_cast<std::uint16_t>(release.comment.size()),
-                    .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
-                    .format = static_cast<std::uint8_t>(release.format)};
+                            .time = release.published_at,
+                            .created_revision = release.create_revision,
+                            .flags = release.consul_flags,
+                            .content_size = static_cast<std::uint16_t>(content.size()),
+                            .author_size = static_cast<std::uint16_t>(release.author.size()),
+                            .comment_size = static_cast<std::uint16_t>(release.comment.size()),
+                            .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
+                            .format = static_cast<std::uint8_t>(release.format)};
   return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), trailing_fields)
                 : make(release, header, trailing_fields);
 }
@@ -156,11 +158,13 @@ ReleaseNumber PackedRelease::number() const {
 }
 
 Format PackedRelease::format() const {
-  return inline_header() != nullptr ? static_cast<Format>(inline_header()->format) : std::get<ReleasePtr>(storage_)->format;
+  return inline_header() != nullptr ? static_cast<Format>(inline_header()->format)
+                                    : std::get<ReleasePtr>(storage_)->format;
 }
 
 Revision PackedRelease::created_revision() const {
-  return inline_header() != nullptr ? inline_header()->created_revision : std::get<ReleasePtr>(storage_)->create_revision;
+  return inline_header() != nullptr ? inline_header()->created_revision
+                                    : std::get<ReleasePtr>(storage_)->create_revision;
 }
 
 std::uint64_t PackedRelease::content_size() const {
@@ -224,8 +228,8 @@ void PackedRelease::unpack_into(Release& release) const {
     std::from_chars(from.begin(), from.end(), release.rolled_back_from.emplace());
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
-    release.sha256 =
-        release.size_bytes > kMaxRehashedBytes ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unchecked_bytes());
+    release.sha256 = release.size_bytes > kMaxRehashedBytes ? to_hex(next(kSha256Size))
+                                                            : sha256_hex(release.content.unchecked_bytes());
   }
   if (has_optional_fields_) {
     PackedDetails head{};

@@ -47,7 +47,9 @@ class PackedRelease {
   // Null: all instances get this release.
   const GrayReleases* gray_releases() const;
   // The revision of the latest change of the release or of its gray releases.
-  Revision last_change_revision() const { return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_; }
+  Revision last_change_revision() const {
+    return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_;
+  }
 
   // Callers on all threads share one copy of a larger content, as long as any of them holds it.
   ReleasePtr unpack() const;
@@ -75,7 +77,8 @@ class PackedRelease {
 
   PackedRelease(const Release& release, Storage storage);
   ~PackedRelease() = default;
-  static PackedReleasePtr make(const Release& release, Storage storage, std::span<const std::string_view> trailing_fields);
+  static PackedReleasePtr make(const Release& release, Storage storage,
+                               std::span<const std::string_view> trailing_fields);
   static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
   static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
   const InlineHeader* inline_header() const;  // null if it is stored as a Release
@@ -93,7 +96,7 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_gray_releases_ : 1;      // it has gray releases
+  bool has_gray_releases_ : 1;    // it has gray releases
   bool has_optional_fields_ : 1;  // it has members that most releases lack: their texts follow the others
   Revision revision_;
   Storage storage_;

@@ -84,7 +84,8 @@ TEST(PackedRelease, DoesNotShareContentsWhoseChecksumsOnlyAreEqual) {
     Release other = *first;
     other.content = other.content.unchecked_bytes().substr(0, other.content.size() - 1) + 'b';
     const PackedReleasePtr packed_first = PackedRelease::pack(first);
-    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content.unchecked_bytes(), other.content.unchecked_bytes());
+    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content.unchecked_bytes(),
+              other.content.unchecked_bytes());
   }
 }
 

@@ -8,8 +8,12 @@
 
 namespace cc::view {
 
-ShardLoader::ShardLoader(std::vector<std::string> shard_start_addresses, std::size_t config_count, LoadCallback load_shard)
-    : shard_start_addresses_(std::move(shard_start_addresses)), config_count_(config_count), load_shard_(std::move(load_shard)), shards_(shard_start_addresses_.size()) {
+ShardLoader::ShardLoader(std::vector<std::string> shard_start_addresses, std::size_t config_count,
+                         LoadCallback load_shard)
+    : shard_start_addresses_(std::move(shard_start_addresses)),
+      config_count_(config_count),
+      load_shard_(std::move(load_shard)),
+      shards_(shard_start_addresses_.size()) {
   CHECK(!shard_start_addresses_.empty() && shard_start_addresses_.front().empty());
 }
 
@@ -23,7 +27,9 @@ void ShardLoader::load_in_background(unsigned thread_count) {
 }
 
 std::size_t ShardLoader::find_shard_index(std::string_view address) const {
-  return static_cast<std::size_t>(std::ranges::upper_bound(shard_start_addresses_, address, std::less<>()) - shard_start_addresses_.begin()) - 1;
+  return static_cast<std::size_t>(std::ranges::upper_bound(shard_start_addresses_, address, std::less<>()) -
+                                  shard_start_addresses_.begin()) -
+         1;
 }
 
 const Result<ShardLoader::Releases>& ShardLoader::get_or_load(std::size_t number) {

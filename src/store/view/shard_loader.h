@@ -23,8 +23,9 @@ class ShardLoader {
   using Releases = std::vector<PackedReleasePtr>;  // in order of key
   using LoadCallback = std::function<Result<Releases>(std::size_t shard)>;
 
-  // A part has the keys from its entry of `shard_start_addresses` up to the next one; the first entry is "". `config_count`: the number
-  // of releases that are no tombstones. `load_shard` is called once for each part, on any thread, and then destroyed.
+  // A part has the keys from its entry of `shard_start_addresses` up to the next one; the first entry is "".
+  // `config_count`: the number of releases that are no tombstones. `load_shard` is called once for each part, on any
+  // thread, and then destroyed.
   ShardLoader(std::vector<std::string> shard_start_addresses, std::size_t config_count, LoadCallback load_shard);
 
   // Call it once. The threads end with the last part, or with this object.

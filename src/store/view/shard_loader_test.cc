@@ -29,7 +29,7 @@ class ViewOnDemand : public testing::Test {
         EXPECT_TRUE(loaded_.insert(shard).second) << "each part is loaded once";
         if (corrupt_.contains(shard)) return fail(Code::corruption, "damaged");
         return ShardLoader::Releases{PackedRelease::pack(make_release(name(shard, 0), 2 * shard + 1, "x", shard == 2)),
-                                      PackedRelease::pack(make_release(name(shard, 1), 2 * shard + 2, "x", shard == 2))};
+                                     PackedRelease::pack(make_release(name(shard, 1), 2 * shard + 2, "x", shard == 2))};
       });
   ConfigView view_;
 };
@@ -43,7 +43,8 @@ TEST_F(ViewOnDemand, LoadsOnlyThePartOfAKey) {
 
 TEST_F(ViewOnDemand, ListsWithoutSkippingAPartThatIsNotLoaded) {
   view_.find_packed(name(4, 0));
-  EXPECT_THAT(format_releases(view_.list_by_prefix("dev/", name(1, 0), 2)), ElementsAre(name(1, 1) + "@4", name(3, 0) + "@7"));
+  EXPECT_THAT(format_releases(view_.list_by_prefix("dev/", name(1, 0), 2)),
+              ElementsAre(name(1, 1) + "@4", name(3, 0) + "@7"));
   EXPECT_FALSE(loaded_.contains(0));
   EXPECT_EQ(view_.lower_bound_address("dev/"), name(0, 0));
 }

@@ -41,12 +41,14 @@ SharedContent SharedContent::intern(const ReleasePtr& release, std::string_view 
   std::shared_ptr<const std::string> bytes = table.find(release->sha256);
   // The bytes are compared: a wrong checksum must not give one config the content of another.
   const bool is_equal =
-      bytes && (is_large ? *bytes == content : *bytes == zstd_frame || zstd_decompress(*bytes, content.size()) == content);
+      bytes &&
+      (is_large ? *bytes == content : *bytes == zstd_frame || zstd_decompress(*bytes, content.size()) == content);
   if (!is_equal) {
     if (is_large) {
       bytes = {release, &content};
     } else {
-      bytes = std::make_shared<const std::string>(zstd_frame.empty() ? zstd_compress(content) : std::string(zstd_frame));
+      bytes =
+          std::make_shared<const std::string>(zstd_frame.empty() ? zstd_compress(content) : std::string(zstd_frame));
     }
     table.add(release->sha256, bytes);
   }

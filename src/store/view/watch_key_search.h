@@ -1,4 +1,4 @@
-// Finds the releases that match the interests of a watcher. Internal to this folder.
+// Finds the releases that match the interests of a watcher. Internal to this directory.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +44,8 @@ class WatchKeyMatcher {
     // Ordered maps: clients cannot choose names that make them slow.
     std::map<std::string_view, Revision> prefixes;
     for (const WatchKey& entry : watch_keys) {
-      const auto pos = (entry.is_prefix ? prefixes : revision_by_address_).try_emplace(entry.address, entry.after_revision).first;
+      const auto pos =
+          (entry.is_prefix ? prefixes : revision_by_address_).try_emplace(entry.address, entry.after_revision).first;
       pos->second = std::min(pos->second, entry.after_revision);
       min_revision_ = std::min(min_revision_, entry.after_revision);
     }
@@ -65,9 +66,12 @@ class WatchKeyMatcher {
   // `revision`: with which the watcher gets it.
   bool matches(const PackedRelease& release, Revision revision) const {
     const std::string_view address = release.address();
-    if (const auto pos = revision_by_address_.find(address); pos != revision_by_address_.end() && revision > pos->second) return true;
+    if (const auto pos = revision_by_address_.find(address);
+        pos != revision_by_address_.end() && revision > pos->second)
+      return true;
     // In order of text, the last prefix before the key is the longest prefix of the key, or is inside of it.
-    auto pos = static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, address, {}, &Prefix::text) - prefixes_.begin());
+    auto pos =
+        static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, address, {}, &Prefix::text) - prefixes_.begin());
     for (pos = pos == 0 ? kNoParent : pos - 1; pos != kNoParent; pos = prefixes_[pos].parent_index) {
       if (address.starts_with(prefixes_[pos].text)) return revision > prefixes_[pos].after_revision;
     }

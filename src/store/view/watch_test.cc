@@ -65,7 +65,8 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
   std::string seen;
   const std::vector<WatchKey> watch_keys{watch_address("a")};
   view.wait_for_change(waiter, watch_keys, [&] {
-    seen = view.find("b")->content.unchecked_bytes() + std::to_string(view.revision()) + std::to_string(view.waiter_count());
+    seen = view.find("b")->content.unchecked_bytes() + std::to_string(view.revision()) +
+           std::to_string(view.waiter_count());
   });
   const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 2, "content of b ")};
   view.update(pack(events), 2);
@@ -261,7 +262,8 @@ TEST(Watching, AgreesWithASimpleModel) {
     const std::vector<WatchKey> single{watch_key};
     for (const auto& existing : view.find_changes(single).releases)
       found.emplace(existing->revision, existing->address_text);
-    ASSERT_EQ(found, expected) << watch_key.address << " prefix " << watch_key.is_prefix << " after " << watch_key.after_revision;
+    ASSERT_EQ(found, expected) << watch_key.address << " prefix " << watch_key.is_prefix << " after "
+                               << watch_key.after_revision;
     if (expected.empty()) {
       waiting.emplace_back().watch_keys = single;
       waiting.back().counting.wait(view, single);
@@ -270,7 +272,8 @@ TEST(Watching, AgreesWithASimpleModel) {
     std::vector<ConfigEvent> events;
     for (int i = any(3); i > 0; --i) {
       ConfigEvent next = any(4) == 0 ? make_deletion(name(), revision + 1) : make_event(name(), revision + 1);
-      if (model.contains(next.release->address_text) && model[next.release->address_text]->revision > revision) continue;
+      if (model.contains(next.release->address_text) && model[next.release->address_text]->revision > revision)
+        continue;
       model[next.release->address_text] = next.release;
       events.push_back(next);
     }
@@ -280,7 +283,8 @@ TEST(Watching, AgreesWithASimpleModel) {
       const WatchKey& on = entry.watch_keys.front();
       const bool due = std::ranges::any_of(events, [&](const ConfigEvent& happened) {
         const std::string& text = happened.release->address_text;
-        return happened.revision > on.after_revision && (on.is_prefix ? text.starts_with(on.address) : text == on.address);
+        return happened.revision > on.after_revision &&
+               (on.is_prefix ? text.starts_with(on.address) : text == on.address);
       });
       ASSERT_EQ(entry.counting.wake_count, due ? 1 : 0) << on.address;
       ASSERT_EQ(entry.counting.waiter.is_waiting(), !due);
@@ -337,7 +341,8 @@ TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
   load_view(view, releases, 200);
   for (int i = 0; i < 20; ++i) {
     const InstanceIdentity instance = make_instance_identity("shop-" + std::to_string(i), "", "");
-    const auto at_once = format_releases(view.find_changes(std::vector{watch_prefix("dev/", 5)}, 0, {}, instance).releases);
+    const auto at_once =
+        format_releases(view.find_changes(std::vector{watch_prefix("dev/", 5)}, 0, {}, instance).releases);
     for (const std::size_t limit : {1, 2, 7}) {
       std::vector<std::string> in_chunks;
       for (Revision after = 5; after < view.revision();) {

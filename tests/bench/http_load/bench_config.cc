@@ -56,10 +56,11 @@ BenchConfigs::~BenchConfigs() {
 
 void BenchConfigs::find_missing_parents() {
   const auto application = session_.call_if_found(contract::kReadApplication, {config_options_.application});
-  const auto clusters = session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
+  const auto clusters =
+      session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
   if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
-    removals_.push_back(
-        api_client::make_request(contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
+    removals_.push_back(api_client::make_request(
+        contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
   }
   if (application && !*application)
     removals_.push_back(api_client::make_request(contract::kDeleteApplication, {config_options_.application}));
@@ -67,13 +68,14 @@ void BenchConfigs::find_missing_parents() {
 
 ConfigAddress BenchConfigs::reserve_address(const std::string& name) {
   if (created_.empty()) find_missing_parents();
-  created_.push_back(
-      {config_options_.environment, config_options_.application, std::string(kCluster), fmt::format("{}-{}.txt", name, ::getpid())});
+  created_.push_back({config_options_.environment, config_options_.application, std::string(kCluster),
+                      fmt::format("{}-{}.txt", name, ::getpid())});
   return created_.back();
 }
 
 Result<Revision> BenchConfigs::publish(const ConfigAddress& address, const std::string& prefix) {
-  TRY(const auto outcome, session_.call(contract::kPublishConfig, {address, make_content(prefix, config_options_.size)}));
+  TRY(const auto outcome,
+      session_.call(contract::kPublishConfig, {address, make_content(prefix, config_options_.size)}));
   return outcome.revision;
 }
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/session.h"
 #include "cli/deferred_signals.h"
+#include "cli/session.h"
 #include "model/types.h"
 
 namespace cc::bench {
@@ -22,7 +22,8 @@ void add_config_options(CLI::App& command, BenchConfigOptions& config_options);
 // cli::DeferredSignals::pending_signal() is set.
 class BenchConfigs {
  public:
-  BenchConfigs(cli::Session& session, const BenchConfigOptions& config_options) : session_(session), config_options_(config_options) {}
+  BenchConfigs(cli::Session& session, const BenchConfigOptions& config_options)
+      : session_(session), config_options_(config_options) {}
   ~BenchConfigs();
   BenchConfigs(const BenchConfigs&) = delete;
   BenchConfigs& operator=(const BenchConfigs&) = delete;

@@ -30,7 +30,8 @@ Result<> bench_publish(cli::Session& session, const BenchPublishOptions& options
   publishers.reserve(options.load.connections);
   for (std::size_t i = 0; i < options.load.connections; ++i)
     publishers.push_back(
-        {api_client::make_request(contract::kPublishConfig, {configs.reserve_address(fmt::format("publish-{}", i))}).target});
+        {api_client::make_request(contract::kPublishConfig, {configs.reserve_address(fmt::format("publish-{}", i))})
+             .target});
   // Publishes once before the benchmark, so that an error is reported once and not for each request.
   TRYV(configs.publish(configs.reserve_address("publish-first"), "bench publish"));
 
@@ -39,8 +40,8 @@ Result<> bench_publish(cli::Session& session, const BenchPublishOptions& options
     Publisher& publisher = publishers[connection];
     const std::string id = fmt::format("{}-{}-{}", run, connection, ++publisher.count);
     out = format_request_head("PUT", publisher.path, endpoint, token,
-                       fmt::format("Idempotency-Key: {}\r\nContent-Type: text/plain\r\nContent-Length: {}\r\n", id,
-                                   options.config_options.size));
+                              fmt::format("Idempotency-Key: {}\r\nContent-Type: text/plain\r\nContent-Length: {}\r\n",
+                                          id, options.config_options.size));
     out += BenchConfigs::make_content(fmt::format("{} {}", connection, publisher.count), options.config_options.size);
   };
   TRY(LoadStats stats, run_load(endpoint, options.load, request));

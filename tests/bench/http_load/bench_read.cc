@@ -16,7 +16,7 @@ struct BenchReadOptions {
 };
 
 Result<> run_read_load(cli::Session& session, const BenchReadOptions& options, const Endpoint& endpoint,
-                   const std::string& head) {
+                       const std::string& head) {
   TRY(LoadStats stats, run_load(endpoint, options.load, [&](std::size_t, std::string& out) { out += head; }));
   return print_stats(session, std::move(stats));
 }
@@ -24,8 +24,9 @@ Result<> run_read_load(cli::Session& session, const BenchReadOptions& options, c
 Result<> bench_url(cli::Session& session, const BenchReadOptions& options) {
   TRY(const Endpoint endpoint, Endpoint::from_url(options.url));
   const std::size_t path = options.url.find('/', options.url.find("://") + 3);
-  return run_read_load(session, options, endpoint,
-                   format_request_head("GET", path == std::string::npos ? "/" : options.url.substr(path), endpoint, ""));
+  return run_read_load(
+      session, options, endpoint,
+      format_request_head("GET", path == std::string::npos ? "/" : options.url.substr(path), endpoint, ""));
 }
 
 Result<> bench_read(cli::Session& session, const BenchReadOptions& options) {
@@ -51,7 +52,8 @@ Result<> bench_read(cli::Session& session, const BenchReadOptions& options) {
 void add_bench_read(CLI::App& bench, cli::Session& session) {
   auto options = std::make_shared<BenchReadOptions>();
   CLI::App* command = cli::add_command(bench, "read", "Read one config repeatedly");
-  CLI::Option* config_option = command->add_option("config", options->address, "Read this config instead of a temporary one");
+  CLI::Option* config_option =
+      command->add_option("config", options->address, "Read this config instead of a temporary one");
   config_option->type_name("CONFIG");
   command
       ->add_option("--url", options->url, "GET this URL from any HTTP server instead, for comparison; sends no token")

@@ -6,9 +6,9 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/deferred_signals.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
 #include "http_load/bench_config.h"
 #include "http_load/commands.h"
@@ -35,10 +35,12 @@ std::string poll_target(std::string_view protocol, const ConfigAddress& address,
   if (protocol == "apollo") {
     const boost::json::array followed{{{"namespaceName", address.name}, {"notificationId", revision}}};
     return fmt::format("/apollo/{}/notifications/v2?appId={}&cluster={}&notifications={}",
-                       percent_encode(address.environment), percent_encode(address.application), percent_encode(address.cluster),
-                       percent_encode(boost::json::serialize(followed)));
+                       percent_encode(address.environment), percent_encode(address.application),
+                       percent_encode(address.cluster), percent_encode(boost::json::serialize(followed)));
   }
-  return api_client::make_request(contract::kReadConfig, {.address = address, .after_revision = revision, .wait_timeout = std::string(kMaxWait)})
+  return api_client::make_request(
+             contract::kReadConfig,
+             {.address = address, .after_revision = revision, .wait_timeout = std::string(kMaxWait)})
       .target;
 }
 
@@ -79,8 +81,8 @@ class WatchBenchmark {
     if (cli::DeferredSignals::pending_signal() != 0) return fail(Code::unavailable, "interrupted");
     if (response_count_ > 0) {
       return fail(Code::internal,
-                  fmt::format("{} of {} requests were answered before the change, the last with status {}", response_count_,
-                              pool_.size(), early_status_));
+                  fmt::format("{} of {} requests were answered before the change, the last with status {}",
+                              response_count_, pool_.size(), early_status_));
     }
     if (stats_.lost_connections > 0) {
       return fail(Code::unavailable, fmt::format("the server closed {} of {} connections; it may allow fewer "

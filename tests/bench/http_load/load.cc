@@ -23,8 +23,8 @@ struct MeasurementWindow {
 };
 
 Result<LoadStats> run_thread(LoadConnections& pool, std::size_t first, const LoadOptions& options,
-                            const RequestBuilder& build_request, const MeasurementWindow& window,
-                            const std::function<void(TimePoint)>& on_tick) {
+                             const RequestBuilder& build_request, const MeasurementWindow& window,
+                             const std::function<void(TimePoint)>& on_tick) {
   const auto now = [] { return std::chrono::steady_clock::now(); };
   LoadStats stats;
   stats.connections = pool.size();
@@ -121,7 +121,7 @@ Result<LoadStats> run_load(const Endpoint& endpoint, const LoadOptions& options,
 }
 
 std::string format_request_head(std::string_view method, const std::string& target, const Endpoint& endpoint,
-                         const std::string& bearer, const std::string& extra_headers) {
+                                const std::string& bearer, const std::string& extra_headers) {
   return fmt::format("{} {} HTTP/1.1\r\nHost: {}\r\n{}{}\r\n", method, target, endpoint.host,
                      bearer.empty() ? "" : fmt::format("Authorization: Bearer {}\r\n", bearer), extra_headers);
 }
@@ -130,8 +130,8 @@ Result<> print_stats(cli::Session& session, LoadStats stats, bool is_watch) {
   TRYV(session.print(stats.to_json(), [&] { return is_watch ? stats.to_watch_text() : stats.to_text(); }));
   if (stats.response_count() == 0) return fail(Code::unavailable, "no responses during the measurement");
   if (stats.failure_count() > 0) {
-    return fail(Code::internal,
-                fmt::format("{} of {} requests failed", stats.failure_count(), stats.response_count() + stats.lost_connections));
+    return fail(Code::internal, fmt::format("{} of {} requests failed", stats.failure_count(),
+                                            stats.response_count() + stats.lost_connections));
   }
   return {};
 }

@@ -15,8 +15,8 @@
 #include <netdb.h>
 
 #include "cli/credential_store.h"
-#include "cli/session.h"
 #include "cli/deferred_signals.h"
+#include "cli/session.h"
 #include "cli/terminal.h"
 
 namespace cc::bench {
@@ -100,9 +100,9 @@ Result<> LoadConnections::connect(std::size_t index) {
         error == ECONNREFUSED    ? "; start a server with: config-center serve, or choose another with --server"
         : error == EADDRNOTAVAIL ? "; this machine has no free ports for this server: use fewer connections"
                                  : "";
-    return fail(
-        Code::unavailable,
-        fmt::format("connection {} to {}: {}", index + 1, endpoint_.host, std::system_category().message(error)) + advice);
+    return fail(Code::unavailable, fmt::format("connection {} to {}: {}", index + 1, endpoint_.host,
+                                               std::system_category().message(error)) +
+                                       advice);
   };
   if (fd < 0) return failed();
   if (::connect(fd, reinterpret_cast<const sockaddr*>(&endpoint_.address), endpoint_.length) != 0) return failed();
@@ -153,10 +153,11 @@ bool LoadConnections::receive(std::size_t index, const ReplyCallback& on_reply) 
   if (count < 0) return errno == EAGAIN || errno == EINTR;
   if (count == 0) return false;
   return connections_[index].reader.feed({buffer_.data(), static_cast<std::size_t>(count)},
-                                      [&](unsigned status) { on_reply(index, status); });
+                                         [&](unsigned status) { on_reply(index, status); });
 }
 
-Result<> LoadConnections::poll(std::chrono::milliseconds timeout, const ReplyCallback& on_reply, const DisconnectCallback& on_lost) {
+Result<> LoadConnections::poll(std::chrono::milliseconds timeout, const ReplyCallback& on_reply,
+                               const DisconnectCallback& on_lost) {
   std::array<epoll_event, 256> events;
   const int count = ::epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(timeout.count()));
   for (int i = 0; i < count; ++i) {

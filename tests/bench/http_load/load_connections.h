@@ -43,8 +43,8 @@ class LoadConnections {
 
   using ReplyCallback = std::function<void(std::size_t connection, unsigned status)>;
   using DisconnectCallback = std::function<void(std::size_t connection)>;
-  // Waits at most `timeout` for events and handles them. Reopens a lost connection before it calls `on_lost`; the requests
-  // without a response are lost. Returns unavailable if the connection cannot be reopened.
+  // Waits at most `timeout` for events and handles them. Reopens a lost connection before it calls `on_lost`; the
+  // requests without a response are lost. Returns unavailable if the connection cannot be reopened.
   Result<> poll(std::chrono::milliseconds timeout, const ReplyCallback& on_reply, const DisconnectCallback& on_lost);
 
  private:
@@ -58,7 +58,7 @@ class LoadConnections {
   LoadConnections(const Endpoint& endpoint, int epoll) : endpoint_(endpoint), epoll_(epoll) {}
   Result<> connect(std::size_t index);
   void close(std::size_t index);
-  bool flush(std::size_t index);                             // returns false if the connection was lost
+  bool flush(std::size_t index);                                   // returns false if the connection was lost
   bool receive(std::size_t index, const ReplyCallback& on_reply);  // returns false if the connection was lost
 
   Endpoint endpoint_;

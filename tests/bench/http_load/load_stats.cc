@@ -77,8 +77,8 @@ boost::json::value LoadStats::to_json() {
 
 std::string LoadStats::to_text() {
   sort();
-  std::string out = fmt::format("requests    {} in {:.1f} s over {} connections\n", format_thousands(response_count()), seconds,
-                                format_thousands(connections));
+  std::string out = fmt::format("requests    {} in {:.1f} s over {} connections\n", format_thousands(response_count()),
+                                seconds, format_thousands(connections));
   if (seconds > 0) {
     out += fmt::format("throughput  {} requests/s\n",
                        format_thousands(static_cast<std::uint64_t>(static_cast<double>(response_count()) / seconds)));
@@ -107,7 +107,8 @@ std::string LoadStats::status_text() const {
   for (const auto& [status, count] : status_counts)
     line += fmt::format("{}{}: {}", line.empty() ? "" : "   ", status, format_thousands(count));
   std::string out = fmt::format("statuses    {}\n", line.empty() ? "none" : line);
-  if (lost_connections > 0) out += fmt::format("lost        {} connections closed before the response\n", format_thousands(lost_connections));
+  if (lost_connections > 0)
+    out += fmt::format("lost        {} connections closed before the response\n", format_thousands(lost_connections));
   return out;
 }
 

@@ -18,7 +18,7 @@ std::uint32_t percentile(const std::vector<std::uint32_t>& sorted, double percen
 struct LoadStats {
   std::vector<std::uint32_t> latencies_us;
   std::map<unsigned, std::uint64_t> status_counts;  // number of responses for each status
-  std::uint64_t lost_connections = 0;                      // connections that closed before the response
+  std::uint64_t lost_connections = 0;               // connections that closed before the response
   double seconds = 0;
   std::size_t connections = 0;
 

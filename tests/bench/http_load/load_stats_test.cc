@@ -37,8 +37,13 @@ TEST(Measured, CountsErrorsAndLostConnectionsAsFailures) {
 }
 
 TEST(Measured, MergesTheResultsOfThreads) {
-  LoadStats one{.latencies_us = {1000}, .status_counts = {{200, 1}}, .lost_connections = 0, .seconds = 2, .connections = 3};
-  one.add({.latencies_us = {3000}, .status_counts = {{200, 1}, {500, 1}}, .lost_connections = 1, .seconds = 2.5, .connections = 4});
+  LoadStats one{
+      .latencies_us = {1000}, .status_counts = {{200, 1}}, .lost_connections = 0, .seconds = 2, .connections = 3};
+  one.add({.latencies_us = {3000},
+           .status_counts = {{200, 1}, {500, 1}},
+           .lost_connections = 1,
+           .seconds = 2.5,
+           .connections = 4});
   const auto json = one.to_json();
   EXPECT_EQ(json.at("requests").to_number<int>(), 3);
   EXPECT_EQ(json.at("connections").to_number<int>(), 7);
@@ -50,8 +55,11 @@ TEST(Measured, MergesTheResultsOfThreads) {
 }
 
 TEST(Measured, IsReadable) {
-  LoadStats stats{
-      .latencies_us = {300, 500}, .status_counts = {{200, 1'234'567}}, .lost_connections = 0, .seconds = 10, .connections = 64};
+  LoadStats stats{.latencies_us = {300, 500},
+                  .status_counts = {{200, 1'234'567}},
+                  .lost_connections = 0,
+                  .seconds = 10,
+                  .connections = 64};
   const std::string text = stats.to_text();
   EXPECT_THAT(text, HasSubstr("1,234,567 in 10.0 s over 64 connections"));
   EXPECT_THAT(text, HasSubstr("123,456 requests/s"));

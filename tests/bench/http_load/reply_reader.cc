@@ -12,8 +12,10 @@ constexpr std::string_view kEnd = "\r\n\r\n";
 constexpr std::string_view kLength = "\r\ncontent-length:";
 
 std::size_t find_length(std::string_view head) {
-  for (std::size_t offset = head.find("\r\n"); offset != std::string_view::npos; offset = head.find("\r\n", offset + 2)) {
-    if (head.size() - offset >= kLength.size() && ::strncasecmp(head.data() + offset, kLength.data(), kLength.size()) == 0) {
+  for (std::size_t offset = head.find("\r\n"); offset != std::string_view::npos;
+       offset = head.find("\r\n", offset + 2)) {
+    if (head.size() - offset >= kLength.size() &&
+        ::strncasecmp(head.data() + offset, kLength.data(), kLength.size()) == 0) {
       return offset + kLength.size();
     }
   }

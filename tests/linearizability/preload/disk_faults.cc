@@ -1,7 +1,8 @@
-// Preloaded into a node (LD_PRELOAD), this injects disk faults into the files below one folder.
+// Preloaded into a node (LD_PRELOAD), this injects disk faults into the files below one directory.
 //
-// The environment names a control file in DISK_FAULTS_CONTROL (struct Control, mapped by both sides) and the folders in
-// DISK_FAULTS_LOG (files whose syncs can be blocked) and DISK_FAULTS_DATA (files that can run out of space).
+// The environment names a control file in DISK_FAULTS_CONTROL (struct Control, mapped by both sides) and the
+// directories in DISK_FAULTS_LOG (files whose syncs can be blocked) and DISK_FAULTS_DATA (files that can run out of
+// space).
 //
 // * block_syncs: fsync, fdatasync, synchronous writes and asynchronous synchronous writes do not complete any more.
 //   Other writes go to the page cache as before. The test copies the files at that moment, kills the node later, and
@@ -104,7 +105,7 @@ bool is_below(int fd, const char* directory) {
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   const long size = raw_syscall(SYS_readlinkat, AT_FDCWD, address(link), address(path), PATH_MAX);
   if (size < 0) return false;
-  path[size] = '/';  // includes the folder itself
+  path[size] = '/';  // includes the directory itself
   return strncmp(path, directory, strlen(directory)) == 0;
 }
 
@@ -205,7 +206,8 @@ ssize_t no_space() {
 // process fetches their result; when syncs are blocked they are accepted, and never end.
 bool is_sync(const iocb& request) {
   const int fd = static_cast<int>(request.aio_fildes);
-  if (request.aio_lio_opcode == IOCB_CMD_FSYNC || request.aio_lio_opcode == IOCB_CMD_FDSYNC) return is_below(fd, log_directory);
+  if (request.aio_lio_opcode == IOCB_CMD_FSYNC || request.aio_lio_opcode == IOCB_CMD_FDSYNC)
+    return is_below(fd, log_directory);
   if (request.aio_lio_opcode != IOCB_CMD_PWRITE && request.aio_lio_opcode != IOCB_CMD_PWRITEV) return false;
   return writes_synchronously(fd, request.aio_rw_flags);
 }

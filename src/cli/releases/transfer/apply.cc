@@ -8,22 +8,23 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "base/zip.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/i18n.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/releases/rollout_wait.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/config_tree.h"
 #include "cli/releases/transfer/directory_manifest.h"
-#include "cli/releases/transfer/base_revisions.h"
-#include "cli/releases/transfer/import_drafts.h"
 #include "cli/releases/transfer/gray_importer.h"
+#include "cli/releases/transfer/import_drafts.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/releases/transfer/import_request.h"
 #include "cli/releases/transfer/import_source.h"
@@ -32,7 +33,6 @@
 #include "cli/releases/transfer/verify_import.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -69,14 +69,16 @@ Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& t
   } else {
     TRY(tree, read_directory_tree(options.source_path, options.read_options, target));
   }
-  std::erase_if(tree.entries,
-                [&](const ZipEntry& entry) { return matches_any_pattern(entry.name, options.source.exclude_patterns); });
+  std::erase_if(tree.entries, [&](const ZipEntry& entry) {
+    return matches_any_pattern(entry.name, options.source.exclude_patterns);
+  });
   TRYV(apply_format_overrides(options, tree));
   return tree;
 }
 
 ConfigTree prefix_tree(const std::string& directory, ConfigTree tree) {
-  ConfigTree out{.entries = {}, .manifest = prefix_manifest_paths(directory, std::move(tree.manifest)), .skip_messages = {}};
+  ConfigTree out{
+      .entries = {}, .manifest = prefix_manifest_paths(directory, std::move(tree.manifest)), .skip_messages = {}};
   for (ZipEntry& entry : tree.entries)
     out.entries.push_back({fmt::format("{}/{}", directory, entry.name), std::move(entry.content)});
   return out;
@@ -97,8 +99,8 @@ std::string format_import_change(const contract::ImportedConfig& config, bool dr
 
 // The differences between the files and the published configs, in the format of `diff`.
 Result<std::string> compute_import_diff(Session& session, const contract::ImportResponse& outcome,
-                                const std::map<std::string, std::string>& contents,
-                                const std::set<std::string>& secrets) {
+                                        const std::map<std::string, std::string>& contents,
+                                        const std::set<std::string>& secrets) {
   std::string out;
   for (const contract::ImportedConfig& config : outcome.published) {
     if (config.unchanged) continue;
@@ -117,7 +119,8 @@ Result<std::string> compute_import_diff(Session& session, const contract::Import
 }
 
 // The name of the config in the other product; null if it has none.
-const std::string* find_source_name(const contract::ImportedConfig& config, const std::string& scope, const SourceNameMap& sources) {
+const std::string* find_source_name(const contract::ImportedConfig& config, const std::string& scope,
+                                    const SourceNameMap& sources) {
   const auto source = sources.find(config.address.substr(scope.size() + 1));
   return source != sources.end() ? &source->second : nullptr;
 }
@@ -128,15 +131,16 @@ void warn_about_plaintext_secrets(const contract::ImportResponse& outcome, const
   std::string locations;
   for (const contract::ImportedConfig& config : outcome.published) {
     for (const contract::PlaintextSecret& secret : config.plaintext_secrets) {
-      if (++count <= kMaxLocations) locations += fmt::format("  {}:{} {}\n", config.address, secret.line, escape_for_terminal(secret.key));
+      if (++count <= kMaxLocations)
+        locations += fmt::format("  {}:{} {}\n", config.address, secret.line, escape_for_terminal(secret.key));
     }
   }
   if (count == 0) return;
-  fmt::print(stderr, "{}{}",
-             tr_plural(count, "warning: {} password in clear text; to list all: config-center secret find {}\n",
-                               "warning: {} passwords in clear text; to list all: config-center secret find {}\n",
-                               count, scope),
-             locations);
+  fmt::print(
+      stderr, "{}{}",
+      tr_plural(count, "warning: {} password in clear text; to list all: config-center secret find {}\n",
+                "warning: {} passwords in clear text; to list all: config-center secret find {}\n", count, scope),
+      locations);
 }
 
 // Names the configs that were not imported as they are.
@@ -146,18 +150,19 @@ void report_import_caveats(const contract::ImportResponse& outcome) {
   if (!outcome.other_sources.empty()) {
     fmt::print(stderr, "{}\n",
                tr("this environment also has configs from {}: clients get the configs from all sources",
-                          escape_for_terminal(format_list(outcome.other_sources))));
+                  escape_for_terminal(format_list(outcome.other_sources))));
   }
   if (outcome.skipped_history_count > 0) {
     fmt::print(stderr, "{}\n",
                tr("earlier releases that cannot be imported: {}. They are too large, or you do not administer "
-                          "their application",
-                          outcome.skipped_history_count));
+                  "their application",
+                  outcome.skipped_history_count));
   }
   if (!outcome.retained) return;
   for (const std::string& address : *outcome.retained)
-    fmt::print(stderr, "{}",
-               tr("not imported because it was changed here since the last import: {}\n", escape_for_terminal(address)));
+    fmt::print(
+        stderr, "{}",
+        tr("not imported because it was changed here since the last import: {}\n", escape_for_terminal(address)));
 }
 
 void report_import_warnings(Session& session, const contract::ImportResponse& outcome) {
@@ -170,8 +175,9 @@ void report_import_warnings(Session& session, const contract::ImportResponse& ou
     session.add_notice(tr("the environment requires steps: this change would be rolled out"));
 }
 
-Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options, const SourceNameMap& sources,
-                       const std::string& diff, const std::string& verification = {}) {
+Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options,
+                             const SourceNameMap& sources, const std::string& diff,
+                             const std::string& verification = {}) {
   for (std::size_t index = 0; index < outcome.published.size(); ++index) {
     if (const std::string* const source = find_source_name(outcome.published[index], options.target_scope, sources))
       outcome.json.at("published").at(index).as_object()["source"] = *source;
@@ -181,14 +187,17 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source.product.empty();
-    TextTable table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
+    TextTable table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"})
+                            : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
     for (const contract::ImportedConfig& config : outcome.published) {
       ++counts.at(config.unchanged ? 1 : 0);
       if (foreign) {
         const std::string* const source = find_source_name(config, options.target_scope, sources);
-        table.add_row({source != nullptr ? *source : "", config.address, config.format, format_import_change(config, session.dry_run)});
+        table.add_row({source != nullptr ? *source : "", config.address, config.format,
+                       format_import_change(config, session.dry_run)});
       } else {
-        table.add_row(make_row(format_import_change(config, session.dry_run), to_cell_if_nonzero(config.release_number), config.address));
+        table.add_row(make_row(format_import_change(config, session.dry_run), to_cell_if_nonzero(config.release_number),
+                               config.address));
       }
     }
     for (const std::string& address : outcome.deleted)
@@ -200,34 +209,32 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
       // A row for each config would hide what the verification has found.
       return (verification.empty() ? table.render() : "") +
              tr_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
-                               "published {} configs from {}; {} unchanged; revision {}\n", changed, options.source_path,
-                               unchanged, outcome.revision) +
+                       "published {} configs from {}; {} unchanged; revision {}\n", changed, options.source_path,
+                       unchanged, outcome.revision) +
              verification;
     }
     const std::string summary =
         !options.change_request.is_set()
             ? tr_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
-                                "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
-                                options.source_path, unchanged)
-            : tr_plural(
-                  changed, "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
-                  "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n", changed,
-                  options.source_path, unchanged);
+                        "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
+                        options.source_path, unchanged)
+            : tr_plural(changed,
+                        "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
+                        "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n",
+                        changed, options.source_path, unchanged);
     return render_diff_for_terminal(diff) + table.render() + summary;
   });
 }
 
 // The import stays, whatever the verification finds.
-Result<> verify_and_print_import(Session& session, ImportResult outcome, const ImportOptions& options, const SourceNameMap& sources,
-                        const ThirdPartySource& source) {
+Result<> verify_and_print_import(Session& session, ImportResult outcome, const ImportOptions& options,
+                                 const SourceNameMap& sources, const ThirdPartySource& source) {
   Result<VerificationReport> verification = verify_import(session, options.source, source);
   if (verification) outcome.json.as_object()["verification"] = verification->json;
   TRYV(print_import_result(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
-  if (!verification)
-    return fail(std::move(verification).error().with_context(tr("imported, but not verified")));
+  if (!verification) return fail(std::move(verification).error().with_context(tr("imported, but not verified")));
   if (verification->passed) return {};
-  return fail(Code::conflict,
-              tr("imported, but applications may be affected by the migration: see the differences"));
+  return fail(Code::conflict, tr("imported, but applications may be affected by the migration: see the differences"));
 }
 
 // Without configs that are encrypted in the other product.
@@ -241,9 +248,9 @@ std::map<std::string, std::string> contents_by_address(const ImportOptions& opti
   return out;
 }
 
-// --- configs that are no longer in the folder ---
+// --- configs that are no longer in the directory ---
 
-// Whether the folder contains the file, but it was not read.
+// Whether the directory contains the file, but it was not read.
 bool is_unread(const ConfigTree& tree, std::string_view name) {
   return std::ranges::any_of(tree.unread_paths, [&](const std::string& unread) {
     return name.starts_with(unread) && (name.size() == unread.size() || name[unread.size()] == '/');
@@ -252,7 +259,8 @@ bool is_unread(const ConfigTree& tree, std::string_view name) {
 
 // Adds deleted files with the revisions of their export. So a config that another user has created since then is not
 // deleted.
-Result<> mark_pruned_configs(Session& session, const ImportOptions& options, const AddressFilter& scope, ConfigTree& tree) {
+Result<> mark_pruned_configs(Session& session, const ImportOptions& options, const AddressFilter& scope,
+                             ConfigTree& tree) {
   std::set<std::string_view> files;
   for (const ZipEntry& entry : tree.entries)
     files.insert(entry.name);
@@ -260,7 +268,8 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   std::size_t count = 0;
   for (const contract::ConfigInfo& config : existing) {
     const std::string name = config.address.substr(options.target_scope.size() + 1);
-    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude_patterns)) continue;
+    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude_patterns))
+      continue;
     // Skips hidden files, except for exported ones.
     if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;
     tree.manifest.configs[name].removed = true;
@@ -270,8 +279,8 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
     ++count;
   }
   if (count == 0) return {};
-  return session.confirm(tr_plural(count, "delete {} config that is not in {}",
-                                           "delete {} configs that are not in {}", count, options.source_path));
+  return session.confirm(tr_plural(count, "delete {} config that is not in {}", "delete {} configs that are not in {}",
+                                   count, options.source_path));
 }
 
 Result<> validate_import_options(Session& session, const ImportOptions& options, const AddressFilter& scope) {
@@ -282,7 +291,8 @@ Result<> validate_import_options(Session& session, const ImportOptions& options,
   if (options.source_path.empty()) return usage_error(tr("specify the source: a folder, a .zip file, or -"));
   if (options.split_by_application && !scope.application.empty())
     return usage_error(tr("--by-application requires a whole environment"));
-  if (options.prune && (options.as_drafts || options.split_by_application || !options.read_options.include_glob.empty()))
+  if (options.prune &&
+      (options.as_drafts || options.split_by_application || !options.read_options.include_glob.empty()))
     return usage_error(tr("--prune cannot be used with --draft, --include or --by-application"));
   if (options.verify) TRYV(validate_verify_options(options.source, options.source_path));
   if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {scope.environment}));
@@ -291,13 +301,15 @@ Result<> validate_import_options(Session& session, const ImportOptions& options,
 
 // The differences that a dry run has found, for a change request.
 Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const contract::ImportResponse& outcome,
-                             const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
-  ChangeProposal proposal{
-      .environment = options.target_scope.substr(0, options.target_scope.find('/')),
-      .title = options.change_request.title,
-      .description = options.message,
-      .reviewers = options.change_request.reviewers,
-      .is_in_scope = [scope = options.target_scope + "/"](const std::string& address) { return address.starts_with(scope); }};
+                                             const std::map<std::string, std::string>& contents,
+                                             const std::set<std::string>& secrets) {
+  ChangeProposal proposal{.environment = options.target_scope.substr(0, options.target_scope.find('/')),
+                          .title = options.change_request.title,
+                          .description = options.message,
+                          .reviewers = options.change_request.reviewers,
+                          .is_in_scope = [scope = options.target_scope + "/"](const std::string& address) {
+                            return address.starts_with(scope);
+                          }};
   for (const contract::ImportedConfig& imported : outcome.published) {
     const std::string& address = imported.address;
     const auto content = contents.find(address);
@@ -317,16 +329,17 @@ Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const
 
 void warn_if_not_recorded(Session& session, const Result<>& recorded) {
   if (!recorded)
-    session.notice_text =
-        tr("{}: export again before you import this folder again", localize_error(recorded.error()));
+    session.notice_text = tr("{}: export again before you import this folder again", localize_error(recorded.error()));
 }
 
 // Opens or updates a change request instead of publishing.
 Result<> propose_import(Session& session, const ImportOptions& options, const ChangeRequestPlan& request,
                         const contract::ImportResponse& outcome) {
-  TRYV(submit_change_request(session, request,
-                   tr("{} already matches {}; no change request is needed\n", options.target_scope, options.source_path)));
-  if (options.source.product.empty()) warn_if_not_recorded(session, record_proposed_changes(options.source_path, options.target_scope, outcome));
+  TRYV(submit_change_request(
+      session, request,
+      tr("{} already matches {}; no change request is needed\n", options.target_scope, options.source_path)));
+  if (options.source.product.empty())
+    warn_if_not_recorded(session, record_proposed_changes(options.source_path, options.target_scope, outcome));
   return {};
 }
 
@@ -341,23 +354,28 @@ Result<> import_configs(Session& session, ImportOptions options) {
   SourceNameMap sources;
   ThirdPartySource source;
   if (options.source.product.empty()) {
-    session.pipeline_header = format_pipeline_header({.source = detect_release_source(options.source_path), .force = options.force});
+    session.pipeline_header =
+        format_pipeline_header({.source = detect_release_source(options.source_path), .force = options.force});
     TRYV(refresh_base_revisions(session, options.source_path));
     TRY(tree, read_tree(options, make_import_target(session, scope)));
     report_tree_summary(tree);
   } else {
     TRY(source, read_third_party_source(options.source, options.source_path, options.read_options.include_glob,
-                                 make_import_target(session, scope), !options.as_drafts && !proposes));
+                                        make_import_target(session, scope), !options.as_drafts && !proposes));
     TRY(ThirdPartyConfigs foreign, build_import_tree(source));
     tree = std::move(foreign.tree);
     sources = std::move(foreign.source_names);
-    options.migration_source = options.source.product + (source.imported.source_environment.empty() ? "" : ":" + source.imported.source_environment);
+    options.migration_source =
+        options.source.product +
+        (source.imported.source_environment.empty() ? "" : ":" + source.imported.source_environment);
     TRYV(apply_format_overrides(options, tree));
     scope = {.environment = scope.environment, .application = {}, .cluster = {}, .name_prefix = {}};
     options.target_scope = scope.environment;
   }
   if (tree.entries.empty()) return fail(Code::not_found, tr("there is nothing to import in {}", options.source_path));
-  const auto has_grays = [](const importers::SourceConfig& config) { return config.gray_releases && !config.gray_releases->empty(); };
+  const auto has_grays = [](const importers::SourceConfig& config) {
+    return config.gray_releases && !config.gray_releases->empty();
+  };
   if ((options.as_drafts || proposes) && std::ranges::any_of(source.imported.configs, has_grays))
     session.add_notice(tr("gray releases are not imported with --draft or --change-request"));
   if (options.as_drafts || proposes) TRYV(check_no_new_nacos_data_keys(session, options, tree));
@@ -372,8 +390,8 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (options.prune) TRYV(mark_pruned_configs(session, options, scope, tree));
   if (!scope.cluster.empty()) tree = prefix_tree(scope.cluster, std::move(tree));
   TRY(ImportResult outcome, options.split_by_application
-                                 ? import_tree_by_application(session, options, scope.environment, std::move(tree))
-                                 : import_tree(session, options, scope.environment, scope.application, std::move(tree)));
+                                ? import_tree_by_application(session, options, scope.environment, std::move(tree))
+                                : import_tree(session, options, scope.environment, scope.application, std::move(tree)));
   report_import_caveats(outcome);
   warn_about_plaintext_secrets(outcome, options.target_scope);
   ChangeRequestPlan request;
@@ -389,12 +407,13 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRY(diff, compute_import_diff(session, outcome, contents, secrets));
   }
   const Result<> gray_result = proposes ? Result<>()
-                                       : import_gray_releases(session, options.source.product, scope.environment,
-                                                      source.imported.configs, outcome, options.force);
-  const Result<> validation = proposes                         ? dry_run_change_request(session, request)
-                           : is_dry_run && outcome.rejection ? fail(*outcome.rejection)
-                                                            : Result<>();
-  if (options.verify && gray_result) return verify_and_print_import(session, std::move(outcome), options, sources, source);
+                                        : import_gray_releases(session, options.source.product, scope.environment,
+                                                               source.imported.configs, outcome, options.force);
+  const Result<> validation = proposes                          ? dry_run_change_request(session, request)
+                              : is_dry_run && outcome.rejection ? fail(*outcome.rejection)
+                                                                : Result<>();
+  if (options.verify && gray_result)
+    return verify_and_print_import(session, std::move(outcome), options, sources, source);
   TRYV(print_import_result(session, std::move(outcome), options, sources, diff));
   return validation ? gray_result : validation;
 }
@@ -404,13 +423,14 @@ Result<int> verify_earlier_import(Session& session, const ImportOptions& options
   const ImportTarget target = make_import_target(session, scope);
   TRYV(validate_verify_options(options.source, options.source_path));
   TRYV(session.call(contract::kReadEnvironment, {target.environment}));
-  TRY(const ThirdPartySource source, read_third_party_source(options.source, options.source_path, options.read_options.include_glob, target));
+  TRY(const ThirdPartySource source,
+      read_third_party_source(options.source, options.source_path, options.read_options.include_glob, target));
   TRY(const VerificationReport verification, verify_import(session, options.source, source));
   TRYV(session.print(verification.json, [&] { return verification.text; }));
   return verification.passed ? 0 : 1;
 }
 
-// The target without --to: the place that a folder was exported from, or else its name.
+// The target without --to: the place that a directory was exported from, or else its name.
 Result<std::string> default_target(const ImportOptions& options) {
   std::error_code error;
   if (!options.source.product.empty() || !std::filesystem::is_directory(options.source_path, error))
@@ -457,8 +477,10 @@ void add_apply_command(CLI::App& root, Session& session) {
       ->type_name("WHERE");
   command->add_option("-m,--message", options->message, "Reason to record in the history, such as the commit")
       ->type_name("TEXT");
-  command->add_option("--include", options->read_options.include_glob, "Only files whose names match")->type_name("'*.yml'");
-  command->add_flag("--hidden", options->read_options.include_hidden, "Include hidden files; exported ones are always included");
+  command->add_option("--include", options->read_options.include_glob, "Only files whose names match")
+      ->type_name("'*.yml'");
+  command->add_flag("--hidden", options->read_options.include_hidden,
+                    "Include hidden files; exported ones are always included");
   command->add_option("--format", options->format_overrides, "Format of files whose names match; may be repeated")
       ->type_name("'*.tmpl=text'");
   command->add_flag(

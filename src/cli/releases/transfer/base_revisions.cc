@@ -16,7 +16,7 @@
 namespace cc::cli {
 namespace {
 
-// The listing of a folder that was exported from `scope`; otherwise an empty one.
+// The listing of a directory that was exported from `scope`; otherwise an empty one.
 Result<ExportManifest> load_export_manifest(const Path& directory, std::string_view scope) {
   std::error_code error;
   if (!std::filesystem::is_directory(directory, error)) return ExportManifest{};
@@ -29,7 +29,7 @@ std::string path_relative_to_scope(std::string_view scope, const std::string& ad
   return address.substr(scope.size() + 1);
 }
 
-// What the folder is based on: the published content if `is_current`, otherwise the proposed one.
+// What the directory is based on: the published content if `is_current`, otherwise the proposed one.
 Result<> update_manifest_entry(ManifestEntry& manifest_entry, const contract::ImportedConfig& config, bool is_current) {
   TRY(manifest_entry.format, parse_format(config.format));
   manifest_entry.proposed_md5 = is_current ? "" : config.md5;
@@ -40,13 +40,15 @@ Result<> update_manifest_entry(ManifestEntry& manifest_entry, const contract::Im
   return {};
 }
 
-// The release with the proposed content, or the proposed deletion, that is newer than the folder. 0: there is none.
-Result<Revision> find_published_proposal(Session& session, const std::string& address, const ManifestEntry& manifest_entry) {
+// The release with the proposed content, or the proposed deletion, that is newer than the directory. 0: there is none.
+Result<Revision> find_published_proposal(Session& session, const std::string& address,
+                                         const ManifestEntry& manifest_entry) {
   TRY(const ConfigAddress config, parse_config_address(address));
   TRY(const auto history, session.call(contract::kReadHistory, {.address = config, .page = {.limit = 100}}));
   for (const ReleaseInfo& release : history.items) {
     if (release.revision <= manifest_entry.revision) break;
-    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletionMarker) : release.md5)) return release.revision;
+    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletionMarker) : release.md5))
+      return release.revision;
   }
   return 0;
 }
@@ -63,21 +65,25 @@ Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session
 
 }  // namespace
 
-Result<> record_imported_revisions(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result) {
+Result<> record_imported_revisions(const Path& directory, std::string_view scope,
+                                   const contract::ImportResponse& import_result) {
   TRY(ExportManifest manifest, load_export_manifest(directory, scope));
   if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
   for (const contract::ImportedConfig& config : import_result.published)
-    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config, config.release_number != 0 || config.unchanged));
+    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
+                               config.release_number != 0 || config.unchanged));
   for (const std::string& address : import_result.deleted)
     manifest.configs.erase(path_relative_to_scope(scope, address));
   return write_directory_manifest(directory, manifest);
 }
 
-Result<> record_proposed_changes(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result) {
+Result<> record_proposed_changes(const Path& directory, std::string_view scope,
+                                 const contract::ImportResponse& import_result) {
   TRY(ExportManifest manifest, load_export_manifest(directory, scope));
   if (manifest.origin.cluster_id.empty() || !import_result.revisions_compared) return {};
   for (const contract::ImportedConfig& config : import_result.published)
-    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config, config.unchanged));
+    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
+                               config.unchanged));
   for (const std::string& address : import_result.deleted) {
     const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
     if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kProposedDeletionMarker;
@@ -100,7 +106,8 @@ Result<> refresh_base_revisions(Session& session, const Path& directory) {
   std::error_code error;
   if (!std::filesystem::is_directory(directory, error)) return {};
   TRY(ExportManifest manifest, read_directory_manifest(directory));
-  if (std::ranges::none_of(manifest.configs, [](const auto& entry) { return !entry.second.proposed_md5.empty(); })) return {};
+  if (std::ranges::none_of(manifest.configs, [](const auto& entry) { return !entry.second.proposed_md5.empty(); }))
+    return {};
   TRY(const auto node, session.call(contract::kReadCluster));
   if (node.cluster_id != manifest.origin.cluster_id) return {};
   TRY(const auto current, fetch_current_revisions(session, manifest.origin.scope));

@@ -1,5 +1,6 @@
-// Keeps the revisions of an exported folder up to date (directory_manifest.h), so that changes made with the folder are
-// not conflicts later. All functions do nothing for a folder that was not exported from `scope`, and for other files.
+// Keeps the revisions of an exported directory up to date (directory_manifest.h), so that changes made with the
+// directory are not conflicts later. All functions do nothing for a directory that was not exported from `scope`, and
+// for other files.
 #pragma once
 
 #include <string>
@@ -14,11 +15,13 @@
 namespace cc::cli {
 
 // After an import: the imported revisions are the new base. `import_result`: the response of the server.
-Result<> record_imported_revisions(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
+Result<> record_imported_revisions(const Path& directory, std::string_view scope,
+                                   const contract::ImportResponse& import_result);
 
 // After a change request: the proposed contents become the base when they are published, see refresh_base_revisions().
 // `import_result`: the response to the dry run of the import.
-Result<> record_proposed_changes(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
+Result<> record_proposed_changes(const Path& directory, std::string_view scope,
+                                 const contract::ImportResponse& import_result);
 
 struct DraftDigest {
   std::string address;
@@ -28,8 +31,8 @@ struct DraftDigest {
 // The same after saving drafts.
 Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
 
-// Must be called before the revisions are used. If proposed contents were published since, the folder is based on these
-// releases.
+// Must be called before the revisions are used. If proposed contents were published since, the directory is based on
+// these releases.
 Result<> refresh_base_revisions(Session& session, const Path& directory);
 
 }  // namespace cc::cli

@@ -9,9 +9,9 @@
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
 #include "base/text/unicode.h"
+#include "cli/i18n.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -55,7 +55,7 @@ struct SkippedFiles {
   }
 };
 
-// Finds the files to read in a folder.
+// Finds the files to read in a directory.
 class ConfigFileScanner {
  public:
   ConfigFileScanner(const Path& directory, const TreeReadOptions& options, const ExportManifest& manifest)
@@ -96,7 +96,7 @@ class ConfigFileScanner {
   SkippedFiles take_skipped() { return std::move(skipped_); }
 
  private:
-  // Whether a hidden file is selected or in the manifest. For a folder: whether it contains such a file.
+  // Whether a hidden file is selected or in the manifest. For a directory: whether it contains such a file.
   bool should_include_hidden(const std::string& name, bool is_dir) const {
     if (name == kManifestFile) return false;
     return options_.include_hidden || is_third_party_metadata(name) || is_listed(name, is_dir);
@@ -119,7 +119,7 @@ class ConfigFileScanner {
   SkippedFiles skipped_;
 };
 
-// A name in a file system cannot be a file and a folder.
+// A name in a file system cannot be a file and a directory.
 Result<> check_path_conflicts(std::vector<std::string> names) {
   std::ranges::sort(names);
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -142,7 +142,8 @@ void skip_third_party_metadata(ConfigTree& tree, const TreeReadOptions& options,
   });
 }
 
-Result<> finalize_tree(ConfigTree& tree, const TreeReadOptions& options, const ImportTarget& target, SkippedFiles& skipped) {
+Result<> finalize_tree(ConfigTree& tree, const TreeReadOptions& options, const ImportTarget& target,
+                       SkippedFiles& skipped) {
   if (options.convert_third_party) {
     TRY(tree.source_product, convert_third_party_export(tree.entries, tree.manifest, target));
     skip_third_party_metadata(tree, options, skipped);
@@ -154,7 +155,8 @@ Result<> finalize_tree(ConfigTree& tree, const TreeReadOptions& options, const I
 
 }  // namespace
 
-Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options, const ImportTarget& target) {
+Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options,
+                                       const ImportTarget& target) {
   ConfigTree tree;
   TRY(tree.manifest, read_directory_manifest(directory));
   ConfigFileScanner scanner(directory, options, tree.manifest);
@@ -178,7 +180,8 @@ Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& op
   skipped.system = remove_system_files(tree.entries, tree.manifest);
   std::erase_if(tree.entries, [&](ZipEntry& entry) {
     if (is_third_party_metadata(entry.name)) return false;
-    const bool included = options.include_hidden || !is_hidden_path(entry.name) || tree.manifest.find(entry.name) != nullptr;
+    const bool included =
+        options.include_hidden || !is_hidden_path(entry.name) || tree.manifest.find(entry.name) != nullptr;
     if (!included) skipped.hidden.push_back(entry.name);
     return !included || !matches_include_glob(options, entry.name.substr(entry.name.rfind('/') + 1));
   });
@@ -192,14 +195,16 @@ std::vector<std::string> find_modified_files(const Path& directory, const Config
   for (const ZipEntry& entry : tree.entries) {
     const auto existing = read_file(directory / entry.name);
     const ManifestEntry* const manifest_entry = before.find(entry.name);
-    if (existing && *existing != entry.content && (manifest_entry == nullptr || manifest_entry->md5 != md5_hex(*existing)))
+    if (existing && *existing != entry.content &&
+        (manifest_entry == nullptr || manifest_entry->md5 != md5_hex(*existing)))
       edited.push_back(entry.name);
   }
   return edited;
 }
 
 // Deletes unedited files of an earlier export whose configs no longer exist.
-void remove_obsolete_files(const Path& directory, const ExportManifest& before, const ConfigTree& tree, ExportManifest& manifest) {
+void remove_obsolete_files(const Path& directory, const ExportManifest& before, const ConfigTree& tree,
+                           ExportManifest& manifest) {
   if (before.origin != tree.manifest.origin) return;
   std::set<std::string_view> existing;
   for (const ZipEntry& entry : tree.entries)
@@ -212,8 +217,9 @@ void remove_obsolete_files(const Path& directory, const ExportManifest& before, 
     if (md5_hex(*content) == manifest_entry.md5 && std::filesystem::remove(directory / name, error)) {
       fmt::print(stderr, "{}", tr("deleted, because the config no longer exists: {}\n", escape_for_terminal(name)));
     } else {
-      fmt::print(stderr, "{}",
-                 tr("kept, because it was edited, although the config no longer exists: {}\n", escape_for_terminal(name)));
+      fmt::print(
+          stderr, "{}",
+          tr("kept, because it was edited, although the config no longer exists: {}\n", escape_for_terminal(name)));
       manifest.configs.emplace(name, manifest_entry);
     }
   }

@@ -1,4 +1,4 @@
-// Reads and writes trees of configs, as a folder or a zip, for export and import.
+// Reads and writes trees of configs, as a directory or a zip, for export and import.
 #pragma once
 
 #include <string>
@@ -13,36 +13,37 @@
 namespace cc::cli {
 
 struct TreeReadOptions {
-  std::string include_glob;  // only files whose name matches ("*.yml"); empty: all
-  bool include_hidden = false;  // also read hidden files that are not in the manifest
-  bool convert_third_party = true;    // rename the files of other products' exports
+  std::string include_glob;         // only files whose name matches ("*.yml"); empty: all
+  bool include_hidden = false;      // also read hidden files that are not in the manifest
+  bool convert_third_party = true;  // rename the files of other products' exports
 };
 
 struct ConfigTree {
   std::vector<ZipEntry> entries;  // by name
-  ExportManifest manifest;         // the manifest in the folder
+  ExportManifest manifest;        // the manifest in the directory
   // Skipped files, as text: "hidden: .git/, default/.a.swp".
   std::vector<std::string> skip_messages;
   std::string source_product = {};  // "Nacos", "Apollo"; empty: it is a tree as ours
-  // Names that exist in the folder but were not read, such as links to files outside of it. They can be folders.
+  // Names that exist in the directory but were not read, such as links to files outside of it. They can be directories.
   std::vector<std::string> unread_paths = {};
 };
 
-// Reads all regular files below `directory`. Follows links that stay below it. Returns not_found if the folder does not
-// exist. Names use composed letters (NFC) on all file systems.
-Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options, const ImportTarget& target);
+// Reads all regular files below `directory`. Follows links that stay below it. Returns not_found if the directory does
+// not exist. Names use composed letters (NFC) on all file systems.
+Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options,
+                                       const ImportTarget& target);
 // The same for a zip.
 Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& options, const ImportTarget& target);
 
-// Creates folders and files, with mode 0600 for secret configs, and replaces existing files. Files of an earlier export
-// are deleted if their config no longer exists and they were not edited; other files are unchanged. Returns
-// invalid_argument, before anything is written, if one name is the folder of another.
+// Creates directories and files, with mode 0600 for secret configs, and replaces existing files. Files of an earlier
+// export are deleted if their config no longer exists and they were not edited; other files are unchanged. Returns
+// invalid_argument, before anything is written, if one name is the directory of another.
 Result<> write_directory_tree(const Path& directory, const ConfigTree& tree);
 // Files that writing the tree would replace, but that were edited since an earlier export.
 std::vector<std::string> find_modified_files(const Path& directory, const ConfigTree& tree);
 // The same for an exported zip.
 std::vector<std::string> find_modified_zip_entries(std::string_view zip);
-// Writes to a folder, to a file that ends in .zip, or as a zip to standard output ("-").
+// Writes to a directory, to a file that ends in .zip, or as a zip to standard output ("-").
 Result<> write_tree_to_destination(const std::string& destination, const ConfigTree& tree);
 
 }  // namespace cc::cli

@@ -41,14 +41,16 @@ TEST(Folder, SkipsHiddenFilesWithAWarningUnlessRequestedOrListed) {
   ASSERT_TRUE(write_directory_tree(directory.path(), tree));
   const auto plain = read_directory_tree(directory.path(), {}, {}).value();
   EXPECT_THAT(entry_names(plain.entries), ElementsAre("default/a.yaml"));
-  EXPECT_THAT(plain.skip_messages, ElementsAre("hidden: .git/, default/.a.swp, default/.d/ (to include them: --hidden)"));
+  EXPECT_THAT(plain.skip_messages,
+              ElementsAre("hidden: .git/, default/.a.swp, default/.d/ (to include them: --hidden)"));
   EXPECT_THAT(entry_names(read_directory_tree(directory.path(), {.include_hidden = true}, {}).value().entries),
               ElementsAre(".git/config", "default/.a.swp", "default/.d/b", "default/.d/c", "default/a.yaml"));
   tree.manifest.configs = {{"default/.d/b", {Format::text}}};
   ASSERT_TRUE(write_directory_tree(directory.path(), tree));
   const auto manifest_entry = read_directory_tree(directory.path(), {}, {}).value();
   EXPECT_THAT(entry_names(manifest_entry.entries), ElementsAre("default/.d/b", "default/a.yaml"));
-  EXPECT_THAT(manifest_entry.skip_messages, ElementsAre("hidden: .git/, default/.a.swp, default/.d/c (to include them: --hidden)"));
+  EXPECT_THAT(manifest_entry.skip_messages,
+              ElementsAre("hidden: .git/, default/.a.swp, default/.d/c (to include them: --hidden)"));
 }
 
 TEST(Folder, FollowsOnlyLinksInsideTheFolder) {
@@ -79,7 +81,8 @@ TEST(Folder, IsNotWrittenIfNamesConflict) {
 
 TEST(Folder, IgnoresTheListingOfAnEarlierExport) {
   const TempDirectory directory;
-  ASSERT_TRUE(write_directory_tree(directory.path(), {.entries = {{"a", "{}"}}, .manifest = {.configs = {{"a", {Format::json}}}}}));
+  ASSERT_TRUE(write_directory_tree(directory.path(),
+                                   {.entries = {{"a", "{}"}}, .manifest = {.configs = {{"a", {Format::json}}}}}));
   ASSERT_TRUE(write_directory_tree(directory.path(), {.entries = {{"a", "{}"}}}));
   EXPECT_TRUE(read_directory_tree(directory.path(), {}, {}).value().manifest.empty());
   ASSERT_TRUE(write_file(directory.path() / kManifestFile, "nonsense"));
@@ -88,7 +91,8 @@ TEST(Folder, IgnoresTheListingOfAnEarlierExport) {
 
 TEST(Folder, ReadsOnlyIncludedFiles) {
   const TempDirectory directory;
-  ASSERT_TRUE(write_directory_tree(directory.path(), {.entries = {{"LICENSE", "x"}, {"a.yml", "x"}, {"deep/b.yml", "x"}}}));
+  ASSERT_TRUE(
+      write_directory_tree(directory.path(), {.entries = {{"LICENSE", "x"}, {"a.yml", "x"}, {"deep/b.yml", "x"}}}));
   EXPECT_THAT(entry_names(read_directory_tree(directory.path(), {.include_glob = "*.yml"}, {}).value().entries),
               ElementsAre("a.yml", "deep/b.yml"));
 }

@@ -11,8 +11,8 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/credential_store.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -24,19 +24,20 @@ Path canonical_directory(const Path& directory) {
   return path.has_filename() ? path : path.parent_path();
 }
 
-// The folder with the revisions of exports.
+// The directory with the revisions of exports.
 Path export_state_dir() {
   const char* env_value = std::getenv("XDG_STATE_HOME");
-  const Path base = env_value != nullptr && *env_value != '\0' ? Path(env_value) : home_directory() / ".local" / "state";
+  const Path base =
+      env_value != nullptr && *env_value != '\0' ? Path(env_value) : home_directory() / ".local" / "state";
   return base / "config-center" / "exports";
 }
 
-// The file for an exported folder. Its name is computed from canonical_directory().
+// The file for an exported directory. Its name is computed from canonical_directory().
 Path revisions_file_path(const Path& directory) {
   return export_state_dir() / (sha256_hex(directory.string()).substr(0, 32) + ".json");
 }
 
-// An extended attribute with the name of the revisions file, which is kept when the folder is moved.
+// An extended attribute with the name of the revisions file, which is kept when the directory is moved.
 constexpr const char* kExportIdXattr = "user.config-center.export";
 
 std::string read_export_id(const Path& directory) {
@@ -52,7 +53,7 @@ Result<std::string> read_revisions(const Path& directory) {
   return read_file(revisions_file_path(directory));
 }
 
-// Deletes old revisions. A later export to the same folder creates them again.
+// Deletes old revisions. A later export to the same directory creates them again.
 void purge_old_revisions() {
   constexpr std::chrono::hours kRetention(24 * 365);
   std::error_code error;
@@ -63,7 +64,7 @@ void purge_old_revisions() {
   }
 }
 
-// The revisions of the folder, or of a parent folder: dev/shop in an export of dev.
+// The revisions of the directory, or of a parent directory: dev/shop in an export of dev.
 std::optional<ExportManifest> find_exported_revisions(const Path& directory) {
   Path part;
   for (Path ancestor = canonical_directory(directory); ancestor.has_filename(); ancestor = ancestor.parent_path()) {
@@ -77,15 +78,16 @@ std::optional<ExportManifest> find_exported_revisions(const Path& directory) {
   return std::nullopt;
 }
 
-// Keeps only the information that is stored in the folder itself.
+// Keeps only the information that is stored in the directory itself.
 ExportManifest portable_manifest(const ExportManifest& manifest) {
   ExportManifest out;
   for (const auto& [name, manifest_entry] : manifest.configs) {
     const ManifestEntry entry{.format = manifest_entry.format,
-                             .secret = manifest_entry.secret,
-                             .declared_type = manifest_entry.declared_type,
-                             .encrypted_data_key = manifest_entry.encrypted_data_key};
-    if (is_hidden_path(name) || entry != ManifestEntry{.format = format_from_extension(name)}) out.configs.emplace(name, entry);
+                              .secret = manifest_entry.secret,
+                              .declared_type = manifest_entry.declared_type,
+                              .encrypted_data_key = manifest_entry.encrypted_data_key};
+    if (is_hidden_path(name) || entry != ManifestEntry{.format = format_from_extension(name)})
+      out.configs.emplace(name, entry);
   }
   return out;
 }
@@ -118,7 +120,8 @@ Result<> write_directory_manifest(const Path& directory, const ExportManifest& m
   const ExportManifest portable = portable_manifest(manifest);
   std::error_code error;
   // Replaces the manifest of an earlier export, even with an empty one.
-  if (!portable.empty() || std::filesystem::exists(file, error)) TRYV(write_output_file(file, serialize_manifest(portable)));
+  if (!portable.empty() || std::filesystem::exists(file, error))
+    TRYV(write_output_file(file, serialize_manifest(portable)));
 
   const Path revisions = revisions_file_path(canonical_directory(directory));
   if (manifest.origin.cluster_id.empty()) {
@@ -137,7 +140,7 @@ Result<> write_directory_manifest(const Path& directory, const ExportManifest& m
   if (written) return {};
   return fail(Code::unavailable,
               tr("cannot save the revisions of this export, so an import will not detect newer changes: {}",
-                         localize_error(written.error())));
+                 localize_error(written.error())));
 }
 
 }  // namespace cc::cli

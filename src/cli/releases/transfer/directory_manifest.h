@@ -1,8 +1,8 @@
-// Metadata of the configs in an exported folder.
+// Metadata of the configs in an exported directory.
 //
-// Formats and secrecy, which file names do not show, are stored in the folder. The revisions of the export are stored
-// for this user, in $XDG_STATE_HOME/config-center/exports, by the path of the folder, and also apply to its subfolders.
-// So the folder itself contains only configs, and can be managed in Git.
+// Formats and secrecy, which file names do not show, are stored in the directory. The revisions of the export are
+// stored for this user, in $XDG_STATE_HOME/config-center/exports, by the path of the directory, and also apply to its
+// subdirectories. So the directory itself contains only configs, and can be managed in Git.
 #pragma once
 
 #include "base/result.h"
@@ -11,7 +11,7 @@
 
 namespace cc::cli {
 
-// Empty if there is no information. Returns invalid_argument if the file in the folder has another format.
+// Empty if there is no information. Returns invalid_argument if the file in the directory has another format.
 Result<ExportManifest> read_directory_manifest(const Path& directory);
 
 // Replaces earlier information. Returns unavailable if only the revisions could not be saved.

@@ -3,17 +3,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "base/zip.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
-#include "cli/releases/transfer/config_tree.h"
+#include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
+#include "cli/releases/transfer/config_tree.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/import_export.h"
 #include "contract/scopes/applications.h"
 
@@ -28,9 +28,9 @@ struct ExportOptions {
 };
 
 Result<ConfigTree> fetch_export(Session& session, const std::string& environment, const std::string& application) {
-  http::ClientRequest request = application.empty()
-                                    ? api_client::make_request(contract::kExportEnvironment, {environment})
-                                    : api_client::make_request(contract::kExportApplication, {environment, application});
+  http::ClientRequest request =
+      application.empty() ? api_client::make_request(contract::kExportEnvironment, {environment})
+                          : api_client::make_request(contract::kExportApplication, {environment, application});
   request.long_poll_timeout = std::chrono::minutes(5);
   const WaitIndicator waiting(tr("exporting {}", environment + (application.empty() ? "" : "/" + application)));
   auto response = session.call(std::move(request));
@@ -61,7 +61,7 @@ Result<ConfigTree> fetch_by_application(Session& session, const std::string& env
   return combined;
 }
 
-// For prod/shop/default: keeps only that cluster, without its folder.
+// For prod/shop/default: keeps only that cluster, without its directory.
 Result<ConfigTree> filter_to_cluster(ConfigTree tree, const std::string& scope, const std::string& cluster) {
   const std::string directory = cluster + "/";
   ConfigTree out;
@@ -70,8 +70,8 @@ Result<ConfigTree> filter_to_cluster(ConfigTree tree, const std::string& scope, 
     entry.name.erase(0, directory.size());
     if (entry.name == kManifestFile) {
       return fail(Code::invalid_argument, tr("{0} contains a config named {1}, which is also the name of the "
-                                                     "manifest in the folder: export {2} instead",
-                                                     scope, kManifestFile, scope.substr(0, scope.rfind('/'))));
+                                             "manifest in the folder: export {2} instead",
+                                             scope, kManifestFile, scope.substr(0, scope.rfind('/'))));
     }
     out.entries.push_back(std::move(entry));
   }
@@ -91,12 +91,12 @@ Result<> check_no_local_edits(const ExportOptions& options, const ConfigTree& tr
   if (edited.empty()) return {};
   return fail(Code::conflict,
               tr_plural(edited.size(),
-                                "{} file in {} was edited since the last export and would be replaced; import the "
-                                "changes, export to another folder, or use --force:\n{}",
-                                "{} files in {} were edited since the last export and would be replaced; import the "
-                                "changes, export to another folder, or use --force:\n{}",
-                                edited.size(), options.destination,
-                                escape_lines_for_terminal(fmt::format("{}", fmt::join(edited, "\n")))));
+                        "{} file in {} was edited since the last export and would be replaced; import the "
+                        "changes, export to another folder, or use --force:\n{}",
+                        "{} files in {} were edited since the last export and would be replaced; import the "
+                        "changes, export to another folder, or use --force:\n{}",
+                        edited.size(), options.destination,
+                        escape_lines_for_terminal(fmt::format("{}", fmt::join(edited, "\n")))));
 }
 
 std::vector<std::string> masked_files(const ConfigTree& tree) {
@@ -118,7 +118,7 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   if (options.by_application && !scope.application.empty())
     return usage_error(tr("--by-application requires a whole environment"));
   TRY(ConfigTree tree, options.by_application ? fetch_by_application(session, scope.environment)
-                                        : fetch_export(session, scope.environment, scope.application));
+                                              : fetch_export(session, scope.environment, scope.application));
   if (!scope.cluster.empty()) {
     TRY(tree, filter_to_cluster(std::move(tree), options.scope, scope.cluster));
   }
@@ -131,13 +131,15 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   for (const std::string& name : masked) {
     fmt::print(stderr, "{}",
                tr("warning: {} is secret and was exported as ***: its content requires the reveal permission\n",
-                          escape_lines_for_terminal(name)));
+                  escape_lines_for_terminal(name)));
   }
   if (options.destination == "-") return {};
   const std::size_t count = tree.entries.size();
-  return session.print({{"to", options.destination}, {"configs", count}, {"masked", boost::json::value_from(masked)}}, [&] {
-    return tr_plural(count, "exported {} config to {}\n", "exported {} configs to {}\n", count, options.destination);
-  });
+  return session.print({{"to", options.destination}, {"configs", count}, {"masked", boost::json::value_from(masked)}},
+                       [&] {
+                         return tr_plural(count, "exported {} config to {}\n", "exported {} configs to {}\n", count,
+                                          options.destination);
+                       });
 }
 
 }  // namespace

@@ -28,7 +28,8 @@ void report_gray_change(const std::string& line) {
 
 }  // namespace
 
-Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportMarkStore& marks, const std::string& environment, bool force) {
+Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportMarkStore& marks,
+                                                        const std::string& environment, bool force) {
   TRY(const auto response, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
   GrayReleaseImporter grays(session, marks, force);
   for (const GrayRelease& gray : response.items)
@@ -36,7 +37,8 @@ Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, Import
   return grays;
 }
 
-Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret) {
+Result<> GrayReleaseImporter::sync(const ConfigAddress& address,
+                                   const std::vector<importers::SourceGrayRelease>& desired, bool is_secret) {
   const auto has_ended = [&](const std::string& name) {
     return std::ranges::find(desired, name, &importers::SourceGrayRelease::name) == desired.end();
   };
@@ -61,7 +63,8 @@ bool GrayReleaseImporter::is_locally_modified(const std::string& mark, Revision 
   return !force_ && !last.empty() && !last.ends_with(fmt::format("@{}", current_revision));
 }
 
-Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret) {
+Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray,
+                                     bool is_secret) {
   const std::string config = address.to_string(), mark = gray_mark_prefix(address) + gray.name;
   const auto& running = running_[config];
   const auto local = running.find(gray.name);
@@ -71,11 +74,9 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importe
     return {};
   }
   if (current_revision != 0 && local->second.comment != kImportedGrayComment)
-    return fail(Code::conflict,
-                tr("a gray release {} was started here: promote or abandon it first", gray.name));
+    return fail(Code::conflict, tr("a gray release {} was started here: promote or abandon it first", gray.name));
   // The digest of a secret would confirm a guess, so a secret is sent each time.
-  const std::string digest =
-      is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.ips, gray.labels, gray.content));
+  const std::string digest = is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.ips, gray.labels, gray.content));
   if (!is_secret && marks_.get(mark) == fmt::format("{}@{}", digest, current_revision)) return {};
   if (session_.dry_run) {
     report_gray_change(tr("{}: would start the gray release {}", config, gray.name));
@@ -105,13 +106,17 @@ Result<> GrayReleaseImporter::abandon(const ConfigAddress& address, const GrayRe
   TRYV(session_.call(contract::kAbandonGrayRelease,
                      {.gray = {address, gray.name}, .if_match = contract::make_precondition(gray.revision).if_match}));
   ++change_count_;
-  report_gray_change(tr("{}: abandoned the gray release {}, which has ended on the old server", gray.address, gray.name));
+  report_gray_change(
+      tr("{}: abandoned the gray release {}, which has ended on the old server", gray.address, gray.name));
   return {};
 }
 
 Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
-                      const std::vector<importers::SourceConfig>& configs, const contract::ImportResponse& import_result, bool force) {
-  if (std::ranges::none_of(configs, [](const importers::SourceConfig& config) { return config.gray_releases.has_value(); })) return {};
+                              const std::vector<importers::SourceConfig>& configs,
+                              const contract::ImportResponse& import_result, bool force) {
+  if (std::ranges::none_of(configs,
+                           [](const importers::SourceConfig& config) { return config.gray_releases.has_value(); }))
+    return {};
   ImportMarkStore marks(session, product);
   if (Result<> loaded = marks.load(); !loaded && loaded.error().code != Code::permission_denied) return loaded;
   TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(session, marks, environment, force));

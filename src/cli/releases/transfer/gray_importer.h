@@ -9,8 +9,8 @@
 #include "base/result.h"
 #include "cli/releases/transfer/import_mark_store.h"
 #include "cli/session.h"
-#include "importers/source.h"
 #include "contract/configs/import_export.h"
+#include "importers/source.h"
 #include "model/gray.h"
 
 namespace cc::cli {
@@ -18,14 +18,16 @@ namespace cc::cli {
 // Prints each change to standard error. For a dry run, it only prints.
 class GrayReleaseImporter {
  public:
-  static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment, bool force);
+  static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment,
+                                            bool force);
 
   // Starts, changes and abandons those of one config. Returns conflict if one of the same name was started here.
   Result<> sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret);
   std::size_t change_count() const { return change_count_; }
 
  private:
-  GrayReleaseImporter(Session& session, ImportMarkStore& marks, bool force) : session_(session), marks_(marks), force_(force) {}
+  GrayReleaseImporter(Session& session, ImportMarkStore& marks, bool force)
+      : session_(session), marks_(marks), force_(force) {}
   bool is_locally_modified(const std::string& mark, Revision current_revision) const;
   Result<> upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret);
   Result<> abandon(const ConfigAddress& address, const GrayRelease& gray);
@@ -39,6 +41,7 @@ class GrayReleaseImporter {
 
 // For the `configs` in the `import_result` of an import. An error names the config; the import can then be repeated.
 Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
-                      const std::vector<importers::SourceConfig>& configs, const contract::ImportResponse& import_result, bool force);
+                              const std::vector<importers::SourceConfig>& configs,
+                              const contract::ImportResponse& import_result, bool force);
 
 }  // namespace cc::cli

@@ -8,15 +8,15 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/zip.h"
 #include "base/text/table.h"
+#include "base/zip.h"
 #include "cli/address.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/release_output.h"
+#include "cli/i18n.h"
 #include "cli/releases/stale_drafts.h"
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 #include "documents/formats/env.h"
 #include "model/errors.h"
@@ -28,13 +28,15 @@ struct PendingDraft {
   ConfigAddress address;
   const ZipEntry* file = nullptr;
   bool is_new = false;
-  std::optional<ReleaseNumber> base_release{};  // the exported release; absent: the newest
+  std::optional<ReleaseNumber> base_release{};  // the exported release; absent: the latest
 };
 
-// The version of the config at the revision of the export. nullopt if it is the newest one, or unknown.
-Result<std::optional<ReleaseNumber>> find_exported_release(Session& session, const ConfigAddress& address, const PublishedConfig& before,
-                                                const ManifestEntry* manifest_entry) {
-  if (manifest_entry == nullptr || manifest_entry->revision == 0 || manifest_entry->revision == before.revision) return std::nullopt;
+// The version of the config at the revision of the export. nullopt if it is the latest one, or unknown.
+Result<std::optional<ReleaseNumber>> find_exported_release(Session& session, const ConfigAddress& address,
+                                                           const PublishedConfig& before,
+                                                           const ManifestEntry* manifest_entry) {
+  if (manifest_entry == nullptr || manifest_entry->revision == 0 || manifest_entry->revision == before.revision)
+    return std::nullopt;
   TRY(const auto history, session.list_all(contract::kReadHistory, {.address = address}));
   for (const ReleaseInfo& release : history)
     if (release.revision == manifest_entry->revision) return release.number;
@@ -43,7 +45,8 @@ Result<std::optional<ReleaseNumber>> find_exported_release(Session& session, con
 
 // The configs whose content differs from the published one. Returns conflict, before anything is saved, if another user
 // has a draft of one of them.
-Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree) {
+Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const ImportOptions& options,
+                                                         const ConfigTree& tree) {
   std::vector<PendingDraft> out;
   ProgressBar progress(tr("comparing"), tree.entries.size());
   for (const ZipEntry& entry : tree.entries) {
@@ -54,8 +57,8 @@ Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
     if (manifest_entry != nullptr && manifest_entry->secret && !(before && before->is_secret)) {
       return fail(Code::invalid_argument, tr("{} is secret in the source, but its draft would not be: import "
-                                                     "it without --draft, or with --change-request TITLE",
-                                                     address.to_string()));
+                                             "it without --draft, or with --change-request TITLE",
+                                             address.to_string()));
     }
     PendingDraft draft{.address = std::move(address), .file = &entry, .is_new = !before};
     if (before && !options.force) {
@@ -67,9 +70,9 @@ Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const
   return out;
 }
 
-// Names own drafts of configs that are equal now, such as those of an earlier import of the same folder.
+// Names own drafts of configs that are equal now, such as those of an earlier import of the same directory.
 void report_stale_import_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree,
-                       const std::vector<PendingDraft>& saved) {
+                                const std::vector<PendingDraft>& saved) {
   std::set<std::string> unchanged;
   for (const ZipEntry& entry : tree.entries)
     unchanged.insert(fmt::format("{}/{}", options.target_scope, entry.name));
@@ -97,11 +100,13 @@ Result<> check_no_new_nacos_data_keys(Session& session, const ImportOptions& opt
   return {};
 }
 
-Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree, const SourceNameMap& source_names) {
+Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree,
+                          const SourceNameMap& source_names) {
   TRY(const std::vector<PendingDraft> drafts, collect_pending_drafts(session, options, tree));
   boost::json::array saved;
   std::vector<DraftDigest> digests;
-  TextTable table(source_names.empty() ? translate_headers({"DRAFT", "CONFIG"}) : translate_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
+  TextTable table(source_names.empty() ? translate_headers({"DRAFT", "CONFIG"})
+                                       : translate_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
   ProgressBar progress(tr("saving drafts"), drafts.size());
   for (const PendingDraft& draft : drafts) {
     const std::string name = draft.address.to_string();
@@ -109,12 +114,13 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
     const Format format =
         manifest_entry != nullptr ? manifest_entry->format : detect_format(draft.file->name, draft.file->content);
     if (!session.dry_run) {
-      auto outcome = session.call(contract::kSaveDraft,
-                                  {.address = draft.address,
-                                   .content = draft.file->content,
-                                   .format = manifest_entry != nullptr ? std::optional(manifest_entry->format) : std::nullopt,
-                                   .base_release = draft.base_release,
-                                   .force = options.force});
+      auto outcome =
+          session.call(contract::kSaveDraft,
+                       {.address = draft.address,
+                        .content = draft.file->content,
+                        .format = manifest_entry != nullptr ? std::optional(manifest_entry->format) : std::nullopt,
+                        .base_release = draft.base_release,
+                        .force = options.force});
       if (!outcome) {
         return fail(std::move(outcome).error().with_context(tr_plural(
             saved.size(), "{} ({} draft saved before it)", "{} ({} drafts saved before it)", name, saved.size())));
@@ -144,10 +150,10 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
     return table.render() +
            (session.dry_run
                 ? tr_plural(count, "would save {} draft from {}; {} unchanged; nothing was changed\n",
-                                    "would save {} drafts from {}; {} unchanged; nothing was changed\n", count,
-                                    options.source_path, unchanged)
-                : tr_plural(count, "saved {} draft from {}; {} unchanged\n",
-                                    "saved {} drafts from {}; {} unchanged\n", count, options.source_path, unchanged));
+                            "would save {} drafts from {}; {} unchanged; nothing was changed\n", count,
+                            options.source_path, unchanged)
+                : tr_plural(count, "saved {} draft from {}; {} unchanged\n", "saved {} drafts from {}; {} unchanged\n",
+                            count, options.source_path, unchanged));
   });
 }
 

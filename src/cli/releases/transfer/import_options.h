@@ -17,13 +17,14 @@ struct ImportOptions {
   TreeReadOptions read_options;
   std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
   ImportSourceOptions source;
-  bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false, prune = false;
+  bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false,
+       prune = false;
   bool verify = false, verify_only = false;
   std::string plan_file;  // the file to write
 
   // Not typed by users.
   std::string migration_source;  // model/migration.h
-  bool is_migration = false;  // skips conflicts, and prints no line for each config
+  bool is_migration = false;     // skips conflicts, and prints no line for each config
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

@@ -9,19 +9,19 @@
 #include <boost/json.hpp>
 
 #include "base/error_json.h"
-#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
-#include "cli/releases/rollout_wait.h"
-#include "cli/releases/transfer/directory_manifest.h"
-#include "cli/releases/transfer/base_revisions.h"
-#include "cli/terminal.h"
+#include "base/zip.h"
 #include "cli/i18n.h"
+#include "cli/releases/rollout_wait.h"
+#include "cli/releases/transfer/base_revisions.h"
+#include "cli/releases/transfer/directory_manifest.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
 
-// Groups files by their first folder, and removes it from the names.
+// Groups files by their first directory, and removes it from the names.
 Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree tree) {
   std::map<std::string, ConfigTree> out;
   for (ZipEntry& entry : tree.entries) {
@@ -39,13 +39,14 @@ Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree t
 // The message contains the first invalid file. This adds the others, one on each line.
 Error append_file_errors(Error error) {
   const boost::json::object details = parse_error_details(error);
-  const boost::json::value *const error_list = details.if_contains("errors"), *const total = details.if_contains("count");
+  const boost::json::value *const error_list = details.if_contains("errors"), *const total =
+                                                                                  details.if_contains("count");
   if (error_list == nullptr || !error_list->is_array()) return error;
   const boost::json::array& files = error_list->get_array();
   std::string others;
   for (std::size_t i = 1; i < files.size(); ++i)
-    others += "\n" +
-              localize_error(error_from_problem_json(files[i]).with_context(std::string(files[i].at("name").as_string())));
+    others += "\n" + localize_error(
+                         error_from_problem_json(files[i]).with_context(std::string(files[i].at("name").as_string())));
   const std::uint64_t count = total != nullptr ? total->to_number<std::uint64_t>() : files.size();
   if (count > files.size()) others += tr("\nand {} more", count - files.size());
   return std::move(error).with_advice(others);
@@ -53,7 +54,7 @@ Error append_file_errors(Error error) {
 
 // Sends one request, which imports everything or nothing.
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
-                               const std::string& application, ConfigTree& tree) {
+                              const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
   if (!tree.manifest.empty()) tree.entries.push_back({std::string(kManifestFile), serialize_manifest(tree.manifest)});
   auto encoded = write_zip(tree.entries);
@@ -62,13 +63,13 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
   const WaitIndicator waiting(
       tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_size(zip.size())));
   contract::ImportParams body{.environment = environment,
-                        .application = application,
-                        .zip = std::move(zip),
-                        .comment = options.message,
-                        .force = options.force,
-                        .migration = !options.source.product.empty(),
-                        .source = options.migration_source,
-                        .skip_conflicts = options.is_migration};
+                              .application = application,
+                              .zip = std::move(zip),
+                              .comment = options.message,
+                              .force = options.force,
+                              .migration = !options.source.product.empty(),
+                              .source = options.migration_source,
+                              .skip_conflicts = options.is_migration};
   http::ClientRequest request =
       application.empty() ? api_client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
                           : api_client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
@@ -81,7 +82,7 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
 
 // The same, and waits for its rollout: a later part is not sent if an earlier one was stopped.
 Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& options, const std::string& environment,
-                                   const std::string& application, ConfigTree& tree) {
+                                       const std::string& application, ConfigTree& tree) {
   TRY(ImportResult outcome, send_zip(session, options, environment, application, tree));
   if (session.dry_run) return outcome;
   if (!outcome.rollout) {
@@ -91,7 +92,8 @@ Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& op
     return outcome;
   }
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
-  if (options.source.product.empty()) static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
+  if (options.source.product.empty())
+    static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
   for (const std::string& address : outcome.deleted)
     report_skipped_rollout(address, "no_instances");  // the rule allows no other deletion
   TRYV(wait_for_commit_rollout(session, outcome));
@@ -100,7 +102,9 @@ Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& op
 
 // Adds the response of a later request.
 void merge_import_result(Session& session, ImportResult& to, const contract::ImportResponse& from) {
-  const auto append = [](auto& combined, const auto& more) { combined.insert(combined.end(), more.begin(), more.end()); };
+  const auto append = [](auto& combined, const auto& more) {
+    combined.insert(combined.end(), more.begin(), more.end());
+  };
   append(to.published, from.published);
   append(to.deleted, from.deleted);
   append(to.skipped_files, from.skipped_files);
@@ -122,8 +126,8 @@ void merge_import_result(Session& session, ImportResult& to, const contract::Imp
 ConfigTree take_second_half(ConfigTree& tree) {
   const auto middle = tree.entries.begin() + static_cast<std::ptrdiff_t>(tree.entries.size() / 2);
   ConfigTree second{.entries = {std::move_iterator(middle), std::move_iterator(tree.entries.end())},
-              .manifest = tree.manifest,
-              .skip_messages = {}};
+                    .manifest = tree.manifest,
+                    .skip_messages = {}};
   std::erase_if(second.manifest.configs, [](const auto& config) { return config.second.removed; });
   tree.entries.erase(middle, tree.entries.end());
   for (const ZipEntry& entry : tree.entries)
@@ -140,15 +144,15 @@ bool is_too_large_error(const Error& error) {
 }
 
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                const std::string& application, ConfigTree tree) {
+                                 const std::string& application, ConfigTree tree) {
   auto outcome = send_zip_and_wait(session, options, environment, application, tree);
   if (outcome || !is_too_large_error(outcome.error()) || tree.entries.size() < 2) return outcome;
   if (!options.allow_split) {
     outcome = fail(std::move(outcome).error().with_advice(
         application.empty() ? tr("\nTo import it in several revisions, each one atomic, add --in-parts or "
-                                         "--by-application; or increase server.max_body on the nodes")
+                                 "--by-application; or increase server.max_body on the nodes")
                             : tr("\nTo import it in several revisions, each one atomic, add --in-parts; or "
-                                         "increase server.max_body on the nodes")));
+                                 "increase server.max_body on the nodes")));
     return outcome;
   }
   const std::size_t files = tree.entries.size();
@@ -156,15 +160,15 @@ Result<ImportResult> import_tree(Session& session, const ImportOptions& options,
   TRY(ImportResult combined, import_tree(session, options, environment, application, std::move(tree)));
   auto second = import_tree(session, options, environment, application, std::move(rest));
   if (!second) {
-    return fail(std::move(second).error().with_context(tr(
-        "{} of {} files were imported, but the rest were not; fix the problem and import again", files / 2, files)));
+    return fail(std::move(second).error().with_context(
+        tr("{} of {} files were imported, but the rest were not; fix the problem and import again", files / 2, files)));
   }
   merge_import_result(session, combined, *second);
   return combined;
 }
 
 Result<ImportResult> import_tree_by_application(Session& session, const ImportOptions& options,
-                                          const std::string& environment, ConfigTree tree) {
+                                                const std::string& environment, ConfigTree tree) {
   TRY(auto trees, split_tree_by_application(std::move(tree)));
   ImportResult combined{};
   std::vector<std::string> completed;
@@ -173,7 +177,7 @@ Result<ImportResult> import_tree_by_application(Session& session, const ImportOp
     if (!outcome) {
       return fail(std::move(outcome).error().with_context(
           completed.empty() ? tr("{} (nothing was imported before it)", application)
-                       : tr("{} (imported before it: {})", application, format_list(completed))));
+                            : tr("{} (imported before it: {})", application, format_list(completed))));
     }
     if (completed.empty()) {
       combined = *std::move(outcome);

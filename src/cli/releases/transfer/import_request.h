@@ -16,13 +16,13 @@ using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 bool is_too_large_error(const Error& error);
 
 // Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
-// request is sent in several, each with its own revision. If `application` is "", the folders of the tree are
+// request is sent in several, each with its own revision. If `application` is "", the directories of the tree are
 // applications. Returns the response of the server; for several requests, their combined responses.
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
-                                const std::string& application, ConfigTree tree);
+                                 const std::string& application, ConfigTree tree);
 
 // One revision for each application.
 Result<ImportResult> import_tree_by_application(Session& session, const ImportOptions& options,
-                                          const std::string& environment, ConfigTree tree);
+                                                const std::string& environment, ConfigTree tree);
 
 }  // namespace cc::cli

@@ -10,10 +10,10 @@
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "importers/source.h"
 #include "model/migration.h"
 
@@ -46,7 +46,8 @@ Result<std::vector<ZipEntry>> read_export(const ImportSourceOptions& source_opti
     return std::vector<ZipEntry>{{.name = location, .content = std::move(content)}};
   }
   // A dataId can begin with a dot.
-  const TreeReadOptions read_options{.include_glob = {}, .include_hidden = source_options.product == "nacos", .convert_third_party = false};
+  const TreeReadOptions read_options{
+      .include_glob = {}, .include_hidden = source_options.product == "nacos", .convert_third_party = false};
   ConfigTree tree;
   if (location == "-" || location.ends_with(".zip")) {
     TRY(const std::string zip, read_file_or_stdin(location));
@@ -74,7 +75,7 @@ void drop_long_history(ConfigTree& tree) {
     config.earlier_releases.clear();
   fmt::print(stderr, "{}\n",
              tr("the history is too long for one revision. It is left out, and cannot be added later; to keep "
-                        "it, migrate with --plan instead"));
+                "it, migrate with --plan instead"));
 }
 
 }  // namespace
@@ -98,7 +99,7 @@ bool ThirdPartySource::is_selected(const std::string& source_name, const std::st
 }
 
 std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
-                     const std::map<std::string, std::string>& sources_by_path) {
+                                    const std::map<std::string, std::string>& sources_by_path) {
   if (config.name.empty()) {
     return tr("the application is missing: use --to {}/APPLICATION", environment);
   }
@@ -111,11 +112,11 @@ std::string describe_import_problem(const importers::SourceConfig& config, const
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree) {
   if (config.format || config.is_secret || !config.declared_type.empty()) {
     tree.manifest.configs[config.path()] = {.format = config.format.value_or(format_from_extension(config.name)),
-                                           .secret = config.is_secret,
-                                           .declared_type = config.declared_type,
-                                           .encrypted_data_key = config.encrypted_data_key,
-                                           .release = config.release,
-                                           .earlier_releases = config.history};
+                                            .secret = config.is_secret,
+                                            .declared_type = config.declared_type,
+                                            .encrypted_data_key = config.encrypted_data_key,
+                                            .release = config.release,
+                                            .earlier_releases = config.history};
   }
   tree.entries.push_back({.name = config.path(), .content = config.content});
 }
@@ -140,18 +141,19 @@ Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source) {
   if (count == 0) return out;
   return fail(Code::invalid_argument,
               tr("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
-                         "exclude them with --exclude",
-                         count, found.configs.size()) +
+                 "exclude them with --exclude",
+                 count, found.configs.size()) +
                   problems);
 }
 
 void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options) {
-  CLI::Option* const from_option = command
-                                .add_option("--from", source_options.product,
-                                            "Product to import from: apollo, consul, nacos or spring. The source can "
-                                            "then be the URL of a running server")
-                                ->check(one_of({"apollo", "consul", "nacos", "spring"}))
-                                ->type_name("PRODUCT");
+  CLI::Option* const from_option =
+      command
+          .add_option("--from", source_options.product,
+                      "Product to import from: apollo, consul, nacos or spring. The source can "
+                      "then be the URL of a running server")
+          ->check(one_of({"apollo", "consul", "nacos", "spring"}))
+          ->type_name("PRODUCT");
   command.add_option("--exclude", source_options.exclude_patterns, "Exclude this name in the source; may be repeated")
       ->type_name("'*.tmp'");
   const auto add = [&](const char* name, auto& value, const char* type, const char* description) {
@@ -174,11 +176,15 @@ void add_import_source_options(CLI::App& command, ImportSourceOptions& source_op
       "Application that receives public namespaces and files shared by all applications")
       ->capture_default_str();
   add_credential("--user", source_options.user, "NAME", "User on the running server");
-  command.add_flag("--password-stdin", source_options.password_source.from_stdin, "Read the password of --user from standard input")
+  command
+      .add_flag("--password-stdin", source_options.password_source.from_stdin,
+                "Read the password of --user from standard input")
       ->group(kSourceOptionGroup);
-  add_credential("--password-file", source_options.password_source.file, "FILE", "Read the password of --user from a file");
+  add_credential("--password-file", source_options.password_source.file, "FILE",
+                 "Read the password of --user from a file");
   add_credential("--token-file", source_options.token_file, "FILE", "Read a token for the running server from a file");
-  add_credential("--source-ca-file", source_options.ca_file, "FILE", "PEM file with CA certificates for the running server");
+  add_credential("--source-ca-file", source_options.ca_file, "FILE",
+                 "PEM file with CA certificates for the running server");
   add("--source-server", source_options.verify_server_url, "URL",
       "For verification: the Spring server or Apollo config service, if applications do not read from the source");
   add_credential("--source-secrets-file", source_options.secrets_file, "FILE",
@@ -194,30 +200,34 @@ Result<> load_source_credentials(const ImportSourceOptions& source_options, impo
   out.ca_file = source_options.ca_file;
   TRY(out.token, read_source_token(source_options));
   if (!source_options.user.empty()) {
-    TRY(out.password, read_password(source_options.password_source, tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
+    TRY(out.password, read_password(source_options.password_source,
+                                    tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
   }
   return {};
 }
 
-Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options, const std::string& location,
-                                            const ImportTarget& target) {
+Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options,
+                                                       const std::string& location, const ImportTarget& target) {
   importers::SourceOptions options{.url = is_server_url(location) ? location : "",
-                             .target = target,
-                             .environment = source_options.environment,
-                             .applications = source_options.applications,
-                             .profiles = source_options.profiles,
-                             .label = source_options.label,
-                             .strip_prefix = source_options.strip_prefix,
-                             .layout = source_options.layout == "values"   ? importers::ConsulLayout::values
-                                       : source_options.layout == "spring" ? importers::ConsulLayout::spring
-                                                                   : importers::ConsulLayout::auto_detect};
+                                   .target = target,
+                                   .environment = source_options.environment,
+                                   .applications = source_options.applications,
+                                   .profiles = source_options.profiles,
+                                   .label = source_options.label,
+                                   .strip_prefix = source_options.strip_prefix,
+                                   .layout = source_options.layout == "values" ? importers::ConsulLayout::values
+                                             : source_options.layout == "spring"
+                                                 ? importers::ConsulLayout::spring
+                                                 : importers::ConsulLayout::auto_detect};
   options.target.shared_application = source_options.shared_application;
-  if (!options.url.empty() || !source_options.verify_server_url.empty()) TRYV(load_source_credentials(source_options, options));
+  if (!options.url.empty() || !source_options.verify_server_url.empty())
+    TRYV(load_source_credentials(source_options, options));
   return options;
 }
 
 Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
-                                          const std::string& include_glob, const ImportTarget& target, bool with_history) {
+                                                 const std::string& include_glob, const ImportTarget& target,
+                                                 bool with_history) {
   TRY(importers::SourceOptions options, make_importer_options(source_options, location, target));
   options.include_history = with_history;
   std::vector<std::string> notes;
@@ -225,7 +235,9 @@ Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& sour
   if (options.url.empty()) {
     TRY(files, read_export(source_options, location, notes));
   }
-  ThirdPartySource source{.kind = parse_importer_kind(source_options.product), .options = std::move(options), .exclude_patterns = source_options.exclude_patterns};
+  ThirdPartySource source{.kind = parse_importer_kind(source_options.product),
+                          .options = std::move(options),
+                          .exclude_patterns = source_options.exclude_patterns};
   if (source.kind == SourceKind::nacos || source.kind == SourceKind::consul) source.export_files = files;
   if (!include_glob.empty()) source.include_patterns.push_back(include_glob);
   importers::ImportedConfigs& found = source.imported;
@@ -233,8 +245,9 @@ Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& sour
     const WaitIndicator waiting(tr("reading {}", escape_for_terminal(location)));
     TRY(found, importers::read_source_configs(source.kind, source.options, std::move(files)));
   }
-  source.excluded_count = std::erase_if(
-      found.configs, [&](const importers::SourceConfig& config) { return !source.is_selected(config.source_name, config.name); });
+  source.excluded_count = std::erase_if(found.configs, [&](const importers::SourceConfig& config) {
+    return !source.is_selected(config.source_name, config.name);
+  });
   for (const ErrorValue& note : found.notes)
     notes.push_back(localize_phrase(note));
   for (const importers::SourceConfig& config : found.configs) {

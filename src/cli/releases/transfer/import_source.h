@@ -24,7 +24,7 @@ struct ImportSourceOptions {
   std::string user, token_file, ca_file;
   PasswordSource password_source;
   std::string verify_server_url, secrets_file;  // for the verification
-  bool verify_all_reads = false;             // for the verification
+  bool verify_all_reads = false;                // for the verification
 };
 
 void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options);
@@ -38,9 +38,9 @@ struct ThirdPartySource {
   importers::SourceKind kind{};
   importers::SourceOptions options{};
   std::vector<std::string> include_patterns{}, exclude_patterns{};  // patterns; no `include_patterns`: all
-  importers::ImportedConfigs imported{};             // only the selected configs
-  std::size_t excluded_count = 0;                       // number of the others
-  std::vector<ZipEntry> export_files{};           // of Nacos or Consul, which the verification reads again
+  importers::ImportedConfigs imported{};                            // only the selected configs
+  std::size_t excluded_count = 0;                                   // number of the others
+  std::vector<ZipEntry> export_files{};  // of Nacos or Consul, which the verification reads again
 
   // Whether the patterns select a config that has these names.
   bool is_selected(const std::string& source_name, const std::string& target_name) const;
@@ -49,22 +49,23 @@ struct ThirdPartySource {
 // Reads the password and the token.
 Result<> load_source_credentials(const ImportSourceOptions& source_options, importers::SourceOptions& out);
 // With the credentials, if there is a server to log in to.
-Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options, const std::string& location,
-                                            const ImportTarget& target);
+Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions& source_options,
+                                                       const std::string& location, const ImportTarget& target);
 
-// `location`: a folder, a file, "-", or the URL of a running server. Prints notes to standard error.
+// `location`: a directory, a file, "-", or the URL of a running server. Prints notes to standard error.
 Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
-                                          const std::string& include_glob, const ImportTarget& target,
-                                          bool with_history = false);
+                                                 const std::string& include_glob, const ImportTarget& target,
+                                                 bool with_history = false);
 
 struct ThirdPartyConfigs {
-  ConfigTree tree;                                   // names are application/cluster/name
+  ConfigTree tree;                                  // names are application/cluster/name
   std::map<std::string, std::string> source_names;  // the name of each config in the source
 };
 
-// The reason why a config cannot be imported; empty: it can. `sources_by_path`: the sources of other configs, by their paths.
+// The reason why a config cannot be imported; empty: it can. `sources_by_path`: the sources of other configs, by their
+// paths.
 std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
-                     const std::map<std::string, std::string>& sources_by_path);
+                                    const std::map<std::string, std::string>& sources_by_path);
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree);
 
 // An error contains all configs without a valid key, with advice.

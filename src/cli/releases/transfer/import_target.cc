@@ -10,8 +10,8 @@ namespace {
 
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kListMappings, {}), {"strong", ""})));
+  TRY(const http::ClientResponse response, session.call(api_client::with_consistency(
+                                               api_client::make_request(contract::kListMappings, {}), {"strong", ""})));
   TRY(const auto list, api_client::parse_response(contract::kListMappings, response));
   std::vector<Mapping> mappings;
   for (const contract::MappingInfo& mapping : list.items) {
@@ -26,8 +26,7 @@ Result<NameMappings> fetch_mappings(Session& session) {
 Result<AddressFilter> parse_import_scope(std::string_view text) {
   TRY(AddressFilter scope, parse_address_filter(text));
   if (!scope.environment.empty() && scope.name_prefix.empty()) return scope;
-  return usage_error(
-      tr("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
+  return usage_error(tr("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
 }
 
 ImportTarget make_import_target(Session& session, const AddressFilter& scope) {

@@ -37,33 +37,30 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
     case FindingKind::shared_environment:
       return {"shared_environment", tr("Clients of another namespace read the same environment"),
               tr("give it its own environment: config-center app mapping set nacos-namespace {} ENVIRONMENT",
-                         first.subject)};
+                 first.subject)};
     case FindingKind::namespace_not_migrated:
-      return {"namespace_not_moved", tr("A namespace has configs but is not in the plan"),
-              tr("add it to the plan")};
+      return {"namespace_not_moved", tr("A namespace has configs but is not in the plan"), tr("add it to the plan")};
     case FindingKind::access_widened:
       return {"open", tr("The old server refuses this client, but config-center gives it the config"),
               tr("turn off anonymous reads of {} (app set --no-anonymous-read, security.anonymous_read), or "
-                         "remove the access key or role listed below",
-                         first.application)};
+                 "remove the access key or role listed below",
+                 first.application)};
     case FindingKind::anonymous_denied:
-      return {"anonymous_refused",
-              tr("Clients without a credential can read from the old server but are refused here"),
-              tr(
-                  "config-center app set {} --anonymous-read {}, and likewise for the shared application if they read "
-                  "it. Or give them an access key, which secret configs need, and list it in --source-secrets-file",
-                  first.application, first.environment)};
+      return {"anonymous_refused", tr("Clients without a credential can read from the old server but are refused here"),
+              tr("config-center app set {} --anonymous-read {}, and likewise for the shared application if they read "
+                 "it. Or give them an access key, which secret configs need, and list it in --source-secrets-file",
+                 first.application, first.environment)};
     case FindingKind::credential_denied:
       return {"credential_refused", tr("A client's access key or user is refused here"),
               tr("migrate it with --plan, or give it the missing role. Or give the clients a new access key, "
-                         "and list it in --source-secrets-file")};
+                 "and list it in --source-secrets-file")};
     case FindingKind::missing:
       return {"missing", tr("A config or a key is missing here"),
               tr("rerun the import, and check its mappings and exclusions")};
     case FindingKind::extra:
       return {"extra", tr("A config or a key exists only here"),
               tr("if it was deleted on the old server, delete it here, or run the plan with --prune. If it is "
-                         "new, exclude it")};
+                 "new, exclude it")};
     case FindingKind::data_key_mismatch:
       return {"data_key", tr("Clients do not get the key needed to decrypt the content"), import_again};
     case FindingKind::value_mismatch:
@@ -81,8 +78,7 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
       return {"new_server_failed", tr("Not compared: config-center sent no config"),
               tr("check that you have permission to see secret configs, and check the node's log")};
     case FindingKind::source_gray_release:
-      return {"old_gray_release",
-              tr("Not compared: the old server does not show the gray releases of a config"),
+      return {"old_gray_release", tr("Not compared: the old server does not show the gray releases of a config"),
               tr("use an account that can read beta releases and the history, or end the gray releases")};
     case FindingKind::target_gray_release:
       return {"new_gray_release",
@@ -100,15 +96,14 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
 }
 
 CauseDescription describe_cause(const verification::Finding& first) {
-  const std::string keep_clients = tr(
-      "keep these clients on the old server. Check that no proxy changes their requests, and that both servers have "
-      "the same clusters");
+  const std::string keep_clients =
+      tr("keep these clients on the old server. Check that no proxy changes their requests, and that both servers have "
+         "the same clusters");
   switch (first.variant) {
     case verification::ProbeVariant::data_center:
       return {"data_center", tr("Clients with a data center get a different cluster"), keep_clients};
     case verification::ProbeVariant::letter_case:
-      return {"capitals", tr("Clients that capitalize a name differently get a different config"),
-              keep_clients};
+      return {"capitals", tr("Clients that capitalize a name differently get a different config"), keep_clients};
     case verification::ProbeVariant::file:
       return {"file", tr("Clients of /configfiles get different content"), keep_clients};
     case verification::ProbeVariant::gray:
@@ -121,11 +116,10 @@ CauseDescription describe_cause(const verification::Finding& first) {
 }
 
 std::string format_finding_example(const verification::Finding& finding) {
-  const bool has_status =
-      finding.kind == FindingKind::source_failed || finding.kind == FindingKind::target_failed;
+  const bool has_status = finding.kind == FindingKind::source_failed || finding.kind == FindingKind::target_failed;
   const std::string detail = finding.kind == FindingKind::text_mismatch ? tr("from line {}", finding.detail)
-                             : has_status                      ? tr("status {}", finding.detail)
-                                                               : finding.detail;
+                             : has_status                               ? tr("status {}", finding.detail)
+                                                                        : finding.detail;
   std::string line =
       finding.environment.empty() ? finding.subject : fmt::format("{}: {}", finding.environment, finding.subject);
   for (const std::string& part : {finding.key, detail}) {
@@ -134,9 +128,10 @@ std::string format_finding_example(const verification::Finding& finding) {
   return escape_for_terminal(line);
 }
 
-std::string format_cause(const CauseDescription& description, const std::vector<const verification::Finding*>& findings) {
-  std::string text =
-      fmt::format("{} ({})\n  {}\n", description.cause, findings.size(), tr("To fix it: {}", escape_for_terminal(description.remedy)));
+std::string format_cause(const CauseDescription& description,
+                         const std::vector<const verification::Finding*>& findings) {
+  std::string text = fmt::format("{} ({})\n  {}\n", description.cause, findings.size(),
+                                 tr("To fix it: {}", escape_for_terminal(description.remedy)));
   // A key of a shared config differs in many requests, and a request in many keys. Each is one example.
   std::set<std::string> keys;
   std::set<std::pair<std::string, std::string>> requests;
@@ -171,33 +166,31 @@ std::pair<std::string_view, std::string> describe_limitation(Limitation limit, c
       return {"other_namespaces", tr("the other namespaces with configs: {}", sample)};
     case Limitation::credentials_untested:
       return {"credentials",
-              tr("client credentials that are not in --source-secrets-file. Your login was used to read: {}",
-                         sample)};
+              tr("client credentials that are not in --source-secrets-file. Your login was used to read: {}", sample)};
     case Limitation::clients_unknown:
       return {"clients_unknown", tr("requests from real clients: the old server reported none")};
     case Limitation::export_only:
       return {"export_only", tr("credentials, gray releases and later changes: an export has none. Use the "
-                                        "running server as the source")};
+                                "running server as the source")};
     case Limitation::apollo_responses_derived:
       return {"apollo_from_releases",
               tr("Apollo's own responses to {} requests, which were compared with its releases. "
-                         "--source-read-all sends them, and adds the instance 0.0.0.0 to its lists",
-                         names.size())};
+                 "--source-read-all sends them, and adds the instance 0.0.0.0 to its lists",
+                 names.size())};
     case Limitation::apollo_old_clients:
-      return {"apollo_old_clients",
-              tr("clients that have not read in the last 25 hours: Apollo does not list them")};
+      return {"apollo_old_clients", tr("clients that have not read in the last 25 hours: Apollo does not list them")};
     case Limitation::nacos_unlisted:
       return {"nacos_unlisted", tr("tags that the history no longer has, and beta releases of unpublished "
-                                           "configs, unless a client of this node uses them")};
+                                   "configs, unless a client of this node uses them")};
     case Limitation::consul_keys_renamed:
       return {"consul_names",
               tr("other data centers, and whether clients use the new names of the keys: -o json lists them")};
     case Limitation::spring_requests_inferred:
       return {"spring_requests", tr("other labels, hidden files, and combinations of profiles: Spring records "
-                                            "no requests. Add them with --label and --profile")};
+                                    "no requests. Add them with --label and --profile")};
     case Limitation::spring_without_repository:
       return {"spring_without_repository", tr("other applications, profiles and plain files: specify the "
-                                                      "repository as the source, and the server with --source-server")};
+                                              "repository as the source, and the server with --source-server")};
     case Limitation::reads_only:
       return {"only_reads",
               tr("watches, writes, history, drafts and user permissions: only reads over HTTP are compared")};
@@ -218,9 +211,11 @@ boost::json::object finding_to_json(const verification::Finding& finding, std::s
 }  // namespace
 
 VerificationReport build_verification_report(VerificationResults results) {
-  std::map<std::tuple<bool, verification::ProbeVariant, FindingKind>, std::vector<const verification::Finding*>> by_cause;
+  std::map<std::tuple<bool, verification::ProbeVariant, FindingKind>, std::vector<const verification::Finding*>>
+      by_cause;
   for (const verification::Finding& finding : results.findings) {
-    const FindingKind kind = finding.variant == verification::ProbeVariant::plain ? finding.kind : FindingKind::value_mismatch;
+    const FindingKind kind =
+        finding.variant == verification::ProbeVariant::plain ? finding.kind : FindingKind::value_mismatch;
     by_cause[{finding.is_inconclusive(), finding.variant, kind}].push_back(&finding);
   }
   std::string text;
@@ -235,8 +230,8 @@ VerificationReport build_verification_report(VerificationResults results) {
   const bool passed = results.findings.empty();
   const std::size_t requests = results.requests.size();
   text += passed ? tr("no differences; requests: {}, keys in them: {}\n", requests, results.key_count)
-                : tr("differences: {}, not compared: {}; requests: {}, keys in them: {}\n", differences.size(),
-                             unchecked.size(), requests, results.key_count);
+                 : tr("differences: {}, not compared: {}; requests: {}, keys in them: {}\n", differences.size(),
+                      unchecked.size(), requests, results.key_count);
   text += tr("Not checked:") + "\n";
   for (const auto& [limit, names] : results.limitations) {
     const auto [name, message] = describe_limitation(limit, names);

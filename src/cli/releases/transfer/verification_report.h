@@ -21,7 +21,7 @@ struct VerificationResults {
 
 struct VerificationReport {
   boost::json::object json;
-  std::string text;    // for people
+  std::string text;     // for people
   bool passed = false;  // each request was compared, and nothing differs
 };
 

@@ -13,12 +13,12 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
-#include "importers/verification/probe_runner.h"
-#include "importers/verification/probes.h"
+#include "cli/terminal.h"
 #include "contract/configs/migration.h"
 #include "contract/gray/gray.h"
+#include "importers/verification/probe_runner.h"
+#include "importers/verification/probes.h"
 #include "model/migration.h"
 #include "model/name_mappings.h"
 #include "server/identity/signed_request.h"
@@ -62,7 +62,8 @@ Result<> load_target_configs(Session& session, const std::string& product, verif
   TRY(const auto migrated, session.list_all(contract::kListMigratedConfigs, {.environment = environment}));
   for (const MigratedConfig& config : migrated) {
     TRY(const ConfigAddress address, parse_config_address(config.address));
-    if (scope.target_configs.contains(address)) scope.target_configs[address].is_imported = is_same_migration_source(config.source, product);
+    if (scope.target_configs.contains(address))
+      scope.target_configs[address].is_imported = is_same_migration_source(config.source, product);
   }
   TRY(const auto gray, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
   for (const GrayRelease& release : gray.items) {
@@ -81,7 +82,8 @@ Result<std::vector<verification::TargetConnection>> open_connections(Session& se
   std::vector<verification::TargetConnection> connections(importers::kMaxConcurrentRequests);
   for (verification::TargetConnection& connection : connections) {
     TRY(http::Client created,
-        http::Client::create({.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file}));
+        http::Client::create(
+            {.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file}));
     const auto client = std::make_shared<http::Client>(std::move(created));
     connection.send_as_client = [client](const http::ClientRequest& request) { return client->send(request); };
     connection.send_as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
@@ -103,8 +105,9 @@ std::string resolve_nacos_namespace(const ThirdPartySource& source) {
   return id.empty() || equals_ignore_case(id, kNacosPublicNamespace) ? std::string(kNacosPublicNamespace) : id;
 }
 
-Result<verification::ProbePlan> plan_verification(const verification::VerificationScope& scope, const ThirdPartySource& source,
-                                       const verification::RequestSender& to_new_server) {
+Result<verification::ProbePlan> plan_verification(const verification::VerificationScope& scope,
+                                                  const ThirdPartySource& source,
+                                                  const verification::RequestSender& to_new_server) {
   const WaitIndicator waiting(tr("listing what applications read"));
   switch (source.kind) {
     case importers::SourceKind::apollo:
@@ -132,11 +135,13 @@ Result<> verify_environment(Session& session, const ImportSourceOptions& options
       .source_options = source.options,
       .server_url = options.verify_server_url,
       .export_files = source.export_files,
-      .name_filter = [&](const std::string& source_name, const std::string& target_name) { return source.is_selected(source_name, target_name); },
+      .name_filter = [&](const std::string& source_name,
+                         const std::string& target_name) { return source.is_selected(source_name, target_name); },
       .skipped_namespaces = skipped_namespaces,
       .allow_instance_registration = options.verify_all_reads};
   TRYV(read_client_secrets(options.secrets_file, scope));
-  if (!scope.source_secrets.empty() && (source.kind == importers::SourceKind::consul || source.kind == importers::SourceKind::spring))
+  if (!scope.source_secrets.empty() &&
+      (source.kind == importers::SourceKind::consul || source.kind == importers::SourceKind::spring))
     return usage_error(
         tr("{}: this product's credentials cannot be migrated. Specify new access keys", options.secrets_file));
   TRYV(load_target_configs(session, options.product, scope));
@@ -182,14 +187,15 @@ Result<> validate_verify_options(const ImportSourceOptions& options, const std::
   return {};
 }
 
-Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source) {
+Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options,
+                                         const ThirdPartySource& source) {
   VerificationResults data;
   TRYV(verify_environment(session, options, source, {}, data));
   return finish_verification(std::move(data));
 }
 
 Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
-                                 const std::vector<std::string>& skipped_namespaces) {
+                                            const std::vector<std::string>& skipped_namespaces) {
   const verification::StringSet skipped(skipped_namespaces.begin(), skipped_namespaces.end());
   VerificationResults data;
   for (const MigrationSource& entry : sources)

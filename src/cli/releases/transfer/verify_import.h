@@ -20,9 +20,10 @@ struct MigrationSource {
 // Returns a usage error if the options do not name the server that applications use. Reads nothing.
 Result<> validate_verify_options(const ImportSourceOptions& options, const std::string& location);
 // Changes no config on either server. Fails if one cannot be reached, or if there is nothing to compare.
-Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source);
+Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options,
+                                         const ThirdPartySource& source);
 // The same for a whole server. A namespace of Nacos with configs must be one of `sources`, or in `skipped_namespaces`.
 Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
-                                 const std::vector<std::string>& skipped_namespaces = {});
+                                            const std::vector<std::string>& skipped_namespaces = {});
 
 }  // namespace cc::cli

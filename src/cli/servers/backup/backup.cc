@@ -10,21 +10,21 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/transfer/config_tree.h"
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/cluster/backups.h"
 #include "server/backup/backup_catalog.h"
 #include "server/backup/changes_since_backup_json.h"
 #include "server/backup/cron.h"
-#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/archive_backup.h"
-#include "server/node/backup/restore.h"
 #include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/restore.h"
+#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/trial_restore.h"
 #include "server/node/control_socket.h"
 
@@ -51,12 +51,12 @@ std::string format_created_backup(const backup::CreateBackupResult& created, boo
   const std::string text =
       history && history->has_dump()
           ? tr_plural(contents.config_count,
-                              "backed up {} config at revision {}, and the archive up to revision {}, to {} ({})",
-                              "backed up {} configs at revision {}, and the archive up to revision {}, to {} ({})",
-                              contents.config_count, revision, history->revision, location, size)
+                      "backed up {} config at revision {}, and the archive up to revision {}, to {} ({})",
+                      "backed up {} configs at revision {}, and the archive up to revision {}, to {} ({})",
+                      contents.config_count, revision, history->revision, location, size)
           : tr_plural(contents.config_count, "backed up {} config at revision {} to {} ({})",
-                              "backed up {} configs at revision {} to {} ({})", contents.config_count, revision, location,
-                              size);
+                      "backed up {} configs at revision {} to {} ({})", contents.config_count, revision, location,
+                      size);
   return text + (encrypted ? "\n" : tr("; not encrypted: anyone with the file can read it\n"));
 }
 
@@ -67,7 +67,8 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   if (settings.backup.priority == "idle") set_idle_priority();  // requests of clients have priority
   auto created =
       options.file.empty()
-          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.make_callback(), uploading.make_callback())
+          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.make_callback(),
+                                           uploading.make_callback())
           : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.make_callback());
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
@@ -131,7 +132,7 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   const auto level = options.level == "checksums" ? backup::VerifyLevel::checksums : backup::VerifyLevel::rows;
   TRY(const backup::Manifest manifest,
       with_history ? node::verify_backup(settings, ref.file, ref.key, temp_path, kSystemClock, progress.make_callback())
-            : backup::verify_backup(ref.file, ref.key, level, temp_path, progress.make_callback()));
+                   : backup::verify_backup(ref.file, ref.key, level, temp_path, progress.make_callback()));
   if (options.level == "restored") {
     BackupProgressBar restoring(tr("restoring"));
     TRYV(node::run_trial_restore(settings, ref.file, temp_path, kSystemClock, restoring.make_callback()));
@@ -150,11 +151,13 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   return session.print(output, [&] {
     const std::string history =
         has_history && with_history ? tr("; the history was restored into temporary tables") : "";
-    return tr("{} is good: {}\n\n{}", options.file, describe_verify_level(options.level) + history, format_backup_manifest(manifest));
+    return tr("{} is good: {}\n\n{}", options.file, describe_verify_level(options.level) + history,
+              format_backup_manifest(manifest));
   });
 }
 
-// Renames the file when it is complete. If the key is available, verifies it like `run_backup_verify --level checksums`.
+// Renames the file when it is complete. If the key is available, verifies it like `run_backup_verify --level
+// checksums`.
 Result<> run_backup_download(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const BackupRef ref, resolve_backup(settings, options));
@@ -165,7 +168,7 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
   TRY(const std::uint64_t bytes, backup::download_backup(ref.file, destination, progress.make_callback()));
   return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
     return tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", ref.file.location(),
-                      destination.string(), format_size(bytes), destination.string());
+              destination.string(), format_size(bytes), destination.string());
   });
 }
 
@@ -178,7 +181,8 @@ Result<> run_backup_compare(Session& session, const BackupOptions& options) {
 }
 
 TextTable make_backup_table() {
-  return TextTable(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "ERROR"}));
+  return TextTable(
+      translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "ERROR"}));
 }
 
 Result<> list_remote_backups(Session& session) {
@@ -201,8 +205,8 @@ Result<> list_remote_backups(Session& session) {
       item["revision"] = *entry.revision;
     }
     items.push_back(std::move(item));
-    table.add_row(make_row(file, entry.created_at, entry.timeline, entry.revision, format_size(entry.size_bytes), entry.verified_at,
-                    entry.restore_tested_at, entry.error));
+    table.add_row(make_row(file, entry.created_at, entry.timeline, entry.revision, format_size(entry.size_bytes),
+                           entry.verified_at, entry.restore_tested_at, entry.error));
   }
   TRY(const std::string server, session.current_server_url());
   return session.print_table(items, table, tr("{} has no backups in {}", server, report.location));
@@ -214,14 +218,15 @@ bool has_node_location(const NodeOptions& options) {
     const char* const value = std::getenv(name);
     return value != nullptr && *value != '\0';
   };
-  return !options.config_path.empty() || options.overrides.contains("data_dir") || is_set("CONFIG_PATH") || is_set("DATA_DIR");
+  return !options.config_path.empty() || options.overrides.contains("data_dir") || is_set("CONFIG_PATH") ||
+         is_set("DATA_DIR");
 }
 
 Result<> list_backups(Session& session, const BackupOptions& options) {
   if (!session.server_option.empty()) return list_remote_backups(session);
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
-  // On the machine of a node, a missing folder means that there are no backups yet. Elsewhere it means nothing.
+  // On the machine of a node, a missing directory means that there are no backups yet. Elsewhere it means nothing.
   std::error_code error;
   if (settings.backup.type == "local" && !std::filesystem::exists(storage->location(""), error)) {
     const auto state = node::find_state_file(settings);
@@ -236,9 +241,11 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
   for (const backup::StoredBackup& entry : backups) {
     items.push_back(backup_to_json(entry));
     const auto& manifest = entry.manifest;
-    table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->created_at) : "", manifest ? manifest->state_summary.timeline.id : "",
-                    manifest ? to_cell(manifest->state_summary.position.revision) : "", format_size(entry.size_bytes), entry.verified_at,
-                    entry.restore_tested_at, entry.read_error));
+    table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->created_at) : "",
+                           manifest ? manifest->state_summary.timeline.id : "",
+                           manifest ? to_cell(manifest->state_summary.position.revision) : "",
+                           format_size(entry.size_bytes), entry.verified_at, entry.restore_tested_at,
+                           entry.read_error));
   }
   return session.print_table(items, table, tr("no backups; to create one: config-center backup create"));
 }
@@ -250,7 +257,8 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
   TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
   TRY(const auto backups, node::list_timeline_backups(storage, key, state, kSystemClock.wall_time()));
   if (!session.dry_run) TRYV(backup::remove_orphaned_files(*storage));
-  const auto expired = backup::select_expired_backups(backups, node::make_backup_retention_policy(settings), node::make_revision_age_function(state));
+  const auto expired = backup::select_expired_backups(backups, node::make_backup_retention_policy(settings),
+                                                      node::make_revision_age_function(state));
   boost::json::array names;
   std::string text;
   for (const backup::StoredBackup& entry : expired) {
@@ -258,11 +266,11 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
     text += fmt::format("  {}\n", entry.file.location());
   }
   const std::string action = tr_plural(expired.size(), "remove {} backup out of {}", "remove {} backups out of {}",
-                                             expired.size(), backups.size());
+                                       expired.size(), backups.size());
   if (session.dry_run || expired.empty()) {
     return session.print({{"dry_run", session.dry_run}, {"removed", names}}, [&] {
       return expired.empty() ? tr("nothing to delete: backup.retention keeps all backups\n")
-                         : tr("would {}:\n{}", action, text);
+                             : tr("would {}:\n{}", action, text);
     });
   }
   if (!session.assume_yes) fmt::print(stderr, "{}", text);
@@ -286,11 +294,9 @@ Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
     text += fmt::format("  {}\n", format_display_time(next_at));
   }
   return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}}, [&] {
-    return fmt::format("{}{}\n{}", settings.backup.cron,
-                       settings.backup.enabled
-                           ? ""
-                           : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"),
-                       text);
+    return fmt::format(
+        "{}{}\n{}", settings.backup.cron,
+        settings.backup.enabled ? "" : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"), text);
   });
 }
 
@@ -302,9 +308,9 @@ ConfigTree build_config_tree(const std::vector<ReleasePtr>& configs, std::size_t
   for (const ReleasePtr& config : configs) {
     std::string name = config->address_text.substr(prefix_length);
     tree.manifest.configs.emplace(name, ManifestEntry{.format = config->format,
-                                                     .secret = config->secret,
-                                                     .declared_type = config->declared_type,
-                                                     .encrypted_data_key = config->encrypted_data_key});
+                                                      .secret = config->secret,
+                                                      .declared_type = config->declared_type,
+                                                      .encrypted_data_key = config->encrypted_data_key});
     tree.entries.push_back({std::move(name), config->content.unchecked_bytes()});
   }
   return tree;
@@ -322,18 +328,20 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   BackupProgressBar progress(tr("reading"));
   const bool single_config = !filter.name_prefix.empty();
   const std::string prefix = single_config ? options.scope : options.scope + "/";
-  TRY(auto configs, backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
+  TRY(auto configs,
+      backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
   if (single_config) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });
     if (configs.empty()) return fail(Code::not_found, tr("the backup contains no config {}", options.scope));
-    TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(), configs.front()->secret ? 0600 : 0666));
+    TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(),
+                              configs.front()->secret ? 0600 : 0666));
   } else {
     TRYV(write_tree_to_destination(options.destination, build_config_tree(configs, prefix.size())));
   }
   if (options.destination == "-") return {};
   return session.print({{"to", options.destination}, {"configs", configs.size()}}, [&] {
-    return tr_plural(configs.size(), "exported {} config from {} to {}\n",
-                             "exported {} configs from {} to {}\n", configs.size(), options.file, options.destination);
+    return tr_plural(configs.size(), "exported {} config from {} to {}\n", "exported {} configs from {} to {}\n",
+                     configs.size(), options.file, options.destination);
   });
 }
 
@@ -364,7 +372,7 @@ void add_backup_command(CLI::App& root, Session& session) {
       ->type_name("FILE|DIR");
   add_node_options(*command, options->node);
   add_setting_option(*command, options->node, "--archive", "backup.archive",
-              "History in the archive: referenced or included; default: from the settings", "HOW");
+                     "History in the archive: referenced or included; default: from the settings", "HOW");
   command->add_flag("--unencrypted", options->unencrypted,
                     "Do not encrypt the backup with security.encryption_key: the .tar.zst can be read by anyone");
   command->footer(format_examples({
@@ -381,14 +389,15 @@ void add_backup_command(CLI::App& root, Session& session) {
   add_node_options(*command, options->node);
   command->footer(
       format_examples({"config-center backup list", "config-center backup list --config /etc/config-center/config.yaml",
-                "config-center backup list --data-dir ./data -o json"}));
+                       "config-center backup list --data-dir ./data -o json"}));
   set_handler(*command, session, [&session, options] { return list_backups(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "download", "Copy a backup from backup.storage to a file");
   add_backup_argument(*command, options);
   command
-      ->add_option("to", options->destination, "File to create, or a folder; default: the backup's name, in the current folder")
+      ->add_option("to", options->destination,
+                   "File to create, or a folder; default: the backup's name, in the current folder")
       ->type_name("FILE|DIR");
   command->footer(format_examples({
       "config-center backup download 20261128T031500Z-r1042 --config /etc/config-center/config.yaml",
@@ -402,7 +411,7 @@ void add_backup_command(CLI::App& root, Session& session) {
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center backup prune --config /etc/config-center/config.yaml --dry-run",
-                            "config-center backup prune --data-dir ./data --yes"}));
+                                   "config-center backup prune --data-dir ./data --yes"}));
   set_handler(*command, session, [&session, options] { return run_backup_prune(session, *options); });
 
   options = std::make_shared<BackupOptions>();
@@ -413,7 +422,7 @@ void add_backup_command(CLI::App& root, Session& session) {
       ->capture_default_str()
       ->type_name("N");
   command->footer(format_examples({"config-center backup schedule --config /etc/config-center/config.yaml",
-                            "config-center backup schedule --count 10"}));
+                                   "config-center backup schedule --count 10"}));
   set_handler(*command, session, [&session, options] { return show_backup_schedule(session, *options); });
 
   options = std::make_shared<BackupOptions>();
@@ -437,9 +446,9 @@ void add_backup_command(CLI::App& root, Session& session) {
       "--without-archive", options->without_archive,
       "Do not restore the included history: needs no database, and the backup does not count as verified");
   command->footer(format_examples({"config-center backup verify today.ccbackup --data-dir ./data",
-                            "config-center backup verify today.ccbackup --level checksums",
-                            "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
-                            "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));
+                                   "config-center backup verify today.ccbackup --level checksums",
+                                   "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
+                                   "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return run_backup_verify(session, *options); });
 
   options = std::make_shared<BackupOptions>();
@@ -453,16 +462,17 @@ void add_backup_command(CLI::App& root, Session& session) {
                    "Folder, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
-  command->footer(
-      format_examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
-                "config-center backup export today.ccbackup dev/shop/default/application.yaml - --data-dir ./data"}));
+  command->footer(format_examples(
+      {"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
+       "config-center backup export today.ccbackup dev/shop/default/application.yaml - --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return export_from_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "compare", "Show the changes since a backup, which a restore would lose");
   add_backup_argument(*command, options);
-  command->footer(format_examples({"config-center backup compare today.ccbackup --data-dir ./data",
-                            "config-center backup compare today.ccbackup --data-dir ./data -o json > since.json"}));
+  command->footer(
+      format_examples({"config-center backup compare today.ccbackup --data-dir ./data",
+                       "config-center backup compare today.ccbackup --data-dir ./data -o json > since.json"}));
   set_handler(*command, session, [&session, options] { return run_backup_compare(session, *options); });
 
   add_restore_command(*group, session);

@@ -7,9 +7,9 @@
 
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/i18n.h"
 #include "model/audit_action.h"
 
 namespace cc::cli {
@@ -39,8 +39,8 @@ std::string format_backup_manifest(const backup::Manifest& manifest) {
   const auto& contents = manifest.state_summary;
   TextTable table(translate_headers({"WHAT", "STATE"}));
   const auto row = [&](std::string label, std::string value) { table.add_row({std::move(label), std::move(value)}); };
-  row(tr("made"),
-      tr("{} by config-center {}, on node {}", format_display_time(manifest.created_at), manifest.product_version, manifest.node_id));
+  row(tr("made"), tr("{} by config-center {}, on node {}", format_display_time(manifest.created_at),
+                     manifest.product_version, manifest.node_id));
   row(tr("cluster"), contents.position.cluster_id);
   row(tr("timeline"), contents.timeline.id);
   row(tr("revision"), std::to_string(contents.position.revision));
@@ -58,10 +58,10 @@ std::string format_backup_manifest(const backup::Manifest& manifest) {
       row(tr("archived"), tr("unknown: {}", history->error));
     } else {
       row(tr("archived"), tr("up to revision {}, release {}, audit record {}", history->revision,
-                                             history->last_release_id, history->last_audit_id));
+                             history->last_release_id, history->last_audit_id));
     }
     row(tr("history"), history->has_dump() ? tr("included, {}", format_size(history->dump_bytes))
-                                                   : tr("referenced: only in the archive"));
+                                           : tr("referenced: only in the archive"));
   }
   return table.render();
 }
@@ -71,13 +71,14 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
     return tr("no changes since revision {}\n", changes.backup_revision);
   std::string out =
       tr("since revision {} (now {}): {}, {}\n\n", changes.backup_revision, changes.revision,
-                 tr_plural(changes.changed_config_count(), "{} config", "{} configs", changes.changed_config_count()),
-                 tr_plural(changes.non_config_changes.size(), "{} other change", "{} other changes", changes.non_config_changes.size()));
+         tr_plural(changes.changed_config_count(), "{} config", "{} configs", changes.changed_config_count()),
+         tr_plural(changes.non_config_changes.size(), "{} other change", "{} other changes",
+                   changes.non_config_changes.size()));
   TextTable table(translate_headers({"WHAT", "CHANGED", "BY", "AT"}));
   for (const auto& config : changes.config_changes) {
     if (config.gray_only) continue;  // the changes of its gray releases are among the others
     table.add_row({config.address, config.deleted ? tr("deleted") : tr("now release {}", config.release_number),
-               config.author, format_display_time(config.time)});
+                   config.author, format_display_time(config.time)});
   }
   for (const auto& other : changes.non_config_changes)
     table.add_row({other.target, other.action, other.actor, format_display_time(other.time)});

@@ -6,10 +6,10 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 #include "server/backup/backup.h"
 #include "server/node/backup/archive_backup.h"
 #include "server/node/backup/backup_scheduler.h"
@@ -50,18 +50,18 @@ std::string format_archive_note(const node::ArchiveInfo& current, const backup::
   if (!current.error.empty())
     return tr("the archive cannot be used yet: {}", current.error) + (current.has_rows ? "" : restore_hint);
   if (current.revision >= revision) return {};
-  return tr(
-             "the archive ends at revision {}, and the backup at {}: the nodes write the missing changes that they "
-             "still have",
-             current.revision, revision) +
+  return tr("the archive ends at revision {}, and the backup at {}: the nodes write the missing changes that they "
+            "still have",
+            current.revision, revision) +
          restore_hint;
 }
 
 HistoryOutput describe_restored_history(const node::HistoryRestoreResult& history) {
   HistoryOutput out{
-      .json = {{"location", history.location}, {"revision", history.revision}, {"set_aside", history.previous_history.name}},
-      .text = tr("restored the history to the archive at {}, up to revision {}\n", history.location,
-                         history.revision)};
+      .json = {{"location", history.location},
+               {"revision", history.revision},
+               {"set_aside", history.previous_history.name}},
+      .text = tr("restored the history to the archive at {}, up to revision {}\n", history.location, history.revision)};
   if (const auto& aside = history.previous_history; !aside.name.empty())
     out.text += tr("the previous data is in {}; to delete it: {}\n", aside.name, aside.drop_statement);
   return out;
@@ -79,21 +79,20 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
   const auto current = node::inspect_archive(settings, manifest.state_summary.position.cluster_id, kClock);
   const std::string note = format_archive_note(current, manifest);
   return {.json = {{"location", current.location}, {"revision", current.revision}, {"note", note}},
-          .text = note.empty()
-                      ? tr("the history is in the archive at {}, up to revision {}\n", current.location, current.revision)
-                      : tr("the history is in the archive at {}; {}\n", current.location, note)};
+          .text = note.empty() ? tr("the history is in the archive at {}, up to revision {}\n", current.location,
+                                    current.revision)
+                               : tr("the history is in the archive at {}; {}\n", current.location, note)};
 }
 
 Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options, const node::Settings& settings) {
-  if (options.nothing_newer && !options.since.empty())
-    return usage_error(tr("use either --since or --nothing-newer"));
+  if (options.nothing_newer && !options.since.empty()) return usage_error(tr("use either --since or --nothing-newer"));
   TRY(backup::FileRef file, node::find_backup(settings, options.file, kClock));
   node::RestoreRequest request{.backup = std::move(file),
-                    .later_changes = options.nothing_newer    ? ClientState::none
-                            : !options.since.empty() ? ClientState::known
-                                                     : ClientState::unknown,
-                    .replace_existing = options.replace,
-                    .restore_archive = options.with_archive};
+                               .later_changes = options.nothing_newer    ? ClientState::none
+                                                : !options.since.empty() ? ClientState::known
+                                                                         : ClientState::unknown,
+                               .replace_existing = options.replace,
+                               .restore_archive = options.with_archive};
   if (request.later_changes == ClientState::known) {
     TRY(const std::string text, read_file_or_stdin(options.since));
     auto since = backup::parse_changes_since_backup(text);
@@ -103,46 +102,46 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
   return request;
 }
 
-std::string describe_restore(const node::RestoreRequest& request, const backup::Manifest& manifest, const node::Settings& settings) {
-  std::string out =
-      tr_plural(manifest.state_summary.config_count, "restore {} ({} config, revision {}) to {}",
-                        "restore {} ({} configs, revision {}) to {}", manifest.backup_name(), manifest.state_summary.config_count,
-                        manifest.state_summary.position.revision, settings.data_dir.string());
-  if (request.later_changes == ClientState::known && request.changes_since_backup.config_changes.size() + request.changes_since_backup.non_config_changes.size() != 0) {
-    const std::size_t configs = request.changes_since_backup.changed_config_count(), others = request.changes_since_backup.non_config_changes.size();
-    out +=
-        tr(", which loses changes to {} and {}", tr_plural(configs, "{} config", "{} configs", configs),
-                   tr_plural(others, "{} other change", "{} other changes", others));
+std::string describe_restore(const node::RestoreRequest& request, const backup::Manifest& manifest,
+                             const node::Settings& settings) {
+  std::string out = tr_plural(manifest.state_summary.config_count, "restore {} ({} config, revision {}) to {}",
+                              "restore {} ({} configs, revision {}) to {}", manifest.backup_name(),
+                              manifest.state_summary.config_count, manifest.state_summary.position.revision,
+                              settings.data_dir.string());
+  if (request.later_changes == ClientState::known &&
+      request.changes_since_backup.config_changes.size() + request.changes_since_backup.non_config_changes.size() !=
+          0) {
+    const std::size_t configs = request.changes_since_backup.changed_config_count(),
+                      others = request.changes_since_backup.non_config_changes.size();
+    out += tr(", which loses changes to {} and {}", tr_plural(configs, "{} config", "{} configs", configs),
+              tr_plural(others, "{} other change", "{} other changes", others));
   }
   if (request.restore_archive) out += tr(", and its history to the archive at {}", settings.database.host);
   return out;
 }
 
 std::string describe_access_impact(const node::Settings& settings, const node::RestoreRequest& request,
-                             const backup::Manifest& manifest) {
+                                   const backup::Manifest& manifest) {
   using Access = node::RestoreCarryOverPlan::Coverage;
   const node::RestoreCarryOverPlan known = node::plan_restore_carry_over(settings, request, manifest);
   if (known.revocation_coverage != Access::all) {
     std::string text;
     if (known.revocation_coverage == Access::until_corruption) {
-      text = tr(
-          "Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
-          "following applies to later changes.\n");
+      text =
+          tr("Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
+             "following applies to later changes.\n");
     }
     text += revocations_lost_warning();
     if (!known.includes_used_revisions)
-      text += tr(
-          "If this backup was restored before, revision and release numbers from that time may be reused.\n");
-    return text + tr(
-                      "If any node still has its data, run `config-center backup compare -o json` "
-                      "there, and restore all nodes with --since.\n");
+      text += tr("If this backup was restored before, revision and release numbers from that time may be reused.\n");
+    return text + tr("If any node still has its data, run `config-center backup compare -o json` "
+                     "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
   std::string note = changed_teams_warning(request.changes_since_backup) + revocations_preserved_notice();
   if (request.later_changes == ClientState::known) return note;
-  return note + tr(
-                    "They are read from the data folder. If the node was killed, start and stop it "
-                    "first: its last changes may be only in its log.\n");
+  return note + tr("They are read from the data folder. If the node was killed, start and stop it "
+                   "first: its last changes may be only in its log.\n");
 }
 
 // Restores only the archive, and does not change the state. Nodes may run meanwhile.
@@ -150,14 +149,14 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
   if (options.with_archive || options.nothing_newer || !options.since.empty())
     return usage_error(
         tr("--only-archive does not restore the state, so --with-archive, --since and --nothing-newer cannot "
-                   "be used with it"));
+           "be used with it"));
   TRY(const backup::FileRef file, node::find_backup(settings, options.file, kClock));
   TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
   const std::string action =
       tr("restore the history of {} (up to revision {}) to the archive at {}, database {}", manifest.backup_name(),
-                 manifest.archive->revision, settings.database.host, settings.database.database);
+         manifest.archive->revision, settings.database.host, settings.database.database);
   if (session.dry_run) return session.print_dry_run(action);
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("reading"));
@@ -174,7 +173,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const node::RestoreRequest request, build_restore_request(options, settings));
   TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
-  if (request.restore_archive) TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, kClock));
+  if (request.restore_archive)
+    TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, kClock));
   const std::string action = describe_restore(request, manifest, settings);
   fmt::print(stderr, "{}", describe_access_impact(settings, request, manifest));
   if (session.dry_run) return session.print_dry_run(action);
@@ -185,8 +185,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   if (result.passwords_dropped) {
     fmt::print(stderr, "{}\n",
                tr("warning: the passwords were not restored, because they need the security.encryption_key of "
-                          "the backup. Restore again with it, or start the node and run: config-center user "
-                          "reset-password admin"));
+                  "the backup. Restore again with it, or start the node and run: config-center user "
+                  "reset-password admin"));
   }
   boost::json::object output = backup_to_json(result.manifest);
   output["restored_revision"] = result.position.revision;
@@ -196,8 +196,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   return session.print(output, [&] {
     return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(), result.position.revision) +
            (result.old_data_dir.empty() ? ""
-                               : tr(". The previous data is in {}: delete it when you no longer need it",
-                                            result.old_data_dir.string())) +
+                                        : tr(". The previous data is in {}: delete it when you no longer need it",
+                                             result.old_data_dir.string())) +
            "\n" + history.text;
   });
 }
@@ -213,11 +213,11 @@ void add_restore_command(CLI::App& parent, Session& session) {
       ->type_name("FILE|NAME");
   add_node_options(*command, options->node);
   add_setting_option(*command, options->node, "--node-id", "raft.node_id",
-              "raft.node_id of the node; default: from its settings", "NODE");
+                     "raft.node_id of the node; default: from its settings", "NODE");
   add_setting_option(*command, options->node, "--address", "raft.address",
-              "raft.address of the node; default: from its settings", "ADDRESS");
-  add_setting_option(*command, options->node, "--peers", "raft.peers", "All nodes of the cluster; default: from the settings",
-              "PEERS");
+                     "raft.address of the node; default: from its settings", "ADDRESS");
+  add_setting_option(*command, options->node, "--peers", "raft.peers",
+                     "All nodes of the cluster; default: from the settings", "PEERS");
   command
       ->add_option("--since", options->since,
                    "Changes since the backup, from `backup compare -o json`: clients receive only the configs that "

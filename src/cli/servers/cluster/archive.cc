@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/cluster/projection_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/cluster/projections.h"
 
 namespace cc::cli {
@@ -32,7 +32,8 @@ Result<> run_archive_verify(Session& session) {
     for (const std::string& difference : part.mismatches)
       differences.emplace_back(difference);
     if (!progress) progress.emplace(tr("comparing"), part.archive_position.release_id + part.archive_position.audit_id);
-    progress->advance(part.verified_until.release_id + part.verified_until.audit_id - position.release_id - position.audit_id);
+    progress->advance(part.verified_until.release_id + part.verified_until.audit_id - position.release_id -
+                      position.audit_id);
     position = part.verified_until;
     if (part.complete) break;
   }
@@ -45,15 +46,13 @@ Result<> run_archive_verify(Session& session) {
           out += fmt::format("{}\n", std::string_view(difference.as_string()));
         return out +
                tr("compared {} and {}: ", tr_plural(releases, "{} release", "{} releases", releases),
-                          tr_plural(audits, "{} audit record", "{} audit records", audits)) +
-               (equal
-                    ? tr("no differences from the archive\n")
-                    : tr_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
+                  tr_plural(audits, "{} audit record", "{} audit records", audits)) +
+               (equal ? tr("no differences from the archive\n")
+                      : tr_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
       }));
   if (equal) return {};
-  return fail(
-      Code::corruption,
-      tr("the archive differs from this node's data; to rewrite it: config-center cluster archive rebuild"));
+  return fail(Code::corruption,
+              tr("the archive differs from this node's data; to rewrite it: config-center cluster archive rebuild"));
 }
 
 Result<> run_archive_rebuild(Session& session) {
@@ -76,18 +75,21 @@ void add_archive_command(CLI::App& parent, Session& session) {
   group->footer(format_examples({"config-center cluster archive status", "config-center cluster archive verify"}));
 
   CLI::App* show = add_command(*group, "status", "Show the archive's progress and servers");
-  show->footer(format_examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
+  show->footer(
+      format_examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
   set_handler(*show, session, [&session] { return show_archive_status(session); });
 
   CLI::App* check = add_command(*group, "verify", "Compare the node's data with the archive");
-  check->footer(format_examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
+  check->footer(
+      format_examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
   set_handler(*check, session, [&session] { return run_archive_verify(session); });
 
   CLI::App* rebuild =
       add_command(*group, "rebuild", "Rewrite the nodes' data to the archive; older archived data is kept");
   add_yes_flag(*rebuild, session);
   add_dry_run_flag(*rebuild, session);
-  rebuild->footer(format_examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));
+  rebuild->footer(
+      format_examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));
   set_handler(*rebuild, session, [&session] { return run_archive_rebuild(session); });
 }
 

@@ -11,7 +11,7 @@ void add_cluster_command(CLI::App& root, Session& session) {
                   "Inspect and manage the node cluster (for application clusters, see config-center app cluster)")
           ->require_subcommand(1);
   group->footer(format_examples({"config-center cluster status", "config-center cluster add 4@10.0.0.4:7848",
-                          "config-center cluster transfer 2"}));
+                                 "config-center cluster transfer 2"}));
   add_cluster_status_command(*group, session);
   add_cluster_membership_commands(*group, session);
   add_set_members_command(*group, session);

@@ -10,8 +10,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "cli/servers/cluster/errors.h"
 #include "cli/i18n.h"
+#include "cli/servers/cluster/errors.h"
 #include "net/http/client/url.h"
 #include "server/identity/token.h"
 
@@ -23,7 +23,8 @@ constexpr std::chrono::minutes kSignedTokenLifetime{10};  // the clocks may diff
 
 Result<std::string> load_jwt_secret(const NodeOptions& options) {
   TRY(node::Settings settings, load_node_settings(options));
-  if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty()) TRYV(node::generate_missing_secrets(settings));
+  if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty())
+    TRYV(node::generate_missing_secrets(settings));
   if (settings.security.jwt_secret.empty())
     return usage_error(tr("security.jwt_secret is not set: specify a node's settings file with --config"));
   return settings.security.jwt_secret;
@@ -54,7 +55,8 @@ void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options
   command.add_option("--wait", options.wait_timeout, "How long to wait for a leader and for the nodes")
       ->capture_default_str()
       ->type_name("DURATION");
-  command.add_flag("--if-exists", options.allow_missing_cluster, "Succeed if the server's hostname does not resolve yet");
+  command.add_flag("--if-exists", options.allow_missing_cluster,
+                   "Succeed if the server's hostname does not resolve yet");
   command.add_flag("--as-cluster", options.use_cluster_secret,
                    "Use security.jwt_secret from a node's settings instead of logging in");
   command.add_option("--config", options.node.config_path, "The node's settings file (YAML; or CONFIG_PATH)")
@@ -75,7 +77,8 @@ Result<ClusterClient> ClusterClient::make(Session& session, const ClusterClientO
 
 Result<http::ClientResponse> ClusterClient::send(const http::ClientRequest& request) {
   session_.server_option = urls_[failure_count_ % urls_.size()];
-  TRY(const std::string bearer, cluster_secret_.empty() ? session_.token() : Result<std::string>(issue_cluster_token(cluster_secret_)));
+  TRY(const std::string bearer,
+      cluster_secret_.empty() ? session_.token() : Result<std::string>(issue_cluster_token(cluster_secret_)));
   auto response = session_.send_with_token(bearer, request);
   if (response && response->status >= 400) response = fail(session_.to_error(*response));
   if (!response) ++failure_count_;
@@ -83,7 +86,8 @@ Result<http::ClientResponse> ClusterClient::send(const http::ClientRequest& requ
 }
 
 Result<> ClusterClient::wait_before_retry(Error error) const {
-  const bool is_transient = error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted;
+  const bool is_transient =
+      error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted;
   if (!is_transient || std::chrono::steady_clock::now() >= deadline_) return fail(std::move(error));
   std::this_thread::sleep_for(kClusterRetryInterval);
   return {};

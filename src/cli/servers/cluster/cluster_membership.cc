@@ -6,11 +6,11 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/cluster/nodes.h"
 #include "model/node_id.h"
 
@@ -70,8 +70,8 @@ Result<> wait_until_caught_up(Session& session, const std::string& node, millise
     if (std::chrono::steady_clock::now() >= deadline) {
       return fail(Code::timeout,
                   tr("node {} is in the cluster but has not caught up within {}: is it running? It continues "
-                             "in the background; for its progress: config-center cluster status",
-                             node, format_duration(timeout)));
+                     "in the background; for its progress: config-center cluster status",
+                     node, format_duration(timeout)));
     }
     std::this_thread::sleep_for(kCatchUpPollInterval);
   }
@@ -94,20 +94,18 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
   const bool is_new = find_member(before.cluster, node) == nullptr;
   if (session.dry_run) {
     if (is_new) {
-      return session.print_dry_run(options.observer
-                                       ? tr("add node {} at {} as an observer", node, member.address)
-                                       : tr("add node {} at {} as a voter", node, member.address));
+      return session.print_dry_run(options.observer ? tr("add node {} at {} as an observer", node, member.address)
+                                                    : tr("add node {} at {} as a voter", node, member.address));
     }
-    return fail(Code::already_exists,
-                tr("node {} is already in the cluster; see: config-center cluster status", node));
+    return fail(Code::already_exists, tr("node {} is already in the cluster; see: config-center cluster status", node));
   }
   TRY(const auto cluster, session.call(contract::kAddNode, member));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (human_readable) {
-    const std::string added = options.observer
-                                  ? tr("added node {} at {} as an observer\n", node, member.address)
-                                  : tr("added node {} at {} as a voter\n", node, member.address);
-    TRYV(write_stdout(is_new ? added + format_join_instructions(member) : tr("node {} is already in the cluster\n", node)));
+    const std::string added = options.observer ? tr("added node {} at {} as an observer\n", node, member.address)
+                                               : tr("added node {} at {} as a voter\n", node, member.address);
+    TRYV(write_stdout(is_new ? added + format_join_instructions(member)
+                             : tr("node {} is already in the cluster\n", node)));
   }
   if (*timeout > milliseconds::zero()) {
     TRYV(wait_until_caught_up(session, node, *timeout));
@@ -142,14 +140,13 @@ Result<> remove_member(Session& session, const MembershipOptions& options) {
   }
   return session.print(cluster, [&] {
     return tr("removed node {0}; stop it now, and delete its data folder before you start a node there again\n",
-                      options.node);
+              options.node);
   });
 }
 
 Result<> set_membership(Session& session, const MembershipOptions& options, std::string_view membership) {
-  const std::string action = membership == "voter"
-                               ? tr("make node {} a voter", options.node)
-                               : tr("make node {} an observer, which does not vote", options.node);
+  const std::string action = membership == "voter" ? tr("make node {} a voter", options.node)
+                                                   : tr("make node {} an observer, which does not vote", options.node);
   if (session.dry_run) {
     TRYV(require_member(session, options.node));
     return session.print_dry_run(action);
@@ -159,8 +156,7 @@ Result<> set_membership(Session& session, const MembershipOptions& options, std:
   return session.print(cluster.json, [&] {
     const contract::MemberInfo* member = find_member(cluster, options.node);
     const std::string current = member == nullptr ? std::string(membership) : member->membership;
-    if (current == "joining")
-      return tr("node {} is now joining: it will vote once it has caught up\n", options.node);
+    if (current == "joining") return tr("node {} is now joining: it will vote once it has caught up\n", options.node);
     return tr("node {} is now {}\n", options.node, translate_term("node", current));
   });
 }
@@ -176,8 +172,8 @@ Result<> transfer_leadership(Session& session, const MembershipOptions& options)
     TRY(request.target, NodeId::parse(options.node, "the node"));
   }
   TRY(const auto cluster, session.call(contract::kTransferLeadership, request));
-  return session.print(
-      cluster.json, [&] { return tr("node {} is the leader, term {}\n", cluster.leader_id.text(), cluster.term); });
+  return session.print(cluster.json,
+                       [&] { return tr("node {} is the leader, term {}\n", cluster.leader_id.text(), cluster.term); });
 }
 
 }  // namespace
@@ -204,7 +200,7 @@ void add_cluster_membership_commands(CLI::App& parent, Session& session) {
       ->type_name("DURATION");
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center cluster add node-d@10.0.0.4:7848",
-                            "config-center cluster add 5@10.0.0.5:7848 --observer --wait 0s"}));
+                                   "config-center cluster add 5@10.0.0.5:7848 --observer --wait 0s"}));
   set_handler(*command, session, [&session, options] { return add_member(session, *options); });
 
   command = add_node_subcommand("remove", "Permanently remove a node from the cluster");

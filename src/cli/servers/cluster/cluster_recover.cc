@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 #include "server/node/quorum_recovery.h"
 
 namespace cc::cli {
@@ -41,7 +41,7 @@ Result<> preview_recovery(Session& session, const node::Settings& settings, cons
   out["would"] = action;
   return session.print(out, [&] {
     return tr("the log of node {} ends with entry {} of term {}\nwould {}; nothing was changed\n",
-                      settings.raft.node_id, last_entry.index, last_entry.term, action) +
+              settings.raft.node_id, last_entry.index, last_entry.term, action) +
            tr("to do it at the next start instead, set raft.recover to {}\n", code);
   });
 }
@@ -70,10 +70,10 @@ void add_cluster_recover_command(CLI::App& parent, Session& session) {
   CLI::App* command =
       add_command(parent, "recover", "Start a new cluster from a stopped node after the majority is permanently lost");
   add_node_options(*command, options);
-  add_setting_option(*command, options, "--node-id", "raft.node_id", "raft.node_id of the node; default: from its settings",
-              "NODE");
+  add_setting_option(*command, options, "--node-id", "raft.node_id",
+                     "raft.node_id of the node; default: from its settings", "NODE");
   add_setting_option(*command, options, "--address", "raft.address",
-              "New raft.address of the node; default: from its settings", "ADDRESS");
+                     "New raft.address of the node; default: from its settings", "ADDRESS");
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({

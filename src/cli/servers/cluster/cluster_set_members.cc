@@ -6,11 +6,11 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/cluster/cluster_client.h"
 #include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -23,8 +23,8 @@ struct SetMembersOptions {
 
 // The current members, with what the leader knows of them.
 Result<contract::ClusterStatus> read_members(ClusterClient& cluster) {
-  TRY(const auto response,
-      cluster.send(api_client::with_consistency(api_client::make_request(contract::kReadCluster, {}), {.consistency = "strong"})));
+  TRY(const auto response, cluster.send(api_client::with_consistency(
+                               api_client::make_request(contract::kReadCluster, {}), {.consistency = "strong"})));
   TRY(const auto status, api_client::parse_response(contract::kReadCluster, response));
   TRYV(check_major_version(status.version));
   if (!status.missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
@@ -57,13 +57,15 @@ http::ClientRequest build_step_request(const MembershipStep& step) {
   const NodeId& node = step.member.node;
   if (step.kind == MembershipStep::Kind::add) return api_client::make_request(contract::kAddNode, step.member);
   if (step.kind == MembershipStep::Kind::remove) return api_client::make_request(contract::kRemoveNode, {node});
-  if (step.kind == MembershipStep::Kind::transfer_leadership) return api_client::make_request(contract::kTransferLeadership, {node});
+  if (step.kind == MembershipStep::Kind::transfer_leadership)
+    return api_client::make_request(contract::kTransferLeadership, {node});
   return api_client::make_request(contract::kChangeNode,
-                            {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
+                                  {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
 }
 
 // Returns whether the members are as wanted. `steps` gets the change that was made.
-Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& desired, std::vector<std::string>& steps) {
+Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& desired,
+                               std::vector<std::string>& steps) {
   TRY(const contract::ClusterStatus state, read_members(cluster));
   const MembershipStep step = plan_next_membership_step(state, desired);
   if (step.kind == MembershipStep::Kind::done) return true;
@@ -86,7 +88,8 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
   boost::json::array steps;
   std::string text;
   MembershipStep step = plan_next_membership_step(state, desired);
-  for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait; step = plan_next_membership_step(state, desired)) {
+  for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait;
+       step = plan_next_membership_step(state, desired)) {
     steps.emplace_back(describe_member_step(step));
     text += tr("would {}\n", describe_member_step(step));
     state = simulate_membership_step(std::move(state), step);
@@ -97,8 +100,9 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
 }
 
 Result<> set_members(Session& session, const SetMembersOptions& options) {
-  DesiredMembership desired{
-      .removable_pattern = options.only.empty() ? "*" : options.only, .is_prepare_phase = options.prepare, .is_finish_phase = options.finish};
+  DesiredMembership desired{.removable_pattern = options.only.empty() ? "*" : options.only,
+                            .is_prepare_phase = options.prepare,
+                            .is_finish_phase = options.finish};
   TRY(desired.members, parse_cluster_members(options.voters, options.observers));
   if (trim(options.voters).empty() && options.only.empty())
     return usage_error(tr("specify the voters with --voters, or limit the command to other nodes with --only"));
@@ -116,7 +120,7 @@ Result<> set_members(Session& session, const SetMembersOptions& options) {
   }
   return session.print({{"steps", boost::json::value_from(steps)}}, [&] {
     return desired.is_prepare_phase ? tr("the nodes can be started and stopped now\n")
-                          : tr("the members are as listed\n");
+                                    : tr("the members are as listed\n");
   });
 }
 

@@ -11,10 +11,10 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/cluster/cluster_client.h"
 #include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 #include "contract/cluster/nodes.h"
 
 namespace cc::cli {
@@ -45,9 +45,8 @@ std::string format_clock_skew(const contract::MemberInfo& member) {
   std::chrono::milliseconds size = std::chrono::round<std::chrono::seconds>(std::chrono::abs(skew));
   if (size > 2min) size = std::chrono::round<std::chrono::minutes>(size);
   const std::string node = member.node.text(), time = format_duration(size);
-  return skew.count() < 0
-             ? tr("clock     node {} is {} behind the others: synchronize its clock\n", node, time)
-             : tr("clock     node {} is {} ahead of the others: synchronize its clock\n", node, time);
+  return skew.count() < 0 ? tr("clock     node {} is {} behind the others: synchronize its clock\n", node, time)
+                          : tr("clock     node {} is {} ahead of the others: synchronize its clock\n", node, time);
 }
 
 // By site; without that column if there is only the default site.
@@ -60,11 +59,12 @@ std::string format_members_table(const contract::ClusterStatus& cluster) {
     return row;
   };
   TextTable table(with_site(translate_headers({"SITE"}).front(),
-                        translate_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
+                            translate_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
   for (const contract::MemberInfo& member : members) {
-    table.add_row(with_site(member.site.empty() ? "-" : member.site,
-                        {member.node.text(), member.address, translate_term("node", member.membership),
-                         format_yes_no(member.is_leader), format_yes_no(member.reachable), member.lag_entries ? to_cell(member.lag_entries) : "-"}));
+    table.add_row(with_site(
+        member.site.empty() ? "-" : member.site,
+        {member.node.text(), member.address, translate_term("node", member.membership), format_yes_no(member.is_leader),
+         format_yes_no(member.reachable), member.lag_entries ? to_cell(member.lag_entries) : "-"}));
   }
   return table.render();
 }
@@ -79,8 +79,8 @@ std::string format_node_counts(const contract::ObjectCounts& node_counts) {
 
 std::string format_node_status(const contract::NodeStatus& node) {
   const contract::ClusterStatus& cluster = node.cluster;
-  const std::string leader = cluster.leader_id.empty() ? tr("none; changes are not possible")
-                                                     : tr("node {}", cluster.leader_id.text());
+  const std::string leader =
+      cluster.leader_id.empty() ? tr("none; changes are not possible") : tr("node {}", cluster.leader_id.text());
   std::string out = tr(
       "cluster   {}\nnode      {} ({}), version {}\nleader    {}, term {}\nrevision  {}\n"
       "log       entries {} to {}, the last of term {}, committed {}, applied {}\n",
@@ -107,17 +107,19 @@ Result<> print_cluster_status(Session& session, const ClusterStatus& node) {
   for (const NodeId& id : node.missing_nodes)
     unknown.push_back(id.text());
   if (!unknown.empty())
-    session.add_notice(tr("incomplete: no response from a leader, so the state of these nodes is unknown: {}",
-                                  format_list(unknown)));
+    session.add_notice(
+        tr("incomplete: no response from a leader, so the state of these nodes is unknown: {}", format_list(unknown)));
   return session.print(node.json, [&] { return format_node_status(node); });
 }
 
 // --- health ---
 
 // A node that was added but does not run yet has no vote, and is no fault.
-std::vector<contract::MemberInfo> voters_to_check(contract::ClusterStatus cluster, const std::vector<contract::AddMemberRequest>& listed) {
+std::vector<contract::MemberInfo> voters_to_check(contract::ClusterStatus cluster,
+                                                  const std::vector<contract::AddMemberRequest>& listed) {
   std::erase_if(cluster.members, [&](const contract::MemberInfo& member) {
-    const bool is_selected = listed.empty() || std::ranges::count(listed, member.node, &contract::AddMemberRequest::node) > 0;
+    const bool is_selected =
+        listed.empty() || std::ranges::count(listed, member.node, &contract::AddMemberRequest::node) > 0;
     const bool counts = member.membership == "voter" || (member.membership == "joining" && member.reachable == true);
     return !is_selected || !counts;
   });
@@ -125,7 +127,8 @@ std::vector<contract::MemberInfo> voters_to_check(contract::ClusterStatus cluste
 }
 
 // Names each member for which `is_faulty`: one that is stalled can stall the others.
-Result<> check_members(const std::vector<contract::MemberInfo>& members, bool (*is_faulty)(const contract::MemberInfo&)) {
+Result<> check_members(const std::vector<contract::MemberInfo>& members,
+                       bool (*is_faulty)(const contract::MemberInfo&)) {
   std::string faults;
   for (const contract::MemberInfo& member : members) {
     if (is_faulty(member)) faults += (faults.empty() ? "" : "\n") + describe_sync_problem(member);
@@ -183,7 +186,8 @@ Result<ChecksumResult> fetch_checksum(Session& session, const std::string& serve
   if (response.status >= 400) return fail(session.to_error(response).with_context(server));
   TRY(const auto node, api_client::parse_response(contract::kReadCluster, response));
   if (!node.checksum) return fail(Code::internal, "the response has no checksum");
-  return ChecksumResult{.server = server, .cluster_id = node.cluster_id, .node = node.cluster.node_id, .checksum = *node.checksum};
+  return ChecksumResult{
+      .server = server, .cluster_id = node.cluster_id, .node = node.cluster.node_id, .checksum = *node.checksum};
 }
 
 bool is_connectivity_error(const Error& error) {
@@ -215,18 +219,20 @@ Result<std::vector<ChecksumResult>> fetch_aligned_checksums(Session& session, co
       };
       if (const auto duplicate = std::ranges::find_if(reached, same); duplicate != reached.end()) {
         return usage_error(tr("{} and {} are both node {}: specify each node only once", (*duplicate)->server,
-                                      result.server, result.node.text()));
+                              result.server, result.node.text()));
       }
       reached.push_back(&result);
     }
     if (reached.empty())
-      return fail(Code::unavailable, tr("cannot reach any node: {}",
-                                                localize_error(results.front().error.value_or(Error{}))));
-    const auto same = [&](const ChecksumResult* result) { return result->checksum.applied_index == reached.front()->checksum.applied_index; };
+      return fail(Code::unavailable,
+                  tr("cannot reach any node: {}", localize_error(results.front().error.value_or(Error{}))));
+    const auto same = [&](const ChecksumResult* result) {
+      return result->checksum.applied_index == reached.front()->checksum.applied_index;
+    };
     if (std::ranges::all_of(reached, same)) return results;
     if (std::chrono::steady_clock::now() >= deadline) {
       return fail(Code::unavailable, tr("the nodes cannot be compared, because they were at different log "
-                                                "entries: try again while there are no changes"));
+                                        "entries: try again while there are no changes"));
     }
     std::this_thread::sleep_for(kChecksumPollInterval);
   }
@@ -236,8 +242,9 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
   TRY(const std::vector<ChecksumResult> results, fetch_aligned_checksums(session, servers));
   const auto is_reached = [](const ChecksumResult& result) { return !result.error; };
   const ChecksumResult& first = *std::ranges::find_if(results, is_reached);
-  const bool different = std::ranges::any_of(
-      results, [&](const ChecksumResult& result) { return is_reached(result) && result.checksum.sha256 != first.checksum.sha256; });
+  const bool different = std::ranges::any_of(results, [&](const ChecksumResult& result) {
+    return is_reached(result) && result.checksum.sha256 != first.checksum.sha256;
+  });
   const auto reached = static_cast<std::size_t>(std::ranges::count_if(results, is_reached));
   const bool identical = !different && reached == results.size();
   json::array nodes;
@@ -250,27 +257,27 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
                        {"revision", result.checksum.revision},
                        {"applied", result.checksum.applied_index},
                        {"sha256", result.checksum.sha256}});
-      table.add_row(make_row(result.node.text(), result.server, result.checksum.revision, result.checksum.applied_index, result.checksum.sha256));
+      table.add_row(make_row(result.node.text(), result.server, result.checksum.revision, result.checksum.applied_index,
+                             result.checksum.sha256));
     } else {
       nodes.push_back({{"server", result.server}, {"not_reached", result.error->message}});
       table.add_row({"-", result.server, "-", "-", tr("unreachable")});
       missing += "\n  " + localize_error(*result.error);
     }
   }
-  TRYV(
-      session.print({{"identical", identical}, {"complete", reached == results.size()}, {"nodes", std::move(nodes)}}, [&] {
-        return table.render() + "\n" +
-               (missing.empty() ? "" : tr("{} of {} nodes compared: ", reached, results.size())) +
-               (identical   ? tr("identical at revision {}\n", first.checksum.revision)
-                : different ? tr("different at log entry {}\n", first.checksum.applied_index)
-                            : tr("the result is incomplete\n"));
-      }));
+  TRYV(session.print({{"identical", identical}, {"complete", reached == results.size()}, {"nodes", std::move(nodes)}},
+                     [&] {
+                       return table.render() + "\n" +
+                              (missing.empty() ? "" : tr("{} of {} nodes compared: ", reached, results.size())) +
+                              (identical   ? tr("identical at revision {}\n", first.checksum.revision)
+                               : different ? tr("different at log entry {}\n", first.checksum.applied_index)
+                                           : tr("the result is incomplete\n"));
+                     }));
   if (different) {
     return fail(
         Code::corruption,
-        tr(
-            "the nodes have different states for the same log entry: please report this. To repair a node with a wrong "
-            "state, stop it, delete its data folder, and start it again: it then copies the data from the leader"));
+        tr("the nodes have different states for the same log entry: please report this. To repair a node with a wrong "
+           "state, stop it, delete its data folder, and start it again: it then copies the data from the leader"));
   }
   if (missing.empty()) return {};
   return fail(Code::unavailable,
@@ -292,8 +299,8 @@ void add_cluster_status_command(CLI::App& parent, Session& session) {
       ->excludes("--voters", "--wait", "--if-exists", "--as-cluster", "--config");
   command->footer(
       format_examples({"config-center cluster status",
-                "config-center cluster status --wait 1m --as-cluster --config /etc/config-center/config.yaml",
-                "config-center cluster status --checksum --server http://10.0.0.1:8848,http://10.0.0.2:8848"}));
+                       "config-center cluster status --wait 1m --as-cluster --config /etc/config-center/config.yaml",
+                       "config-center cluster status --checksum --server http://10.0.0.1:8848,http://10.0.0.2:8848"}));
   set_handler(*command, session, [&session, options]() -> Result<> {
     if (!options->checksum) return report_cluster_health(session, *options);
     TRY(const std::vector<std::string> servers, session.server_urls());

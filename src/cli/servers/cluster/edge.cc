@@ -12,7 +12,7 @@ void add_edge_command(CLI::App& parent, Session& session) {
   group->footer(format_examples({"config-center cluster edge status"}));
   CLI::App* status = add_command(*group, "status", "Show the Redis copy's progress, servers and errors");
   status->footer(format_examples({"config-center cluster edge status", "config-center cluster edge status -o json",
-                           "config-center cluster edge status --server http://10.0.0.2:8848"}));
+                                  "config-center cluster edge status --server http://10.0.0.2:8848"}));
   set_handler(*status, session, [&session]() -> Result<> {
     TRY(const auto edge, session.call(contract::kReadEdge));
     return session.print(edge.json, [&] { return format_projection_status(edge); });

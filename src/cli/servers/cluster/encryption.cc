@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "cli/commands.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 namespace {
@@ -20,9 +20,9 @@ std::string format_encryption_status(const contract::EncryptionStatus& status) {
   if (status.key_count == 0) return tr("there are no encryption keys yet: the leader is creating them\n");
   std::string text;
   for (const contract::EncryptionKeyUsage& use : status.key_usage) {
-    text +=
-        tr("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
-                   translate_term("key", use.state), use.content_count, use.value_count, use.credential_count, use.archived_count);
+    text += tr("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
+               translate_term("key", use.state), use.content_count, use.value_count, use.credential_count,
+               use.archived_count);
   }
   if (!status.archive_error.empty()) text += tr("the archive was not counted: {}\n", status.archive_error);
   for (const contract::ObserverKeyStatus& observer : status.observers) {
@@ -32,23 +32,19 @@ std::string format_encryption_status(const contract::EncryptionStatus& status) {
     } else if (observer.environments.empty()) {
       text += tr("observer {} cannot decrypt any environment\n", node);
     } else {
-      text +=
-          tr("observer {} can decrypt: {}\n", node, fmt::format("{}", fmt::join(observer.environments, ", ")));
+      text += tr("observer {} can decrypt: {}\n", node, fmt::format("{}", fmt::join(observer.environments, ", ")));
     }
   }
   if (!status.uses_current_key) {
-    return text + tr(
-                      "another encryption key can also decrypt them; to stop that: config-center cluster encryption "
-                      "rotate\n");
+    return text + tr("another encryption key can also decrypt them; to stop that: config-center cluster encryption "
+                     "rotate\n");
   }
   if (!status.old_keys_retired) {
     return text +
-           tr(
-               "old keys are not retired yet; see config-center cluster encryption status and the leader's log\n");
+           tr("old keys are not retired yet; see config-center cluster encryption status and the leader's log\n");
   }
-  return text + tr(
-                    "nothing needs an old key; security.previous_encryption_key can be removed. Older backups still "
-                    "need it\n");
+  return text + tr("nothing needs an old key; security.previous_encryption_key can be removed. Older backups still "
+                   "need it\n");
 }
 
 }  // namespace
@@ -72,7 +68,7 @@ void add_encryption_command(CLI::App& parent, Session& session) {
   set_handler(*rotate, session, [&session]() -> Result<> {
     TRYV(session.confirm(
         tr("encrypt everything with a new key; copies of SEALED(…) values outside config-center, such as in "
-                   "Git, become invalid")));
+           "Git, become invalid")));
     TRY(auto response, session.call(contract::kRotateEncryption));
     const auto deadline = std::chrono::steady_clock::now() + kKeyRetirementTimeout;
     while (!response.old_keys_retired && std::chrono::steady_clock::now() < deadline) {

@@ -8,8 +8,8 @@
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "server/node/settings/peers.h"
 
 namespace cc::cli {
@@ -21,7 +21,8 @@ bool has_vote(const contract::MemberInfo& member) {
   return member.membership == "voter";
 }
 
-const contract::AddMemberRequest* find_desired_member(const DesiredMembership& desired, const contract::MemberInfo& member) {
+const contract::AddMemberRequest* find_desired_member(const DesiredMembership& desired,
+                                                      const contract::MemberInfo& member) {
   const auto found = std::ranges::find(desired.members, member.node, &contract::AddMemberRequest::node);
   return found == desired.members.end() ? nullptr : &*found;
 }
@@ -50,14 +51,15 @@ MembershipStep make_wait_step(std::string reason) {
 }
 
 // `step` takes the vote of `voter`. Returns it if that is safe, and otherwise what must happen before.
-MembershipStep guard_voter_removal(const contract::ClusterStatus& cluster, const DesiredMembership& desired, const contract::MemberInfo& voter,
-                               MembershipStep step) {
+MembershipStep guard_voter_removal(const contract::ClusterStatus& cluster, const DesiredMembership& desired,
+                                   const contract::MemberInfo& voter, MembershipStep step) {
   std::size_t staying = 0;
   std::vector<const contract::MemberInfo*> in_sync;
   for (const contract::MemberInfo& member : cluster.members) {
     if (required_downgrade(member, desired) != MembershipStep::Kind::done) continue;
     // A voter that works is kept until those that replace it vote.
-    if (member.membership == "joining" && find_desired_member(desired, member) != nullptr && voter.reachable.value_or(true))
+    if (member.membership == "joining" && find_desired_member(desired, member) != nullptr &&
+        voter.reachable.value_or(true))
       return make_wait_step(describe_sync_problem(member));
     if (!has_vote(member)) continue;
     ++staying;
@@ -66,8 +68,8 @@ MembershipStep guard_voter_removal(const contract::ClusterStatus& cluster, const
   if (2 * in_sync.size() <= staying) {
     return make_wait_step(
         tr("node {} must keep its vote: of the {} remaining voters, only {} are responding and have caught up, "
-                   "which is not a majority",
-                   voter.node.text(), staying, in_sync.size()));
+           "which is not a majority",
+           voter.node.text(), staying, in_sync.size()));
   }
   if (!voter.is_leader) return step;
   const contract::MemberInfo* const successor = std::ranges::min(in_sync, {}, &contract::MemberInfo::lag_entries);
@@ -83,13 +85,14 @@ Result<contract::AddMemberRequest> parse_cluster_member(const std::string& text)
   if (!node || !address || address->port == 0) {
     return usage_error(
         tr("\"{}\" is not NODE@HOST:PORT: specify raft.node_id and raft.address of the new node, for example "
-                   "node-d@10.0.0.4:7848",
-                   text));
+           "node-d@10.0.0.4:7848",
+           text));
   }
   return contract::AddMemberRequest{.node = *node, .address = text.substr(at + 1)};
 }
 
-Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters, std::string_view observers) {
+Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters,
+                                                                      std::string_view observers) {
   std::vector<contract::AddMemberRequest> members;
   for (const bool observer : {false, true}) {
     const std::string_view list = trim(observer ? observers : voters);
@@ -116,8 +119,7 @@ bool is_in_sync(const contract::MemberInfo& member) {
 
 std::string describe_sync_problem(const contract::MemberInfo& member) {
   if (member.stalled) return tr("node {} is stalled", member.node.text()) + format_oldest_work(member);
-  if (member.slow)
-    return tr("node {} is much slower than the others", member.node.text()) + format_oldest_work(member);
+  if (member.slow) return tr("node {} is much slower than the others", member.node.text()) + format_oldest_work(member);
   if (member.persistently_stale) return tr("node {} has fallen behind: its data is stale", member.node.text());
   return member.reachable.value_or(false)
              ? tr("node {} has not caught up", member.node.text())
@@ -138,21 +140,23 @@ MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster,
       return {.kind = Kind::add, .member = listed};
   }
   std::vector<contract::MemberInfo> departing = cluster.members;
-  std::erase_if(departing, [&](const contract::MemberInfo& member) { return required_downgrade(member, desired) == Kind::done; });
+  std::erase_if(departing,
+                [&](const contract::MemberInfo& member) { return required_downgrade(member, desired) == Kind::done; });
   if (!departing.empty()) {
     // Silent nodes go first, since they add nothing to a majority. The node that answers this command goes last.
     const contract::MemberInfo next = std::ranges::min(departing, {}, [&](const contract::MemberInfo& candidate) {
-      return std::tuple(candidate.reachable, candidate.node == cluster.node_id, has_vote(candidate), candidate.is_leader);
+      return std::tuple(candidate.reachable, candidate.node == cluster.node_id, has_vote(candidate),
+                        candidate.is_leader);
     });
     MembershipStep step{.kind = required_downgrade(next, desired), .member = {.node = next.node}};
     return has_vote(next) ? guard_voter_removal(cluster, desired, next, std::move(step)) : step;
   }
   for (const contract::MemberInfo& member : cluster.members) {
     const bool is_listed = find_desired_member(desired, member) != nullptr;
-    if (is_listed && !desired.is_prepare_phase && !is_in_sync(member)) return make_wait_step(describe_sync_problem(member));
+    if (is_listed && !desired.is_prepare_phase && !is_in_sync(member))
+      return make_wait_step(describe_sync_problem(member));
     if (!is_listed && desired.is_finish_phase && node::matches_node_pattern(desired.removable_pattern, member.node))
-      return make_wait_step(
-          tr("node {} will be removed once it stops, but it is still running", member.node.text()));
+      return make_wait_step(tr("node {} will be removed once it stops, but it is still running", member.node.text()));
   }
   return {};
 }
@@ -161,8 +165,10 @@ contract::ClusterStatus simulate_membership_step(contract::ClusterStatus cluster
   using Kind = MembershipStep::Kind;
   const NodeId& node = step.member.node;
   if (step.kind == Kind::add)
-    cluster.members.push_back({.node = node, .membership = "observer", .reachable = true, .match_index = 1, .lag_entries = 0});
-  if (step.kind == Kind::remove) std::erase_if(cluster.members, [&](const auto& candidate) { return candidate.node == node; });
+    cluster.members.push_back(
+        {.node = node, .membership = "observer", .reachable = true, .match_index = 1, .lag_entries = 0});
+  if (step.kind == Kind::remove)
+    std::erase_if(cluster.members, [&](const auto& candidate) { return candidate.node == node; });
   const bool gets_vote = step.kind == Kind::promote || (step.kind == Kind::add && !step.member.observer);
   for (contract::MemberInfo& member : cluster.members) {
     if (step.kind == Kind::transfer_leadership) member.is_leader = member.node == node;

@@ -14,7 +14,8 @@ namespace cc::cli {
 // node-d@10.0.0.4:7848; a usage error for other text.
 Result<contract::AddMemberRequest> parse_cluster_member(const std::string& text);
 // Parses two comma-separated lists of them, which may be empty. Returns a usage error if a node is listed twice.
-Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters, std::string_view observers);
+Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters,
+                                                                      std::string_view observers);
 
 struct DesiredMembership {
   std::vector<contract::AddMemberRequest> members;
@@ -30,7 +31,7 @@ struct MembershipStep {
   enum class Kind { done, wait, add, promote, demote, remove, transfer_leadership };
   Kind kind = Kind::done;
   contract::AddMemberRequest member{};  // the address and `observer` only for add
-  std::string wait_reason{};             // wait: a translated sentence
+  std::string wait_reason{};            // wait: a translated sentence
 };
 
 // `cluster`: up to date, and with what the leader knows of the members.

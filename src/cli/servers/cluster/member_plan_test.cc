@@ -42,7 +42,8 @@ std::vector<std::string> plan_all_steps(contract::ClusterStatus group, const Des
   for (;;) {
     const MembershipStep step = plan_next_membership_step(group, desired);
     if (step.kind == MembershipStep::Kind::done) return steps;
-    steps.push_back(fmt::format("{} {}{}", names.at(static_cast<std::size_t>(step.kind)), step.member.node, step.wait_reason));
+    steps.push_back(
+        fmt::format("{} {}{}", names.at(static_cast<std::size_t>(step.kind)), step.member.node, step.wait_reason));
     if (step.kind == MembershipStep::Kind::wait) return steps;
     group = simulate_membership_step(group, step);
   }
@@ -71,7 +72,8 @@ TEST(MemberPlan, KeepsAWorkingVoterUntilItsReplacementVotes) {
   group.members[3].membership = "joining";
   EXPECT_THAT(plan_all_steps(group, desired_voters({1, 2, 4})), ElementsAre("wait node 4 has not caught up"));
   group.members[2].reachable = false;
-  EXPECT_THAT(plan_all_steps(group, desired_voters({1, 2, 4})), ElementsAre("remove 3", "wait node 4 has not caught up"));
+  EXPECT_THAT(plan_all_steps(group, desired_voters({1, 2, 4})),
+              ElementsAre("remove 3", "wait node 4 has not caught up"));
 }
 
 TEST(MemberPlan, FreesAnAddressBeforeAnotherNodeGetsIt) {

@@ -10,11 +10,11 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/cluster/errors.h"
 #include "cli/servers/cluster/probe_client.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -29,7 +29,7 @@ struct ProbeTarget {
 
 // Lets all servers wait for a new probe, writes it through `writer` after `delay`, and reads it through all.
 Result<> run_probe_round(std::vector<ProbeTarget>& servers, ProbeTarget& writer, std::chrono::milliseconds delay,
-                       std::chrono::milliseconds timeout) {
+                         std::chrono::milliseconds timeout) {
   const std::string id = random_id();
   std::vector<std::future<Result<ProbeClient::ReadResult>>> results;
   results.reserve(servers.size());
@@ -93,7 +93,8 @@ Result<std::vector<ProbeTarget>> make_probe_targets(Session& session, const std:
   TRY(const TlsFiles tls, session.tls_files());
   std::vector<ProbeTarget> servers;
   for (const std::string& url : urls) {
-    const http::ClientOptions options{.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file};
+    const http::ClientOptions options{
+        .url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file};
     TRY(ProbeClient writer, ProbeClient::make(options, jwt_secret));
     TRY(ProbeClient reader, ProbeClient::make(options, jwt_secret));
     servers.push_back({.url = url, .writer = std::move(writer), .reader = std::move(reader)});
@@ -122,9 +123,8 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
     items.push_back({{"server", server.url}, {"client_address", server.client_ip}});
     table.add_row({server.url, server.client_ip});
   }
-  TRYV(session.print({{"passed", true}, {"servers", items}}, [&] {
-    return table.render() + tr("writes, reads and wake-ups work through each server\n");
-  }));
+  TRYV(session.print({{"passed", true}, {"servers", items}},
+                     [&] { return table.render() + tr("writes, reads and wake-ups work through each server\n"); }));
   return 0;
 }
 
@@ -135,11 +135,11 @@ void add_probe_command(CLI::App& parent, Session& session) {
       add_command(parent, "probe", "Test a write, a read and a wake-up through each server; changes no data");
   auto options = std::make_shared<NodeOptions>();
   add_node_options(*command, options);
-  command->footer(
-      format_examples({"config-center cluster probe --config /etc/config-center/config.yaml",
-                "config-center cluster probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
+  command->footer(format_examples(
+      {"config-center cluster probe --config /etc/config-center/config.yaml",
+       "config-center cluster probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
   set_handler(*command, session,
-         std::function<Result<int>()>([&session, options] { return run_probes(session, *options); }));
+              std::function<Result<int>()>([&session, options] { return run_probes(session, *options); }));
 }
 
 }  // namespace cc::cli

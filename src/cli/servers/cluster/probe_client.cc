@@ -15,11 +15,12 @@ http::ClientRequest make_probe_request(const std::string& jwt_secret, const std:
           .headers = {{std::string(identity::kProbeSignatureHeader), identity::sign_probe(jwt_secret, probe_id)}}};
 }
 
-std::optional<ProbeClient::ProjectionState> parse_projection_state(const boost::json::value& json, std::string_view name) {
+std::optional<ProbeClient::ProjectionState> parse_projection_state(const boost::json::value& json,
+                                                                   std::string_view name) {
   const boost::json::value* state = json.as_object().if_contains(name);
   if (state == nullptr) return std::nullopt;
   return ProbeClient::ProjectionState{.revision = state->at("revision").to_number<Revision>(),
-                           .error = std::string(state->at("trouble").as_string())};
+                                      .error = std::string(state->at("trouble").as_string())};
 }
 
 }  // namespace
@@ -42,7 +43,8 @@ Result<> ProbeClient::write_probe(const std::string& probe_id) {
   return {};
 }
 
-Result<ProbeClient::ReadResult> ProbeClient::read_probe(const std::string& probe_id, std::chrono::milliseconds timeout) {
+Result<ProbeClient::ReadResult> ProbeClient::read_probe(const std::string& probe_id,
+                                                        std::chrono::milliseconds timeout) {
   http::ClientRequest request = make_probe_request(jwt_secret_, probe_id);
   request.target += fmt::format("?wait={}ms", timeout.count());
   request.long_poll_timeout = timeout;
@@ -50,11 +52,11 @@ Result<ProbeClient::ReadResult> ProbeClient::read_probe(const std::string& probe
   try {
     const boost::json::value json = boost::json::parse(response.body);
     return ReadResult{.found = json.at("found").as_bool(),
-                   .arrived_during_wait = json.at("woken").as_bool(),
-                   .client_ip = std::string(json.at("address").as_string()),
-                   .revision = json.at("revision").to_number<Revision>(),
-                   .archive = parse_projection_state(json, "archive"),
-                   .edge = parse_projection_state(json, "edge")};
+                      .arrived_during_wait = json.at("woken").as_bool(),
+                      .client_ip = std::string(json.at("address").as_string()),
+                      .revision = json.at("revision").to_number<Revision>(),
+                      .archive = parse_projection_state(json, "archive"),
+                      .edge = parse_projection_state(json, "edge")};
   } catch (const std::exception&) {
     return fail(Code::unavailable, "the response is not that of a node");
   }

@@ -27,9 +27,9 @@ class ProbeClient {
     std::string error;  // empty while it is being written
   };
   struct ReadResult {
-    bool found = false;   // a node knows its latest 256 probes since it started
-    bool arrived_during_wait = false;   // the probe arrived while the request waited
-    std::string client_ip;  // of this client, as the node sees it
+    bool found = false;                // a node knows its latest 256 probes since it started
+    bool arrived_during_wait = false;  // the probe arrived while the request waited
+    std::string client_ip;             // of this client, as the node sees it
     Revision revision = 0;
     std::optional<ProjectionState> archive, edge;
   };

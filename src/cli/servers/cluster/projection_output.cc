@@ -1,8 +1,8 @@
 #include "cli/servers/cluster/projection_output.h"
 
 #include "base/text/table.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 
 namespace cc::cli {
 
@@ -14,11 +14,11 @@ std::string format_projection_status(const ProjectionStatus& status) {
   out += status.is_writer ? tr("written   by this node, the leader\n") : tr("written   by the leader\n");
   if (!status.error.empty()) out += tr("error     {}\n", status.error);
   out += tr("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batch_count,
-                    status.error_count, status.connect_count, status.rewind_count);
+            status.error_count, status.connect_count, status.rewind_count);
   TextTable endpoints(translate_headers({"SERVER", "ROLE", "REVISION", "ERROR"}));
   for (const ProjectionStatus::Endpoint& endpoint : status.endpoints) {
     endpoints.add_row({endpoint.address, endpoint.role.empty() ? "-" : translate_term("node", endpoint.role),
-                   endpoint.revision == 0 ? "-" : to_cell(endpoint.revision), endpoint.error});
+                       endpoint.revision == 0 ? "-" : to_cell(endpoint.revision), endpoint.error});
   }
   return out + "\n" + endpoints.render();
 }

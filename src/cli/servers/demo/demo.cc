@@ -15,13 +15,13 @@
 #include "base/mutex.h"
 #include "base/text/table.h"
 #include "cli/commands.h"
-#include "cli/servers/demo/simulated_clients.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 #include "cli/servers/demo/example.h"
+#include "cli/servers/demo/simulated_clients.h"
 #include "cli/servers/demo/temporary_node.h"
 #include "cli/session.h"
-#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
@@ -38,23 +38,21 @@ Result<std::unique_ptr<TemporaryNode>> start_node(std::optional<std::uint16_t> p
 
 std::string welcome_text(const std::string& console, const Path& env_file) {
   return tr("PetClinic runs in dev, staging and prod. Open the console:") + "\n\n  " + console + "\n\n" +
-         tr(
-             "Things to try:\n"
-             "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
-             "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
-             "  2. Review and publish the change request that is waiting for you.\n"
-             "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
-             "  4. Roll back one of the recent changes.") +
+         tr("Things to try:\n"
+            "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
+            "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
+            "  2. Review and publish the change request that is waiting for you.\n"
+            "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
+            "  4. Roll back one of the recent changes.") +
          "\n\n" + tr("To use the command line, run this in another terminal:") +
          fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_quote(env_file.string())) +
-         tr("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") +
-         "\n";
+         tr("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") + "\n";
 }
 
 // Returns an error if the node ends before a signal arrives.
 Result<> wait_for_signal(const DeferredSignals& signals, const TemporaryNode& running) {
   std::array<pollfd, 2> fds{{{.fd = signals.wakeup_fd(), .events = POLLIN, .revents = 0},
-                              {.fd = running.exit_fd(), .events = POLLIN, .revents = 0}}};
+                             {.fd = running.exit_fd(), .events = POLLIN, .revents = 0}}};
   while (::poll(fds.data(), fds.size(), -1) < 0 && errno == EINTR) {
   }
   if (DeferredSignals::pending_signal() != 0) return {};
@@ -75,7 +73,8 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
   Mutex output_mutex;  // serializes the output
   const EventCallback on_event = [&](const std::string& message) {
     const MutexLock lock(output_mutex);
-    if (session.output_format == OutputFormat::table) (void)write_stdout("  " + escape_lines_for_terminal(message) + "\n");
+    if (session.output_format == OutputFormat::table)
+      (void)write_stdout("  " + escape_lines_for_terminal(message) + "\n");
   };
   TRY(const auto actors, start_simulated_clients(url, example, on_event));
 

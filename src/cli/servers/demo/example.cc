@@ -7,8 +7,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "api_client/call.h"
+#include "base/text/text.h"
 #include "contract/identity/access_keys.h"
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"
@@ -59,11 +59,13 @@ Result<> inline_files(boost::json::value& value) {
 }
 
 // `last_change_request`: the last change request that a step has returned.
-http::ClientRequest build_example_request(const boost::json::object& step, const boost::json::value& last_change_request) {
+http::ClientRequest build_example_request(const boost::json::object& step,
+                                          const boost::json::value& last_change_request) {
   http::ClientRequest request;
   request.method = step.at("method").as_string();
   request.target = step.at("path").as_string();
-  if (!last_change_request.is_null() && replace_first(request.target, "{number}", boost::json::serialize(last_change_request.at("number"))))
+  if (!last_change_request.is_null() &&
+      replace_first(request.target, "{number}", boost::json::serialize(last_change_request.at("number"))))
     request.headers.emplace_back("If-Match", '"' + boost::json::serialize(last_change_request.at("revision")) + '"');
   if (const boost::json::value* query = step.if_contains("query")) {
     char separator = '?';
@@ -99,7 +101,7 @@ Result<> log_in_as(Logins& logins, const std::string& url, const std::string& us
 Result<> add_example_user(http::Client& admin, const boost::json::value& user, const std::string& password) {
   const std::string name = get_string(user, "name");
   TRYV(api_client::call(admin, contract::kPutUser,
-                    {.name = name, .display_name = get_string(user, "display_name"), .password = password}));
+                        {.name = name, .display_name = get_string(user, "display_name"), .password = password}));
   for (const Role role : {Role::publisher, Role::secrets})
     TRYV(api_client::call(admin, contract::kGrantRole, {.user = {name}, .grant = {.role = role, .scope = {}}}));
   return {};
@@ -135,20 +137,21 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
 
   const std::string reviewer = get_string(example, "reviewer");
   DemoData loaded{.demo_user_token = logins.at(kDemoUser).token,
-                       .reviewer = reviewer,
-                       .reviewer_token = logins.at(reviewer).token,
-                       .instances = {}};
+                  .reviewer = reviewer,
+                  .reviewer_token = logins.at(reviewer).token,
+                  .instances = {}};
   std::map<std::string, std::string> refusal_reason_by_substring;
   for (const auto& member : example.at("refuses").as_object())
     refusal_reason_by_substring.emplace(std::string(member.key()), std::string(member.value().as_string()));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
     TRY(const auto key,
-        api_client::call(admin, contract::kCreateAccessKey,
-                     {.application = application, .environment = environment, .description = "Instances of the demo"}));
+        api_client::call(
+            admin, contract::kCreateAccessKey,
+            {.application = application, .environment = environment, .description = "Instances of the demo"}));
     for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
-      loaded.instances.push_back(
-          {fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token, refusal_reason_by_substring});
+      loaded.instances.push_back({fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token,
+                                  refusal_reason_by_substring});
     }
   }
   return loaded;

@@ -13,7 +13,8 @@ inline constexpr const char* kDemoUser = "admin";
 
 struct DemoInstance {
   std::string name, environment, access_key;
-  std::map<std::string, std::string> refusal_reason_by_substring;  // a text in a config → the reason for which it refuses that config
+  std::map<std::string, std::string>
+      refusal_reason_by_substring;  // a text in a config → the reason for which it refuses that config
 };
 
 struct DemoData {

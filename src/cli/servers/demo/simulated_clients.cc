@@ -10,10 +10,10 @@
 
 #include <fmt/format.h>
 
+#include "api_client/call.h"
 #include "base/async/interruptible_sleep.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
-#include "api_client/call.h"
 #include "contract/change_requests/change_requests.h"
 #include "contract/cluster/instances.h"
 #include "contract/configs/watch.h"
@@ -24,7 +24,7 @@ namespace {
 struct ReceivedConfig {
   std::string etag{};
   Revision revision = 0;
-  std::string refusal{};   // why the instance does not use it; empty: it does
+  std::string refusal{};  // why the instance does not use it; empty: it does
   std::string message{};  // about it, for the terminal
 };
 
@@ -36,7 +36,7 @@ struct SimulatedInstance {
 };
 
 ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& address,
-                            const http::ClientResponse& config) {
+                               const http::ClientResponse& config) {
   ReceivedConfig received{.etag = std::string(config.header("ETag")),
                           .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
   for (const auto& [text, reason] : instance.refusal_reason_by_substring)
@@ -80,10 +80,11 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
     } else if (config.status != 304) {
       continue;  // the next watch tells of its deletion
     }
-    TRYV(api_client::call(instance.server, contract::kReportInstance,
-                      {.state = received.refusal.empty() ? ReportedApplyState::applied : ReportedApplyState::refused,
-                       .reason = received.refusal,
-                       .configs = {{.address = address, .revision = received.revision}}}));
+    TRYV(
+        api_client::call(instance.server, contract::kReportInstance,
+                         {.state = received.refusal.empty() ? ReportedApplyState::applied : ReportedApplyState::refused,
+                          .reason = received.refusal,
+                          .configs = {{.address = address, .revision = received.revision}}}));
   }
   instance.revision = changed.revision;
   return {};
@@ -92,7 +93,8 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
 struct SimulatedReviewer {
   std::string name;
   http::Client server;
-  std::set<std::pair<std::uint64_t, Timestamp>> attempted{};  // number and time of update: a refused approval is not repeated
+  std::set<std::pair<std::uint64_t, Timestamp>>
+      attempted{};  // number and time of update: a refused approval is not repeated
 };
 
 Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {
@@ -104,9 +106,9 @@ Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback&
         !reviewer.attempted.emplace(request.number, request.updated_at).second)
       continue;
     TRYV(api_client::call(reviewer.server, contract::kReviewChangeRequest,
-                      {.request = contract::make_change_request_ref(request.number, request.revision),
-                       .verdict = "approve",
-                       .text = "In the demo, I approve all your changes automatically."}));
+                          {.request = contract::make_change_request_ref(request.number, request.revision),
+                           .verdict = "approve",
+                           .text = "In the demo, I approve all your changes automatically."}));
     on_event(tr("{} has approved change request {}", reviewer.name, request.number));
   }
   return {};
@@ -114,8 +116,8 @@ Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback&
 
 // Repeats `step`, also after an error: the visitor may revoke an access key or disable a user.
 template <class Actor>
-std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventCallback&), std::chrono::seconds interval,
-                         const EventCallback& on_event) {
+std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventCallback&),
+                              std::chrono::seconds interval, const EventCallback& on_event) {
   return std::jthread([actor = std::move(actor), step, interval, on_event](const std::stop_token& stop) mutable {
     constexpr std::chrono::seconds kErrorBackoff{10};
     const std::stop_callback interrupt(stop, [&] { actor.server.interrupt(); });
@@ -127,7 +129,7 @@ std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventC
 }  // namespace
 
 Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
-                                               const EventCallback& on_event) {
+                                                          const EventCallback& on_event) {
   using std::chrono::seconds;
   std::vector<std::jthread> threads;
   http::ClientOptions options;
@@ -135,7 +137,7 @@ Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url
   options.bearer_token = example.reviewer_token;
   TRY(http::Client reviewer_client, http::Client::create(options));
   threads.push_back(start_actor_loop(SimulatedReviewer{example.reviewer, std::move(reviewer_client)},
-                                approve_demo_requests, seconds(2), on_event));
+                                     approve_demo_requests, seconds(2), on_event));
   for (const DemoInstance& spec : example.instances) {
     options.bearer_token = spec.access_key;
     options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};

@@ -18,6 +18,6 @@ using EventCallback = std::function<void(const std::string& message)>;
 // approves the change requests of kDemoUser. Returns when each instance has its configs. Destroying a thread stops its
 // actor.
 Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
-                                               const EventCallback& on_event);
+                                                          const EventCallback& on_event);
 
 }  // namespace cc::cli::demo

@@ -38,7 +38,7 @@ node::SettingSources isolated_settings(const Path& directory, std::uint16_t port
 }
 
 [[noreturn]] void remove_and_exit(const Path& directory) {
-  // The node may create a file while the folder is emptied.
+  // The node may create a file while the directory is emptied.
   for (int attempt = 0; attempt < 10; ++attempt)
     if (remove_tree(directory)) break;
   ::_exit(0);
@@ -48,9 +48,9 @@ node::SettingSources isolated_settings(const Path& directory, std::uint16_t port
 std::string format_startup_error(const Error& error) {
   if (!error.is<errors::ListenFailed>()) return localize_error(error);
   return localize_error(errors::ListenFailed{.address = std::string_view(error.values.at("address").as_string()),
-                                               .port = error.values.at("port").to_number<std::uint16_t>(),
-                                               .cause = std::string_view(error.values.at("cause").as_string()),
-                                               .remedy = tr("choose another --port, or 0 for a free one")});
+                                             .port = error.values.at("port").to_number<std::uint16_t>(),
+                                             .cause = std::string_view(error.values.at("cause").as_string()),
+                                             .remedy = tr("choose another --port, or 0 for a free one")});
 }
 
 [[noreturn]] void run_child(int parent_fd, const Path& directory, const node::SettingSources& settings) noexcept {
@@ -61,9 +61,11 @@ std::string format_startup_error(const Error& error) {
     }
     remove_and_exit(directory);
   }).detach();
-  const auto notify_parent = [parent_fd](const std::string& text) { ::send(parent_fd, text.data(), text.size(), MSG_NOSIGNAL); };
-  const auto result =
-      node::run_server(settings, [&](std::uint16_t port) { notify_parent(fmt::format("{}{}", kLoopbackUrlPrefix, port)); });
+  const auto notify_parent = [parent_fd](const std::string& text) {
+    ::send(parent_fd, text.data(), text.size(), MSG_NOSIGNAL);
+  };
+  const auto result = node::run_server(
+      settings, [&](std::uint16_t port) { notify_parent(fmt::format("{}{}", kLoopbackUrlPrefix, port)); });
   if (!result) notify_parent(format_startup_error(result.error()));
   remove_and_exit(directory);
 }

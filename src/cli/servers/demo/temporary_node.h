@@ -13,8 +13,8 @@
 
 namespace cc::cli::demo {
 
-// Runs in a child process, on 127.0.0.1, in a new temporary folder. It reads no settings file and no variables.
-// The destructor kills the child and removes the folder. If this process is killed, the child removes it and ends.
+// Runs in a child process, on 127.0.0.1, in a new temporary directory. It reads no settings file and no variables.
+// The destructor kills the child and removes the directory. If this process is killed, the child removes it and ends.
 class TemporaryNode {
  public:
   // Returns when the node serves; an error also if a signal interrupts the wait. `port` 0: a free one. `password`: of

@@ -7,19 +7,19 @@
 #include "base/mutex.h"
 #include "base/system/portable.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "operations/deploy/hosts/connection.h"
-#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/checks/host_check.h"
-#include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/checks/network_check.h"
 #include "operations/deploy/checks/system_check.h"
 #include "operations/deploy/checks/verify.h"
+#include "operations/deploy/hosts/connection.h"
+#include "operations/deploy/hosts/errors.h"
+#include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install_grafana.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -67,8 +67,8 @@ std::vector<Result<deploy::HostFacts>> gather_all_facts(const deploy::Topology& 
 std::vector<deploy::CheckResult> check_grafana_source(const deploy::HostPool& hosts) {
   const deploy::Topology& topology = hosts.topology;
   return deploy::run_probes(hosts, {{.host = topology.grafana->host,
-                                 .name = errors::StepGrafanaPackage{},
-                                 .script = deploy::grafana_source_check_script(topology)}});
+                                     .name = errors::StepGrafanaPackage{},
+                                     .script = deploy::grafana_source_check_script(topology)}});
 }
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
@@ -85,14 +85,15 @@ Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
 
 }  // namespace
 
-Result<> check_host_compatibility(Session& session, const deploy::Topology& topology, const deploy::ProgramRelease& release) {
+Result<> check_host_compatibility(Session& session, const deploy::Topology& topology,
+                                  const deploy::ProgramRelease& release) {
   Mutex mutex;  // guards `found`
   std::map<std::string, deploy::HostFacts> found;
   deploy::parallel_for_each(topology.hosts, kMaxParallelHosts, [&](const deploy::Host& host) {
     if (deploy::is_host_skipped(topology, host.name)) return;
     const SystemClock clock;
-    auto facts =
-        deploy::gather_system_facts(*deploy::connect_to_host(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});
+    auto facts = deploy::gather_system_facts(*deploy::connect_to_host(topology, host), topology, host,
+                                             {clock, clock.now() + kRepairTimeout});
     const MutexLock lock(mutex);
     if (facts) found.emplace(host.name, *std::move(facts));
   });
@@ -103,16 +104,18 @@ Result<> check_host_compatibility(Session& session, const deploy::Topology& topo
   return print_check_results(session, findings, false);
 }
 
-std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology, const deploy::LocalFileContents& local_files,
-                                           const deploy::ProgramRelease& release, bool apply_fixes) {
+std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology,
+                                                      const deploy::LocalFileContents& local_files,
+                                                      const deploy::ProgramRelease& release, bool apply_fixes) {
   const std::vector<Result<deploy::HostFacts>> facts = gather_all_facts(topology, apply_fixes);
   std::map<std::string, deploy::HostFacts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)
     if (facts[i]) found.emplace(topology.hosts[i].name, *facts[i]);
   const SystemClock clock;
-  const deploy::HostPool hosts{.topology = topology,
-                            .connect = [&](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
-                            .clock = clock};
+  const deploy::HostPool hosts{
+      .topology = topology,
+      .connect = [&](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
+      .clock = clock};
   deploy::NetworkMeasurements network;
   if (topology.hosts.size() > 1) {
     const WaitIndicator waiting(tr("measuring the network"));
@@ -125,9 +128,9 @@ std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& to
     const deploy::Host& host = topology.hosts[i];
     if (!facts[i]) {
       results.push_back({.host = host.name,
-                     .check_name = errors::CheckConnection{},
-                     .verdict = deploy::Verdict::fail,
-                     .message = facts[i].error()});
+                         .check_name = errors::CheckConnection{},
+                         .verdict = deploy::Verdict::fail,
+                         .message = facts[i].error()});
       continue;
     }
     std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(results));
@@ -150,9 +153,9 @@ void add_check_environment_command(CLI::App& parent, Session& session) {
   command->add_flag("--all", options->show_passed, "Also show passed checks");
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
   command->footer(format_examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
-                            "config-center deploy check --fix",
-                            "config-center deploy check --package config-center_" CC_VERSION "_amd64.deb",
-                            "config-center deploy check -t prod.yaml -o json"}));
+                                   "config-center deploy check --fix",
+                                   "config-center deploy check --package config-center_" CC_VERSION "_amd64.deb",
+                                   "config-center deploy check -t prod.yaml -o json"}));
   set_handler(*command, session, [&session, options] { return check_hosts(session, *options); });
 }
 

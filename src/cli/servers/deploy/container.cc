@@ -7,10 +7,10 @@
 
 #include "base/system/file.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -26,9 +26,9 @@ Result<deploy::Topology> load_container_topology(const std::string& file) {
   }
   TRY(deploy::Topology topology, read_topology_file(file));
   if (topology.sites.empty()) return topology;
-  return usage_error(tr(
-      "{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy apply",
-      file));
+  return usage_error(
+      tr("{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy apply",
+         file));
 }
 
 struct WrittenFiles {
@@ -36,7 +36,8 @@ struct WrittenFiles {
 };
 
 // Files that users edit are created only once.
-Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory, const deploy::RenderedFiles& files, bool dry_run) {
+Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory, const deploy::RenderedFiles& files,
+                                          bool dry_run) {
   WrittenFiles out;
   for (const deploy::RenderedFile& file : files) {
     const std::filesystem::path path = directory / file.path;
@@ -50,8 +51,7 @@ Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory
     TRYV(make_directories(path.parent_path()));
     if (file.is_secret) {
       std::filesystem::permissions(path.parent_path(), std::filesystem::perms::owner_all, error);
-      if (error)
-        return fail(Code::internal, tr("cannot write {}: {}", path.parent_path().string(), error.message()));
+      if (error) return fail(Code::internal, tr("cannot write {}: {}", path.parent_path().string(), error.message()));
     }
     TRYV(write_file(path, file.content, file.mode));
   }
@@ -61,7 +61,8 @@ Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory
 Result<> run_container_write(Session& session, const std::string& topology_file, const std::string& directory) {
   TRY(const deploy::Topology topology, load_container_topology(topology_file));
   TRY(const deploy::LocalFileContents local, load_local_files(Path(topology_file).parent_path(), topology));
-  TRY(const WrittenFiles result, write_rendered_files(directory, deploy::render_container_files(topology, CC_VERSION, local), session.dry_run));
+  TRY(const WrittenFiles result,
+      write_rendered_files(directory, deploy::render_container_files(topology, CC_VERSION, local), session.dry_run));
   const boost::json::value output{{"dry_run", session.dry_run},
                                   {"written", boost::json::array(result.written.begin(), result.written.end())},
                                   {"kept", boost::json::array(result.preserved.begin(), result.preserved.end())}};
@@ -100,13 +101,13 @@ void add_container_command(CLI::App& parent, Session& session) {
     });
   };
   set_print_handler(add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
-                   {"config-center deploy container dockerfile > Dockerfile",
-                    "config-center deploy container dockerfile -t topology.yaml"}),
-               deploy::render_dockerfile);
+                        {"config-center deploy container dockerfile > Dockerfile",
+                         "config-center deploy container dockerfile -t topology.yaml"}),
+                    deploy::render_dockerfile);
   set_print_handler(add("compose", "Print the compose file with all components of the topology",
-                   {"config-center deploy container compose > compose.yaml",
-                    "config-center deploy container compose -t topology.yaml"}),
-               deploy::render_compose_file);
+                        {"config-center deploy container compose > compose.yaml",
+                         "config-center deploy container compose -t topology.yaml"}),
+                    deploy::render_compose_file);
   set_print_handler(
       add("env", "Print the .env for the compose file: versions, limits, and commands to create the secrets",
           {"config-center deploy container env > .env", "config-center deploy container env -t topology.yaml"}),
@@ -114,12 +115,15 @@ void add_container_command(CLI::App& parent, Session& session) {
 
   auto directory = std::make_shared<std::string>();
   CLI::App* write_command = add("write", "Write all these files, and the settings of the components, to a folder",
-                      {"config-center deploy container write shop",
-                       "config-center deploy container write shop -t topology.yaml --dry-run"});
-  write_command->add_option("folder", *directory, "Target folder; files that you edit are kept")->required()->type_name("FOLDER");
+                                {"config-center deploy container write shop",
+                                 "config-center deploy container write shop -t topology.yaml --dry-run"});
+  write_command->add_option("folder", *directory, "Target folder; files that you edit are kept")
+      ->required()
+      ->type_name("FOLDER");
   add_dry_run_flag(*write_command, session);
-  set_handler(*write_command, session,
-         [&session, topology_file, directory]() -> Result<> { return run_container_write(session, *topology_file, *directory); });
+  set_handler(*write_command, session, [&session, topology_file, directory]() -> Result<> {
+    return run_container_write(session, *topology_file, *directory);
+  });
 }
 
 }  // namespace cc::cli

@@ -10,13 +10,13 @@
 #include "base/system/process.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/secret_rotation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/topology/sites.h"
 
@@ -37,36 +37,34 @@ struct DeployOptions {
   bool no_undo = false, no_verify = false, no_check = false, no_backup = false, build = false;
 };
 
-// Builds a .deb with script/package, in the source folder in which the command runs.
+// Builds a .deb with script/package, in the source directory in which the command runs.
 Result<std::string> build_package() {
   const Path script = std::filesystem::current_path() / "script/package";
   std::error_code error;
   if (!std::filesystem::exists(script, error))
-    return usage_error(
-        tr("--build must run in the source folder of config-center: script/package is missing here"));
+    return usage_error(tr("--build must run in the source folder of config-center: script/package is missing here"));
   const WaitIndicator waiting(tr("building, testing and packaging: script/package"));
   const SystemClock clock;
   TRY(const ProcessResult finished, run_process({script.string()}, "", {clock, clock.now() + kBuildTimeout}));
   if (!finished.succeeded()) {
     const std::string_view output = trim(finished.stderr_text.empty() ? finished.stdout_text : finished.stderr_text);
     return fail(Code::unavailable, tr("script/package failed with status {}:\n{}", finished.exit_code,
-                                              output.substr(output.size() - std::min(output.size(), kOutputTailBytes))));
+                                      output.substr(output.size() - std::min(output.size(), kOutputTailBytes))));
   }
   TRY(const std::string checksums, read_file("build/packages/SHA256SUMS"));
   for (const std::string_view line : split(checksums, '\n')) {
     const std::string_view name = line.substr(std::min(line.rfind(' ') + 1, line.size()));
     if (name.ends_with(".deb")) return fmt::format("build/packages/{}", name);
   }
-  return fail(Code::internal,
-              tr("build/packages/SHA256SUMS contains no .deb: check the output of script/package"));
+  return fail(Code::internal, tr("build/packages/SHA256SUMS contains no .deb: check the output of script/package"));
 }
 
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file, options.skipped_sites));
   TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
   TRYV(check_host_compatibility(session, installation.topology, release));
-  const deploy::Stages stages =
-      build_deployment_stages(installation, release, {.number = installation.history.next_run_number()}, options.deployment, {});
+  const deploy::Stages stages = build_deployment_stages(
+      installation, release, {.number = installation.history.next_run_number()}, options.deployment, {});
   TRY(const std::vector<deploy::StepResult> outcomes, dry_run_stages(installation, stages));
   boost::json::array changes;
   std::string text;
@@ -88,8 +86,8 @@ Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
     if (count == 0) return tr("no changes: all {} steps are up to date\n", outcomes.size());
     return escape_if_tty(text) + "\n" +
            tr_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
-                             "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
-                             count, options.file);
+                     "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n", count,
+                     options.file);
   });
 }
 
@@ -107,8 +105,7 @@ Result<> print_client_options(const Session& session, const Installation& instal
   const std::string ca_file = (installation.topology_dir / topology.security.secrets_dir / "tls/ca.pem").string();
   std::string text = tr("options for clients: --server {} --ca-file {}\n", client_url(topology), ca_file);
   for (const deploy::Site& site : topology.sites)
-    text += tr("  in the site {}: --server {}\n", site.name,
-                       client_url(deploy::site_topology(topology, site)));
+    text += tr("  in the site {}: --server {}\n", site.name, client_url(deploy::site_topology(topology, site)));
   return write_stdout(text);
 }
 
@@ -159,7 +156,7 @@ void add_plan_command(CLI::App& parent, Session& session) {
   add_package_option(*command, *options);
   add_skip_site_option(*command, *options);
   command->footer(format_examples({"config-center deploy plan --package config-center_" CC_VERSION "_amd64.deb",
-                            "config-center deploy plan -o json"}));
+                                   "config-center deploy plan -o json"}));
   set_handler(*command, session, [&session, options] { return run_deploy_plan(session, *options); });
 }
 
@@ -188,9 +185,10 @@ void add_deploy_apply_command(CLI::App& parent, Session& session) {
   command->add_flag(
       "--end-sessions", options->rotation.end_sessions,
       "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
-  command->footer(format_examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
-                            "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
-                            "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
+  command->footer(
+      format_examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
+                       "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
+                       "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
   set_handler(*command, session, [&session, options] { return run_deploy_apply(session, *options); });
 }
 

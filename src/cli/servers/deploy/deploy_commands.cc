@@ -9,8 +9,8 @@ void add_deploy_command(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "deploy", "Install and operate config-center on the hosts of a topology")
                         ->require_subcommand(1);
   group->footer(format_examples({"config-center deploy topology init --template three", "config-center deploy check",
-                          "config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
-                          "config-center deploy verify"}));
+                                 "config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
+                                 "config-center deploy verify"}));
   add_topology_command(*group, session);
   add_check_environment_command(*group, session);
   add_plan_command(*group, session);

@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/deploy/deployment_output.h"
@@ -11,7 +12,6 @@
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -32,8 +32,8 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TextTable table(translate_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::DeploymentRecord& record : records) {
     items.push_back(deployment_to_json(record));
-    table.add_row(make_row(record.run_number, record.operation, record.release_name, record.started_at, record.user, record.step_results.size(),
-                    translate_term("result", record.outcome)));
+    table.add_row(make_row(record.run_number, record.operation, record.release_name, record.started_at, record.user,
+                           record.step_results.size(), translate_term("result", record.outcome)));
   }
   return session.print_table(items, table, tr("no deployments; to start: config-center deploy plan"));
 }
@@ -47,26 +47,27 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   for (const deploy::StepResult& outcome : record.step_results) {
     const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(outcome.elapsed).count());
     table.add_row({outcome.host, localize_phrase(outcome.step_name),
-               translate_term("step", std::string(deploy::to_string(outcome.state))), seconds,
-               localize_phrase(outcome.message)});
+                   translate_term("step", std::string(deploy::to_string(outcome.state))), seconds,
+                   localize_phrase(outcome.message)});
     steps.push_back(step_result_to_json(outcome));
   }
   output["steps"] = std::move(steps);
   output["topology"] = installation.history.topology_path(record.run_number).string();
   return session.print(output, [&] {
-    return tr("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.run_number, record.release_name,
-                      record.user, format_display_time(record.started_at), translate_term("result", record.outcome),
-                      installation.history.topology_path(record.run_number).string(), table.render());
+    return tr("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.run_number,
+              record.release_name, record.user, format_display_time(record.started_at),
+              translate_term("result", record.outcome), installation.history.topology_path(record.run_number).string(),
+              table.render());
   });
 }
 
 Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  const auto connection = deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology));
+  const auto connection =
+      deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology));
   const Deadline deadline(installation.clock, installation.clock.now() + 1min);
   TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
-  if (holder.empty())
-    return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
+  if (holder.empty()) return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
   TRYV(session.confirm(tr("remove the lock held by: {}", localize_phrase(deploy::describe_lock_holder(holder)))));
   TRYV(deploy::force_unlock(*connection, deadline));
   return session.print({{"unlocked", true}, {"holder", holder}}, [&] {
@@ -75,12 +76,12 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
 }
 
 // Finds the backup with the data that the release of `target` has left.
-Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installation, const deploy::DeploymentRecord& target) {
+Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installation,
+                                                  const deploy::DeploymentRecord& target) {
   TRY(const auto records, installation.history.list());
   Result<deploy::RemoteBackup> found =
-      fail(Code::not_found,
-           tr("no release other than {} was deployed after {}: there is no backup, and none is needed",
-                      target.release_name, target.run_number));
+      fail(Code::not_found, tr("no release other than {} was deployed after {}: there is no backup, and none is needed",
+                               target.release_name, target.run_number));
   for (const std::uint64_t run : deploy::rollback_backup_runs(records, target)) {
     found = deploy::find_backup(installation.make_host_pool(), run);
     if (found) break;
@@ -103,23 +104,25 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
     TRY(target, current.history.last_successful(latest.fingerprint));
   }
   TRY(std::string text, read_file(current.history.topology_path(target.run_number)));
-  TRY(Installation previous, copy_with_topology(current, current.history.topology_path(target.run_number).string(), std::move(text)));
+  TRY(Installation previous,
+      copy_with_topology(current, current.history.topology_path(target.run_number).string(), std::move(text)));
   TRYV(skip_unreachable_sites(session, previous));
-  DeploymentRequest deployment{
-      .operation_name = fmt::format("rollback to {}", target.run_number), .release_name = target.release_name, .undo_on_failure = !options.no_undo};
+  DeploymentRequest deployment{.operation_name = fmt::format("rollback to {}", target.run_number),
+                               .release_name = target.release_name,
+                               .undo_on_failure = !options.no_undo};
   std::string data = tr("the data stays unchanged");
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
     TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
     fmt::print(stderr, "{}\n{}", escape_if_tty(lost), revocations_preserved_notice());
-    data = tr(
-        "the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
-        "during the restore",
-        deployment.backup_to_restore->name, deployment.backup_to_restore->host);
+    data =
+        tr("the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
+           "during the restore",
+           deployment.backup_to_restore->name, deployment.backup_to_restore->host);
   }
   TRYV(session.confirm(tr("roll back to deployment {} ({}, {}): settings and program are restored, {}",
-                                  target.run_number, target.release_name, format_display_time(target.started_at), data)));
+                          target.run_number, target.release_name, format_display_time(target.started_at), data)));
   return deploy_installation(session, previous, deployment);
 }
 
@@ -141,7 +144,7 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
                         {"bytes", bytes}},
                        [&] {
                          return tr("{}: {}, revision {}, created and verified on {}\n", fetched->local_path.string(),
-                                           format_size(bytes), fetched->backup.revision, fetched->backup.host);
+                                   format_size(bytes), fetched->backup.revision, fetched->backup.host);
                        });
 }
 
@@ -149,15 +152,17 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
   const deploy::HostPool hosts = installation.make_host_pool();
-  DeploymentRequest deployment{.operation_name = "restore", .release_name = last.release_name, .undo_on_failure = !options.no_undo};
+  DeploymentRequest deployment{
+      .operation_name = "restore", .release_name = last.release_name, .undo_on_failure = !options.no_undo};
   {
     const WaitIndicator waiting(tr("uploading and verifying the backup"));
-    TRY(deployment.backup_to_restore, deploy::upload_backup(hosts, options.backup, installation.history.next_run_number()));
+    TRY(deployment.backup_to_restore,
+        deploy::upload_backup(hosts, options.backup, installation.history.next_run_number()));
   }
   deployment.backup_to_restore->from_other_installation = options.from_other_installation;
-  std::string lost = tr(
-      "all current data is lost, and users have the passwords from the backup. Without its encryption key they have "
-      "none: then run config-center user reset-password admin on a node");
+  std::string lost =
+      tr("all current data is lost, and users have the passwords from the backup. Without its encryption key they have "
+         "none: then run config-center user reset-password admin on a node");
   if (!options.from_other_installation) {
     const auto changes = describe_lost_changes(installation, *deployment.backup_to_restore);
     if (!changes) {
@@ -170,9 +175,8 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   } else {
     fmt::print(stderr, "{}", revocations_lost_warning());
   }
-  TRYV(session.confirm(
-      tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
-                 deployment.backup_to_restore->name, installation.topology.name, lost)));
+  TRYV(session.confirm(tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
+                          deployment.backup_to_restore->name, installation.topology.name, lost)));
   return deploy_installation(session, installation, deployment);
 }
 
@@ -204,7 +208,7 @@ void add_deployment_commands(CLI::App& parent, Session& session) {
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy rollback", "config-center deploy rollback --to 1 --yes",
-                            "config-center deploy rollback --restore-data"}));
+                                   "config-center deploy rollback --restore-data"}));
   set_handler(*command, session, [&session, options] { return roll_back_deployment(session, *options); });
 
   command = add_command(parent, "backup", "Create a backup of all data, and download it");
@@ -213,7 +217,8 @@ void add_deployment_commands(CLI::App& parent, Session& session) {
                    "Target folder; the file name contains time and revision. Default: the current folder")
       ->type_name("DIR");
   add_topology_option(*command, options->file);
-  command->footer(format_examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
+  command->footer(
+      format_examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
   set_handler(*command, session, [&session, options] { return run_deploy_backup(session, *options); });
 
   command = add_command(parent, "restore", "Restore all nodes from a backup; if it fails, none are changed");
@@ -229,7 +234,7 @@ void add_deployment_commands(CLI::App& parent, Session& session) {
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
-                            "config-center deploy restore old.ccbackup --allow-foreign -t new.yaml"}));
+                                   "config-center deploy restore old.ccbackup --allow-foreign -t new.yaml"}));
   set_handler(*command, session, [&session, options] { return restore_deployment(session, *options); });
 
   command = add_command(parent, "unlock", "Remove a stale lock left by an interrupted operation");

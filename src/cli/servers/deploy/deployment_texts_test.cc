@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/language.h"
 #include "cli/i18n.h"
+#include "cli/language.h"
 #include "operations/deploy/steps/deployment_lock.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/topology/topology_templates.h"
@@ -20,7 +20,8 @@ class DeploymentTexts : public testing::Test {
 TEST_F(DeploymentTexts, OfTheStagesOfAMaintenanceAreTranslated) {
   const deploy::Topology topology = deploy::parse_topology(*deploy::get_topology_template("full"), "full.yaml").value();
   for (const deploy::Stage& stage :
-       {deploy::make_database_maintenance_stage(topology, {}), deploy::make_cleanup_stage(topology), deploy::make_pending_updates_stage(topology, {})})
+       {deploy::make_database_maintenance_stage(topology, {}), deploy::make_cleanup_stage(topology),
+        deploy::make_pending_updates_stage(topology, {})})
     EXPECT_NE(translate_term("stage", stage.name), stage.name);
 }
 

@@ -4,10 +4,10 @@
 #include <boost/json.hpp>
 
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/topology/topology_edit.h"
 
@@ -21,7 +21,8 @@ struct FailoverOptions {
 };
 
 deploy::DesiredState make_desired_state(const Installation& installation, const deploy::ProgramRelease& release) {
-  const auto records = installation.history.list();  // if they cannot be read, execute_deploy_operation() fails before any step
+  const auto records =
+      installation.history.list();  // if they cannot be read, execute_deploy_operation() fails before any step
   return {.topology = installation.topology,
           .secrets = installation.secrets,
           .release = release,
@@ -39,23 +40,26 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRY(const Installation after, copy_with_topology(before, options.file, text));
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
-  TRYV(
-      session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
-                                 format_list(deploy::server_hosts(*before.topology.database)), format_list(options.move_to))));
+  TRYV(session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
+                          format_list(deploy::server_hosts(*before.topology.database)), format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
-  TRYV(execute_deploy_operation(session, after, {.name = std::string(kMoveDatabaseOperation), .release_name = "", .topology_yaml = text, .is_full_deployment = false},
-                 copied.run, deploy::make_database_migration_stages(copied, before.topology)));
+  TRYV(execute_deploy_operation(session, after,
+                                {.name = std::string(kMoveDatabaseOperation),
+                                 .release_name = "",
+                                 .topology_yaml = text,
+                                 .is_full_deployment = false},
+                                copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
   TRY(const Installation moved, open_reachable_installation(session, options.file));
   const deploy::DesiredState used = make_desired_state(moved, release);
-  const auto result =
-      execute_deploy_operation(session, moved, {.name = "failover database", .release_name = release.name, .topology_yaml = text, .undo_on_failure = false},
-                used.run, deploy::make_database_cutover_stages(used));
+  const auto result = execute_deploy_operation(
+      session, moved,
+      {.name = "failover database", .release_name = release.name, .topology_yaml = text, .undo_on_failure = false},
+      used.run, deploy::make_database_cutover_stages(used));
   if (result) return verify_installation(session, moved);
-  return fail(
-      result.error().code,
-      tr("{}\nThe database has been moved, and {} is updated. To finish, run: config-center deploy apply",
+  return fail(result.error().code,
+              tr("{}\nThe database has been moved, and {} is updated. To finish, run: config-center deploy apply",
                  localize_error(result.error()), options.file));
 }
 
@@ -74,20 +78,21 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
   TRY(Installation after, copy_with_topology(before, options.file, text));
   TRYV(skip_unreachable_sites(session, after));
-  TRYV(session.confirm(
-      options.primary_lost ? tr("make {} the database primary and drop {}: changes that it did not replicate are lost",
+  TRYV(session.confirm(options.primary_lost
+                           ? tr("make {} the database primary and drop {}: changes that it did not replicate are lost",
                                 new_primary, old_primary)
-                   : tr("stop {} and make {} the database primary", old_primary, new_primary)));
+                           : tr("stop {} and make {} the database primary", old_primary, new_primary)));
   const auto last = before.history.last_successful();
   if (!last) return fail(last.error());
   const deploy::DesiredState desired = make_desired_state(after, deploy::installed_release(last->release_name));
   TRYV(execute_deploy_operation(session, after,
-                 {.name = "failover database",
-                  .release_name = last->release_name,
-                  .topology_yaml = text,
-                  .undo_on_failure = false,
-                  .lost_host = options.primary_lost ? old_primary : ""},
-                 desired.run, deploy::make_database_failover_stages(desired, old_primary, options.primary_lost)));
+                                {.name = "failover database",
+                                 .release_name = last->release_name,
+                                 .topology_yaml = text,
+                                 .undo_on_failure = false,
+                                 .lost_host = options.primary_lost ? old_primary : ""},
+                                desired.run,
+                                deploy::make_database_failover_stages(desired, old_primary, options.primary_lost)));
   TRYV(write_output_file(options.file, text));
   if (session.output_format != OutputFormat::table) return {};
   return write_stdout(
@@ -106,8 +111,13 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
   TRYV(session.confirm(tr("let the Sentinels promote another Redis to primary")));
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   return execute_deploy_operation(session, installation,
-                   {.name = "failover cache", .release_name = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
-                   run, deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
+                                  {.name = "failover cache",
+                                   .release_name = "",
+                                   .topology_yaml = installation.topology_yaml,
+                                   .undo_on_failure = false,
+                                   .is_full_deployment = false},
+                                  run,
+                                  deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
 }
 
 }  // namespace
@@ -116,11 +126,14 @@ void add_failover_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<FailoverOptions>();
   CLI::App* group =
       add_command(parent, "failover", "Promote another host to database or cache primary")->require_subcommand(1);
-  group->footer(format_examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
+  group->footer(
+      format_examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
 
   CLI::App* command = add_command(*group, "database", "PostgreSQL: the old primary becomes a replica");
-  command->add_option("--to", options->new_primary, "Replica to promote; default: the most up-to-date one")->type_name("HOST");
-  command->add_flag("--lost", options->primary_lost, "Continue without the old primary, whose host is permanently lost");
+  command->add_option("--to", options->new_primary, "Replica to promote; default: the most up-to-date one")
+      ->type_name("HOST");
+  command->add_flag("--lost", options->primary_lost,
+                    "Continue without the old primary, whose host is permanently lost");
   command
       ->add_option("--move-to", options->move_to,
                    "Move the database to hosts with a newer PostgreSQL: the primary, then its replicas")
@@ -132,14 +145,15 @@ void add_failover_command(CLI::App& parent, Session& session) {
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy failover database --to db2",
-                            "config-center deploy failover database --lost --yes",
-                            "config-center deploy failover database --move-to db4,db5"}));
+                                   "config-center deploy failover database --lost --yes",
+                                   "config-center deploy failover database --move-to db4,db5"}));
   set_handler(*command, session, [&session, options] { return failover_database(session, *options); });
 
   command = add_command(*group, "cache", "Redis: the Sentinels choose another primary");
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
-  command->footer(format_examples({"config-center deploy failover cache", "config-center deploy failover cache --yes"}));
+  command->footer(
+      format_examples({"config-center deploy failover cache", "config-center deploy failover cache --yes"}));
   set_handler(*command, session, [&session, options] { return failover_cache(session, *options); });
 }
 

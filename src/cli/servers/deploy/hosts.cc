@@ -6,13 +6,13 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/files/node_service.h"
-#include "operations/deploy/steps/uninstall.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/uninstall.h"
 #include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
@@ -26,7 +26,8 @@ struct HostsOptions {
   bool root = false, keep_data = false;
 };
 
-Result<std::vector<deploy::Host>> select_hosts(const deploy::Topology& topology, const std::vector<std::string>& names) {
+Result<std::vector<deploy::Host>> select_hosts(const deploy::Topology& topology,
+                                               const std::vector<std::string>& names) {
   if (names.empty()) return topology.hosts;
   TRYV(validate_host_names(topology, names));
   std::vector<deploy::Host> hosts(names.size());
@@ -88,8 +89,12 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
   deploy::Stages stages = deploy::make_stop_stages(deploy::list_services(installation.topology, installation.secrets));
   stages.push_back(deploy::make_uninstall_stage(installation.topology, options.keep_data));
   TRYV(execute_deploy_operation(session, installation,
-                 {.name = "destroy", .release_name = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
-                 {.number = installation.history.next_run_number()}, stages));
+                                {.name = "destroy",
+                                 .release_name = "",
+                                 .topology_yaml = installation.topology_yaml,
+                                 .undo_on_failure = false,
+                                 .is_full_deployment = false},
+                                {.number = installation.history.next_run_number()}, stages));
   if (options.keep_data) return {};
   if (session.output_format == OutputFormat::table && deploy::has_external_database(installation.topology))
     TRYV(write_stdout(tr("the external PostgreSQL still has the archive, in the schema config_center\n")));
@@ -99,8 +104,7 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
   std::error_code error;
   std::filesystem::remove(installation.node_ids_file, error);
   if (error)
-    return fail(Code::internal,
-                tr("cannot delete {}: {}", installation.node_ids_file.string(), error.message()));
+    return fail(Code::internal, tr("cannot delete {}: {}", installation.node_ids_file.string(), error.message()));
   return {};
 }
 
@@ -112,13 +116,13 @@ std::string build_diagnostic_script(const Installation& installation, const depl
     if (!file.is_secret) files += file.path + "\n";
   for (const deploy::SystemdService& service : deploy::list_services(installation.topology, installation.secrets))
     if (service.host == host.name) units += service.unit + " ";
-  std::string script = deploy::make_host_script(
-      "diagnose", "diagnose_host",
-      {{"program_dir", std::string(deploy::kInstallDir)}, {"files", files}, {"units", units}});
+  std::string script =
+      deploy::make_host_script("diagnose", "diagnose_host",
+                               {{"program_dir", std::string(deploy::kInstallDir)}, {"files", files}, {"units", units}});
   if (deploy::is_host_listed(host.name, deploy::all_node_hosts(installation.topology)))
-    script +=
-        deploy::make_host_script("diagnose", "diagnose_node",
-                            {{"port", std::to_string(app.port)}, {"metrics_port", std::to_string(app.metrics_port)}});
+    script += deploy::make_host_script(
+        "diagnose", "diagnose_node",
+        {{"port", std::to_string(app.port)}, {"metrics_port", std::to_string(app.metrics_port)}});
   return script;
 }
 
@@ -136,10 +140,11 @@ Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
     TRY(const auto records, installation.history.list());
     std::string output;
     for (const deploy::DeploymentRecord& record : records)
-      output += fmt::format("{} {} {} {} by {}: {}\n", record.run_number, format_timestamp(record.started_at), record.operation,
-                            record.release_name, record.user, record.outcome);
+      output += fmt::format("{} {} {} {} by {}: {}\n", record.run_number, format_timestamp(record.started_at),
+                            record.operation, record.release_name, record.user, record.outcome);
     TRYV(write_file(work_dir / "deployments.txt", output, 0600));
-    TRYV(write_file(work_dir / "topology.yaml", deploy::redact_secrets(installation.topology_yaml, installation.topology), 0600));
+    TRYV(write_file(work_dir / "topology.yaml",
+                    deploy::redact_secrets(installation.topology_yaml, installation.topology), 0600));
     ProgressBar progress(tr("querying"), hosts.size());
     for (const deploy::Host& host : hosts) {
       const auto found = deploy::connect_to_host(installation.topology, host)
@@ -158,9 +163,9 @@ Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
   };
   TRYV(collect());
   return session.print({{"file", target.string()}, {"hosts", hosts.size()}}, [&] {
-    return tr_plural(
-        hosts.size(), "wrote {}: logs, settings without secrets, versions and metrics of {} host\n",
-        "wrote {}: logs, settings without secrets, versions and metrics of {} hosts\n", target.string(), hosts.size());
+    return tr_plural(hosts.size(), "wrote {}: logs, settings without secrets, versions and metrics of {} host\n",
+                     "wrote {}: logs, settings without secrets, versions and metrics of {} hosts\n", target.string(),
+                     hosts.size());
   });
 }
 
@@ -182,7 +187,8 @@ void add_host_commands(CLI::App& parent, Session& session) {
   add_hosts_option(*command, *options);
   command->footer(format_examples(
       {"config-center deploy exec -- uptime", "config-center deploy exec --host db1 --root -- 'journalctl -n 5'"}));
-  set_handler(*command, session, std::function<Result<int>()>([&session, options] { return run_deploy_exec(session, *options); }));
+  set_handler(*command, session,
+              std::function<Result<int>()>([&session, options] { return run_deploy_exec(session, *options); }));
 
   command =
       add_command(parent, "diagnose", "Collect logs, settings without secrets, versions and metrics in one archive");
@@ -198,8 +204,8 @@ void add_host_commands(CLI::App& parent, Session& session) {
       ->type_name("NAME");
   command->add_flag("--keep-data", options->keep_data, "Keep the data of the nodes, PostgreSQL, Redis and Prometheus");
   add_topology_option(*command, options->file);
-  command->footer(
-      format_examples({"config-center deploy destroy", "config-center deploy destroy --name config-center --keep-data"}));
+  command->footer(format_examples(
+      {"config-center deploy destroy", "config-center deploy destroy --name config-center --keep-data"}));
   set_handler(*command, session, [&session, options] { return run_deploy_destroy(session, *options); });
 }
 

@@ -10,12 +10,12 @@
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/text/text.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/topology_file.h"
-#include "cli/deferred_signals.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/failover.h"
@@ -42,12 +42,14 @@ boost::json::object make_step_event(const deploy::StepResult& outcome) {
 
 // Prints one line for each finished step; with -o json, one event on each line.
 Result<> print_step_outcome(const Session& session, const deploy::StepResult& outcome) {
-  if (session.output_format == OutputFormat::json) return write_stdout(boost::json::serialize(make_step_event(outcome)) + "\n");
+  if (session.output_format == OutputFormat::json)
+    return write_stdout(boost::json::serialize(make_step_event(outcome)) + "\n");
   if (outcome.state == State::started) return {};
   std::string line =
-      fmt::format("{:<10} {:<12} {}", translate_term("step", std::string(deploy::to_string(outcome.state))), outcome.host,
-                  localize_phrase(outcome.step_name));
-  if (outcome.elapsed >= 100ms) line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(outcome.elapsed).count());
+      fmt::format("{:<10} {:<12} {}", translate_term("step", std::string(deploy::to_string(outcome.state))),
+                  outcome.host, localize_phrase(outcome.step_name));
+  if (outcome.elapsed >= 100ms)
+    line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(outcome.elapsed).count());
   if (const std::string message = localize_phrase(outcome.message); !message.empty()) {
     for (const std::string_view part : split(message, '\n'))
       line += fmt::format("\n           | {}", part);
@@ -63,21 +65,20 @@ Path cached_package_path(const Installation& installation, const std::string& re
 deploy::ProgramRelease deployed_release(const Installation& installation, const std::string& name) {
   for (const std::string_view extension : deploy::kPackageSuffixes) {
     const auto cached = deploy::inspect_package(cached_package_path(installation, name, extension),
-                                           {installation.clock, installation.clock.now() + kPackageTimeout});
+                                                {installation.clock, installation.clock.now() + kPackageTimeout});
     if (cached && cached->name == name) return *cached;
   }
   return deploy::installed_release(name);
 }
 
 Result<deploy::ProgramRelease> find_release(const Installation& installation, const std::string& package,
-                                     const std::string& release) {
+                                            const std::string& release) {
   if (!package.empty())
     return deploy::inspect_package(package, {installation.clock, installation.clock.now() + kPackageTimeout});
   if (!release.empty()) return deployed_release(installation, release);
   const auto last = installation.history.last_successful();
   if (last && !last->release_name.empty()) return deployed_release(installation, last->release_name);
-  return usage_error(
-      tr("this is the first deployment: specify the package from script/package with --package"));
+  return usage_error(tr("this is the first deployment: specify the package from script/package with --package"));
 }
 
 Result<> cache_package(const Installation& installation, const deploy::ProgramRelease& release) {
@@ -95,18 +96,18 @@ std::string describe_execution_failure(const deploy::ExecutionResult& result, bo
   for (const deploy::StepResult& outcome : result.step_results) {
     if (outcome.state == State::failed && reason.empty()) {
       const std::string message = localize_phrase(outcome.message);
-      reason = tr("{}, {}: {}", outcome.host, localize_phrase(outcome.step_name), message.substr(0, message.find('\n')));
+      reason =
+          tr("{}, {}: {}", outcome.host, localize_phrase(outcome.step_name), message.substr(0, message.find('\n')));
     }
     undone = undone || outcome.state == State::undone;
     undo_failed = undo_failed || outcome.state == State::undo_failed;
   }
   if (undo_failed)
     return reason +
-           tr(
-               "\nsome steps could not be undone, see above: fix the problem, then rerun the command to continue");
+           tr("\nsome steps could not be undone, see above: fix the problem, then rerun the command to continue");
   if (undone) return reason + tr("\nall steps were undone; packages and users are kept");
   return reason + (undo_on_failure ? tr("\nno steps had to be undone; rerun the command to continue")
-                     : tr("\nthe finished steps were not undone; rerun the command to continue"));
+                                   : tr("\nthe finished steps were not undone; rerun the command to continue"));
 }
 
 }  // namespace
@@ -137,26 +138,30 @@ Result<Installation> open_installation(const std::string& topology_file) {
                       .latest_record_text = records.read_latest_record_text()};
 }
 
-Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file, std::string topology_yaml) {
+Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file,
+                                        std::string topology_yaml) {
   Installation other = installation;
   TRY(other.topology, deploy::parse_topology(topology_yaml, topology_file));
   TRY(other.node_ids, deploy::NodeIdRegistry::load(installation.node_ids_file));
   TRYV(other.node_ids.check_roles_unchanged(other.topology));
   other.node_ids.assign_ids(other.topology.app, other.topology);
-  TRY(other.secrets, load_or_create_secrets(installation.topology_dir, other.topology));  // the new topology may have other hosts
+  TRY(other.secrets,
+      load_or_create_secrets(installation.topology_dir, other.topology));  // the new topology may have other hosts
   other.topology_yaml = std::move(topology_yaml);
   return other;
 }
 
-Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation, const std::string& package_path,
-                                   const std::string& release_name) {
+Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation,
+                                                       const std::string& package_path,
+                                                       const std::string& release_name) {
   TRY(deploy::ProgramRelease found, find_release(installation, package_path, release_name));
   TRY(const auto records, installation.history.list());
   TRYV(deploy::check_same_major_version(records, found.version));
   return found;
 }
 
-Result<> skip_unreachable_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped_sites) {
+Result<> skip_unreachable_sites(Session& session, Installation& installation,
+                                const std::vector<std::string>& skipped_sites) {
   deploy::Topology& topology = installation.topology;
   TRYV(validate_site_names(topology, skipped_sites));
   std::vector<deploy::Host> candidates = topology.hosts;
@@ -164,11 +169,11 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation, co
     const deploy::Site* site = deploy::find_site_by_host(topology, host.name);
     return site == nullptr || deploy::is_host_listed(site->name, skipped_sites);
   });
-  Mutex mutex;  // guards `unreachable`
+  Mutex mutex;                               // guards `unreachable`
   std::map<std::string, Error> unreachable;  // by site
   deploy::parallel_for_each(candidates, candidates.size(), [&](const deploy::Host& host) {
-    const auto result =
-        deploy::connect_to_host(topology, host)->run(":", {installation.clock, installation.clock.now() + kReachabilityTimeout});
+    const auto result = deploy::connect_to_host(topology, host)
+                            ->run(":", {installation.clock, installation.clock.now() + kReachabilityTimeout});
     const MutexLock lock(mutex);
     if (!result) unreachable.emplace(deploy::find_site_by_host(topology, host.name)->name, result.error());
   });
@@ -177,9 +182,9 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation, co
     site.skipped = error != unreachable.end() || deploy::is_host_listed(site.name, skipped_sites);
     if (!site.skipped) continue;
     if (error != unreachable.end()) session.add_notice(localize_error(error->second));
-    session.add_notice(tr(
-        "the site {} was skipped; to bring it up to date, run config-center deploy apply when it is available",
-        site.name));
+    session.add_notice(
+        tr("the site {} was skipped; to bring it up to date, run config-center deploy apply when it is available",
+           site.name));
   }
   return {};
 }
@@ -215,16 +220,17 @@ Result<> validate_host_names(const deploy::Topology& topology, const std::vector
 Result<> require_plain_http_policy(const Installation& installation) {
   const deploy::TlsSpec& tls = installation.topology.security.tls;
   const auto last = installation.history.last_successful();
-  if (!tls.enabled || tls.plain_http != deploy::TlsSpec::PlainHttp::unspecified || !last || last->tls_enabled) return {};
+  if (!tls.enabled || tls.plain_http != deploy::TlsSpec::PlainHttp::unspecified || !last || last->tls_enabled)
+    return {};
   return fail(Code::conflict,
               tr("this installation used plain HTTP until now, and will use TLS. Specify in topology.yaml how "
-                         "to treat clients that still use plain HTTP:\n"
-                         "  security: {{tls: {{plain_http: serve}}}}    they continue to work; change it to refuse "
-                         "when all clients use https\n"
-                         "  security: {{tls: {{plain_http: refuse}}}}   they get an error that points to https\n"
-                         "  security: {{tls: {{enabled: false}}}}       TLS stays disabled; passwords and configs are "
-                         "sent in plain text\n"
-                         "Clients that read Redis directly without TLS need components.cache.tls: false"));
+                 "to treat clients that still use plain HTTP:\n"
+                 "  security: {{tls: {{plain_http: serve}}}}    they continue to work; change it to refuse "
+                 "when all clients use https\n"
+                 "  security: {{tls: {{plain_http: refuse}}}}   they get an error that points to https\n"
+                 "  security: {{tls: {{enabled: false}}}}       TLS stays disabled; passwords and configs are "
+                 "sent in plain text\n"
+                 "Clients that read Redis directly without TLS need components.cache.tls: false"));
 }
 
 // Another operation would start the old primary again, and replace the data of the new one by a copy.
@@ -235,44 +241,48 @@ Result<> require_completed_failover(const Installation& installation) {
   if (promoted.empty() || !database || database->primary == promoted) return {};
   return fail(Code::conflict,
               tr("{0} is already the PostgreSQL primary, but the failover was not completed. Complete it "
-                         "first, with the same options: config-center deploy failover database --to {0}",
-                         promoted));
+                 "first, with the same options: config-center deploy failover database --to {0}",
+                 promoted));
 }
 
 // Another operation can have run since this one was prepared, for example while this one waited for a confirmation.
 // This one would then revert its change of the topology, and replace its record.
-Result<> require_no_concurrent_operation(const Installation& installation, const DeployOperation& operation, const deploy::DeploymentRun& run) {
+Result<> require_no_concurrent_operation(const Installation& installation, const DeployOperation& operation,
+                                         const deploy::DeploymentRun& run) {
   const deploy::DeploymentHistory& records = installation.history;
-  if (records.next_run_number() == run.number && (!operation.is_full_deployment || records.read_latest_record_text() == installation.latest_record_text))
+  if (records.next_run_number() == run.number &&
+      (!operation.is_full_deployment || records.read_latest_record_text() == installation.latest_record_text))
     return {};
   return fail(Code::conflict, tr("another operation ran in the meantime: rerun the command"));
 }
 
 Result<> execute_deploy_operation(Session& session, const Installation& installation, const DeployOperation& operation,
-                   const deploy::DeploymentRun& run, const deploy::Stages& stages) {
+                                  const deploy::DeploymentRun& run, const deploy::Stages& stages) {
   if (operation.is_full_deployment) {
     TRYV(require_plain_http_policy(installation));
     TRYV(require_completed_failover(installation));
   }
   DeferredSignals signals;  // deferred until the lock is released
-  const auto connection =
-      deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology, operation.lost_host));
+  const auto connection = deploy::connect_to_host(installation.topology,
+                                                  deploy::select_lock_host(installation.topology, operation.lost_host));
   TRY(const auto lock, deploy::DeploymentLock::acquire(*connection, operation.name, installation.clock));
   TRYV(require_no_concurrent_operation(installation, operation, run));
-  deploy::DeploymentRecord record{.run_number = run.number,
-                        .operation = operation.name,
-                        .user = operator_name(),
-                        .release_name = operation.release_name,
-                        .fingerprint = operation.is_full_deployment ? sha256_hex(operation.release_name + "\n" + operation.topology_yaml) : "",
-                        .started_at = installation.clock.wall_time(),
-                        .finished_at = installation.clock.wall_time(),
-                        .outcome = "begun",
-                        .tls_enabled = operation.is_full_deployment && installation.topology.security.tls.enabled};
+  deploy::DeploymentRecord record{
+      .run_number = run.number,
+      .operation = operation.name,
+      .user = operator_name(),
+      .release_name = operation.release_name,
+      .fingerprint =
+          operation.is_full_deployment ? sha256_hex(operation.release_name + "\n" + operation.topology_yaml) : "",
+      .started_at = installation.clock.wall_time(),
+      .finished_at = installation.clock.wall_time(),
+      .outcome = "begun",
+      .tls_enabled = operation.is_full_deployment && installation.topology.security.tls.enabled};
   TRYV(installation.history.save_topology(run.number, operation.topology_yaml));
   TRYV(installation.history.save(record));
   const auto result = deploy::execute_stages(
-      installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages), operation.undo_on_failure,
-      [] { return DeferredSignals::pending_signal() != 0; },
+      installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages),
+      operation.undo_on_failure, [] { return DeferredSignals::pending_signal() != 0; },
       [&](const deploy::StepResult& outcome) {
         // If the output is closed, the running steps are still finished.
         if (!print_step_outcome(session, outcome)) return;
@@ -288,15 +298,16 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
   if (session.output_format == OutputFormat::table) {
     const double seconds = std::chrono::duration<double>(record.finished_at - record.started_at).count();
     const std::size_t steps = result->step_results.size();
-    return write_stdout(steps == 0 ? tr("nothing to do: everything is up to date ({:.1f} s)\n", seconds)
-                                   : tr_plural(steps, "\n{} step done in {:.1f} s\n",
-                                                       "\n{} steps done in {:.1f} s\n", steps, seconds));
+    return write_stdout(
+        steps == 0 ? tr("nothing to do: everything is up to date ({:.1f} s)\n", seconds)
+                   : tr_plural(steps, "\n{} step done in {:.1f} s\n", "\n{} steps done in {:.1f} s\n", steps, seconds));
   }
   return {};
 }
 
-deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release, const deploy::DeploymentRun& run,
-                         const DeploymentRequest& request, const Path& work_dir) {
+deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release,
+                                       const deploy::DeploymentRun& run, const DeploymentRequest& request,
+                                       const Path& work_dir) {
   const auto last = installation.history.last_successful();
   const auto records = installation.history.list();  // if they cannot be read, carry_out() fails before any step
   const bool other_release = last && last->release_name != release.name;
@@ -305,17 +316,18 @@ deploy::Stages build_deployment_stages(const Installation& installation, const d
     const auto before = read_topology_file(installation.history.topology_path(last->run_number).string());
     return before && before->security.node_certificates != installation.topology.security.node_certificates;
   };
-  return deploy::make_deployment_stages({.topology = installation.topology,
-                            .secrets = installation.secrets,
-                            .release = release,
-                            .run = run,
-                            .overwrite_manual_changes = request.overwrite,
-                            .take_backup = request.create_backup && (other_release || request.backup_to_restore),
-                            .retained_backup_runs = records ? deploy::retained_backup_runs(*records) : std::vector<std::uint64_t>(),
-                            .restore_from = request.backup_to_restore,
-                            .work_dir = work_dir,
-                            .last_restore_run = records ? deploy::last_restore_run(*records) : 0,
-                            .wait_for_voters = !last || !changes_certificates()});
+  return deploy::make_deployment_stages(
+      {.topology = installation.topology,
+       .secrets = installation.secrets,
+       .release = release,
+       .run = run,
+       .overwrite_manual_changes = request.overwrite,
+       .take_backup = request.create_backup && (other_release || request.backup_to_restore),
+       .retained_backup_runs = records ? deploy::retained_backup_runs(*records) : std::vector<std::uint64_t>(),
+       .restore_from = request.backup_to_restore,
+       .work_dir = work_dir,
+       .last_restore_run = records ? deploy::last_restore_run(*records) : 0,
+       .wait_for_voters = !last || !changes_certificates()});
 }
 
 // With another primary, the nodes could use an empty database, and lack the history that only the archive has.
@@ -332,15 +344,16 @@ Result<> require_same_database_primary(const Installation& installation) {
     if (!before || !before->database || database->primary == before->database->primary) break;
     return fail(Code::conflict,
                 tr("the database primary is {1}, and {0} may not have the archive. Leave {1} in the topology, "
-                           "and run config-center deploy failover database with --to {0} for a replica, or else with "
-                           "--move-to {0}. To deploy anyway, use --no-check",
-                           database->primary, before->database->primary));
+                   "and run config-center deploy failover database with --to {0} for a replica, or else with "
+                   "--move-to {0}. To deploy anyway, use --no-check",
+                   database->primary, before->database->primary));
   }
   return {};
 }
 
 Result<> deploy_installation(Session& session, const Installation& installation, const DeploymentRequest& request) {
-  TRY(const deploy::ProgramRelease release, resolve_program_release(installation, request.package_path, request.release_name));
+  TRY(const deploy::ProgramRelease release,
+      resolve_program_release(installation, request.package_path, request.release_name));
   TRYV(cache_package(installation, release));
   if (request.run_preflight && installation.history.last_successful()) {
     TRYV(require_same_database_primary(installation));
@@ -348,15 +361,19 @@ Result<> deploy_installation(Session& session, const Installation& installation,
   } else if (request.run_preflight) {
     // Only before the first deployment, because the measurements would slow down a running installation.
     auto findings = run_preflight_checks(installation.topology, installation.secrets.local_files, release, false);
-    std::erase_if(findings, [&](const auto& finding) { return deploy::is_host_skipped(installation.topology, finding.host); });
+    std::erase_if(findings,
+                  [&](const auto& finding) { return deploy::is_host_skipped(installation.topology, finding.host); });
     TRYV(print_check_results(session, findings, false));
   }
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   TRY(const TempDirectory work_dir, TempDirectory::create());
   const deploy::Stages stages = build_deployment_stages(installation, release, run, request, work_dir.path());
   TRYV(execute_deploy_operation(session, installation,
-                 {.name = request.operation_name, .release_name = release.name, .topology_yaml = installation.topology_yaml, .undo_on_failure = request.undo_on_failure},
-                 run, stages));
+                                {.name = request.operation_name,
+                                 .release_name = release.name,
+                                 .topology_yaml = installation.topology_yaml,
+                                 .undo_on_failure = request.undo_on_failure},
+                                run, stages));
   if (!request.verify) return {};
   return verify_installation(session, installation);
 }
@@ -377,12 +394,12 @@ Result<> print_check_results(Session& session, const std::vector<deploy::CheckRe
     for (const deploy::CheckResult& finding : results) {
       if (show_passed || finding.verdict != deploy::Verdict::pass)
         table.add_row({finding.host, localize_phrase(finding.check_name),
-                   translate_term("check", std::string(deploy::to_string(finding.verdict))),
-                   localize_phrase(finding.message)});
+                       translate_term("check", std::string(deploy::to_string(finding.verdict))),
+                       localize_phrase(finding.message)});
     }
     const std::string rendered = table.row_count() > 0 ? table.render() + "\n" : "";
     return rendered + tr("{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],
-                              counts[deploy::Verdict::warn], failed, counts[deploy::Verdict::not_tested]);
+                         counts[deploy::Verdict::warn], failed, counts[deploy::Verdict::not_tested]);
   }));
   if (failed == 0) return {};
   return fail(Code::conflict, tr_plural(failed, "{} check failed", "{} checks failed", failed));
@@ -391,17 +408,20 @@ Result<> print_check_results(Session& session, const std::vector<deploy::CheckRe
 Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& installation, const deploy::Stages& stages) {
   const std::size_t count = installation.topology.hosts.size();
   const WaitIndicator waiting(tr_plural(count, "inspecting {} host", "inspecting {} hosts", count));
-  return deploy::plan_stages(installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages));
+  return deploy::plan_stages(installation.make_host_pool(),
+                             deploy::filter_skipped_sites(installation.topology, stages));
 }
 
 Result<> verify_installation(Session& session, const Installation& installation,
                              const std::vector<deploy::HostProbe>& extra_probes) {
   std::vector<deploy::HostProbe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
-  for (deploy::HostProbe& probe : deploy::make_external_server_probes(installation.topology, installation.secrets.local_files))
+  for (deploy::HostProbe& probe :
+       deploy::make_external_server_probes(installation.topology, installation.secrets.local_files))
     probes.push_back(std::move(probe));
   probes.insert(probes.end(), extra_probes.begin(), extra_probes.end());
-  std::erase_if(probes,
-                [&](const deploy::HostProbe& probe) { return deploy::is_host_skipped(installation.topology, probe.host); });
+  std::erase_if(probes, [&](const deploy::HostProbe& probe) {
+    return deploy::is_host_skipped(installation.topology, probe.host);
+  });
   std::vector<deploy::CheckResult> findings;
   {
     ProgressBar progress(tr("verifying"), probes.size());

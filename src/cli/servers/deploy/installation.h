@@ -8,13 +8,13 @@
 #include "base/clock.h"
 #include "base/text/table.h"
 #include "cli/session.h"
-#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/checks/host_check.h"
 #include "operations/deploy/checks/verify.h"
+#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/steps/data_restore.h"
+#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/deployment_lock.h"
 #include "operations/deploy/steps/deployment_stages.h"
-#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/executor.h"
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/topology.h"
@@ -24,7 +24,7 @@ namespace cc::cli {
 struct Installation {
   deploy::Topology topology;
   std::string topology_yaml;  // content of the topology file
-  Path topology_dir;       // folder of the topology file
+  Path topology_dir;          // directory of the topology file
   deploy::Secrets secrets;
   deploy::DeploymentHistory history;
   deploy::NodeIdRegistry node_ids;
@@ -37,12 +37,14 @@ struct Installation {
 // Opens an installation, and creates missing secrets.
 Result<Installation> open_installation(const std::string& topology_file);
 // The same installation with another topology, which need not be in a file.
-Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file, std::string topology_yaml);
+Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file,
+                                        std::string topology_yaml);
 
-// Sets Site::left_out for the sites in `skipped_sites` and for those with a host that cannot be reached, and adds a notice
-// for each. execute_deploy_operation(), dry_run_stages() and verify_installation() then ignore their hosts. A site is left out as a whole: it
-// would stop serving while its last observer restarts.
-Result<> skip_unreachable_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped_sites = {});
+// Sets Site::left_out for the sites in `skipped_sites` and for those with a host that cannot be reached, and adds a
+// notice for each. execute_deploy_operation(), dry_run_stages() and verify_installation() then ignore their hosts. A
+// site is left out as a whole: it would stop serving while its last observer restarts.
+Result<> skip_unreachable_sites(Session& session, Installation& installation,
+                                const std::vector<std::string>& skipped_sites = {});
 // open_installation() and skip_unreachable_sites(), for a command that changes all hosts.
 Result<Installation> open_reachable_installation(Session& session, const std::string& topology_file,
                                                  const std::vector<std::string>& skipped_sites = {});
@@ -54,20 +56,21 @@ Result<> validate_host_names(const deploy::Topology& topology, const std::vector
 
 // The release of `package_path`; otherwise the release with this name, otherwise the last deployed one. Returns a usage
 // error if there is none.
-Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation, const std::string& package_path,
-                                   const std::string& release_name = {});
+Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation,
+                                                       const std::string& package_path,
+                                                       const std::string& release_name = {});
 
-// Executes stages under the lock, prints each step, and records the run. `topology_yaml`: the recorded topology. Returns an
-// error if a step failed, with the state after it.
+// Executes stages under the lock, prints each step, and records the run. `topology_yaml`: the recorded topology.
+// Returns an error if a step failed, with the state after it.
 struct DeployOperation {
   std::string name;  // "deploy"
   std::string release_name, topology_yaml;
   bool undo_on_failure = true;
-  bool is_full_deployment = true;           // afterwards, the installation matches `topology_yaml` and the release
-  std::string lost_host = {};  // that is permanently lost; empty if there is none
+  bool is_full_deployment = true;  // afterwards, the installation matches `topology_yaml` and the release
+  std::string lost_host = {};      // that is permanently lost; empty if there is none
 };
 Result<> execute_deploy_operation(Session& session, const Installation& installation, const DeployOperation& operation,
-                   const deploy::DeploymentRun& run, const deploy::Stages& stages);
+                                  const deploy::DeploymentRun& run, const deploy::Stages& stages);
 
 // The operation after which the database is on other hosts, before the nodes use it.
 inline constexpr std::string_view kMoveDatabaseOperation = "move database";
@@ -82,19 +85,22 @@ struct DeploymentRequest {
   // Restores this backup. Later changes are lost.
   std::optional<deploy::RemoteBackup> backup_to_restore = {};
 };
-// The stages of the deployment, in their order. `work_dir`: a local temporary folder that must exist until the end.
-deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release, const deploy::DeploymentRun& run,
-                         const DeploymentRequest& request, const Path& work_dir);
+// The stages of the deployment, in their order. `work_dir`: a local temporary directory that must exist until the end.
+deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release,
+                                       const deploy::DeploymentRun& run, const DeploymentRequest& request,
+                                       const Path& work_dir);
 Result<> deploy_installation(Session& session, const Installation& installation, const DeploymentRequest& request);
 
-// Checks all hosts in parallel. Returns the results in the order of the hosts. With `apply_fixes`, first fixes problems that
-// are safe to fix. `release`: empty if no package is to be checked.
-std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology, const deploy::LocalFileContents& local_files,
-                                           const deploy::ProgramRelease& release, bool apply_fixes);
+// Checks all hosts in parallel. Returns the results in the order of the hosts. With `apply_fixes`, first fixes problems
+// that are safe to fix. `release`: empty if no package is to be checked.
+std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology,
+                                                      const deploy::LocalFileContents& local_files,
+                                                      const deploy::ProgramRelease& release, bool apply_fixes);
 
 // Prints the findings and returns conflict if the release cannot be deployed to the systems of the hosts. It is fast,
 // and does not disturb a running installation. Hosts that cannot be reached are left to the steps.
-Result<> check_host_compatibility(Session& session, const deploy::Topology& topology, const deploy::ProgramRelease& release);
+Result<> check_host_compatibility(Session& session, const deploy::Topology& topology,
+                                  const deploy::ProgramRelease& release);
 
 // The changes that the stages would make on each host. Changes nothing.
 Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& installation, const deploy::Stages& stages);

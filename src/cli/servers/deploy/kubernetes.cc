@@ -8,10 +8,10 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "cli/commands.h"
-#include "cli/session.h"
-#include "cli/i18n.h"
 #include "agent/kubernetes/random_secret.h"
+#include "cli/commands.h"
+#include "cli/i18n.h"
+#include "cli/session.h"
 
 namespace cc::cli {
 namespace {

@@ -7,6 +7,7 @@
 #include "base/system/portable.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/installation.h"
@@ -14,7 +15,6 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -32,9 +32,10 @@ struct MaintenanceOptions {
 };
 
 deploy::Stages build_housekeeping_stages(const Installation& installation, const MaintenanceOptions& options,
-                                      const deploy::DeploymentRun& run) {
+                                         const deploy::DeploymentRun& run) {
   deploy::Stages stages;
-  if (options.includes_task("databases")) stages.push_back(deploy::make_database_maintenance_stage(installation.topology, run));
+  if (options.includes_task("databases"))
+    stages.push_back(deploy::make_database_maintenance_stage(installation.topology, run));
   if (options.includes_task("cleaning")) stages.push_back(deploy::make_cleanup_stage(installation.topology));
   return stages;
 }
@@ -46,10 +47,12 @@ Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& insta
 }
 
 // The pending steps of all tasks.
-Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& installation, const MaintenanceOptions& options,
-                                         const deploy::DeploymentRun& run) {
+Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& installation,
+                                                       const MaintenanceOptions& options,
+                                                       const deploy::DeploymentRun& run) {
   deploy::Stages stages = build_housekeeping_stages(installation, options, run);
-  if (options.includes_task("updates")) stages.push_back(deploy::make_pending_updates_stage(installation.topology, installation.secrets));
+  if (options.includes_task("updates"))
+    stages.push_back(deploy::make_pending_updates_stage(installation.topology, installation.secrets));
   return find_due_steps(installation, stages);
 }
 
@@ -90,20 +93,24 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   deploy::Stages stages = build_housekeeping_stages(installation, options, run);
   if (options.includes_task("updates")) stages.push_back(deploy::make_apt_update_stage(installation.topology));
-  const DeployOperation operation{
-      .name = std::string(kMaintenanceOperation), .release_name = last.release_name, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false};
+  const DeployOperation operation{.name = std::string(kMaintenanceOperation),
+                                  .release_name = last.release_name,
+                                  .topology_yaml = installation.topology_yaml,
+                                  .undo_on_failure = false,
+                                  .is_full_deployment = false};
   TRYV(execute_deploy_operation(session, installation, operation, run, stages));
   if (!options.includes_task("updates")) return {};
 
   // The updates are known only after the package lists were updated.
   const deploy::DeploymentRun updates{.number = installation.history.next_run_number()};
-  TRY(const auto outcomes, find_due_steps(installation, {deploy::make_pending_updates_stage(installation.topology, installation.secrets)}));
+  TRY(const auto outcomes,
+      find_due_steps(installation, {deploy::make_pending_updates_stage(installation.topology, installation.secrets)}));
   if (!outcomes.empty()) {
     fmt::print(stderr, "{}", escape_if_tty(format_due_steps(outcomes)));
-    TRYV(session.confirm(tr_plural(
-        outcomes.size(), "update packages on {} host; services restart if their packages require it",
-        "update packages on {} hosts, one host at a time; services restart if their packages require it",
-        outcomes.size())));
+    TRYV(session.confirm(
+        tr_plural(outcomes.size(), "update packages on {} host; services restart if their packages require it",
+                  "update packages on {} hosts, one host at a time; services restart if their packages require it",
+                  outcomes.size())));
   }
   std::vector<std::string> hosts(outcomes.size());
   std::ranges::transform(outcomes, hosts.begin(), &deploy::StepResult::host);
@@ -124,8 +131,8 @@ Result<> show_maintenance_status(Session& session, const MaintenanceOptions& opt
   for (const deploy::DeploymentRecord& record : records) {
     if (record.operation != kMaintenanceOperation) continue;
     runs.push_back(deployment_to_json(record));
-    table.add_row({fmt::to_string(record.run_number), format_display_time(record.started_at), record.user, fmt::to_string(record.step_results.size()),
-               translate_term("result", record.outcome)});
+    table.add_row({fmt::to_string(record.run_number), format_display_time(record.started_at), record.user,
+                   fmt::to_string(record.step_results.size()), translate_term("result", record.outcome)});
   }
   return session.print({{"runs", runs}, {"due", outcomes_to_json(outcomes)}}, [&] {
     return fmt::format("{}\n{}", table.row_count() == 0 ? tr("no maintenance yet\n") : table.render(),
@@ -185,9 +192,9 @@ void add_maintenance_command(CLI::App& parent, Session& session) {
   add_tasks(*command);
   add_dry_run_flag(*command, session);
   add_yes_flag(*command, session);
-  command->footer(
-      format_examples({"config-center deploy maintenance run", "config-center deploy maintenance run --only status,databases",
-                "config-center deploy maintenance run --dry-run -o json"}));
+  command->footer(format_examples({"config-center deploy maintenance run",
+                                   "config-center deploy maintenance run --only status,databases",
+                                   "config-center deploy maintenance run --dry-run -o json"}));
   set_handler(*command, session, [&session, options] { return run_maintenance(session, *options); });
 
   command = add_command(*group, "status", "Show pending tasks, and the last maintenance");
@@ -205,7 +212,7 @@ void add_maintenance_command(CLI::App& parent, Session& session) {
   command->add_option("--to", options->output_dir, "Folder for both files; default: print them")->type_name("DIR");
   command->footer(
       format_examples({"config-center deploy maintenance schedule",
-                "config-center deploy maintenance schedule --calendar 'Mon 02:30' --to /etc/systemd/system"}));
+                       "config-center deploy maintenance schedule --calendar 'Mon 02:30' --to /etc/systemd/system"}));
   set_handler(*command, session, [&session, options] { return write_maintenance_timer(session, *options); });
 }
 

@@ -6,10 +6,10 @@
 
 #include "base/clock.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

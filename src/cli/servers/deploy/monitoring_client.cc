@@ -3,14 +3,14 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "cli/servers/deploy/topology_file.h"
 #include "cli/i18n.h"
+#include "cli/servers/deploy/topology_file.h"
 #include "operations/deploy/files/monitoring_tls.h"
 
 namespace cc::cli {
 
 Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_file, const deploy::Topology& topology,
-                                           const std::string& host, deploy::Port port) {
+                                                   const std::string& host, deploy::Port port) {
   MonitoringServer server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
   TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(topology_file).parent_path(), topology));
@@ -46,7 +46,7 @@ Result<std::string> MonitoringClient::send(http::ClientRequest request) {
   if (response.status == 200) return std::move(response.body);
   return fail(Code::unavailable,
               tr("{}{} returned status {}: {}", url_, request.target.substr(0, request.target.find('?')),
-                         response.status, response.body.substr(0, 300)));
+                 response.status, response.body.substr(0, 300)));
 }
 
 }  // namespace cc::cli

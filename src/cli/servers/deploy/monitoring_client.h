@@ -15,7 +15,7 @@ struct MonitoringServer {
 };
 // The server at this host and port of the topology, which was read from `topology_file`.
 Result<MonitoringServer> resolve_monitoring_server(const std::string& topology_file, const deploy::Topology& topology,
-                                           const std::string& host, deploy::Port port);
+                                                   const std::string& host, deploy::Port port);
 
 class MonitoringClient {
  public:

@@ -4,10 +4,10 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/monitoring_client.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

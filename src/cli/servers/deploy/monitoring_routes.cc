@@ -6,12 +6,12 @@
 #include "base/clock.h"
 #include "base/system/file.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
-#include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/checks/alert_delivery.h"
 #include "operations/deploy/checks/monitoring_check.h"
+#include "operations/deploy/files/monitoring.h"
 
 namespace cc::cli {
 namespace {

@@ -8,10 +8,10 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/deploy/monitoring_client.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 #include "operations/deploy/checks/alert_delivery.h"
 
 namespace cc::cli {
@@ -36,14 +36,16 @@ Result<AlertmanagerTarget> resolve_alertmanager(const TestAlertOptions& options)
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   if (!topology.alertmanager)
     return usage_error(tr("{} has no Alertmanager: specify its address with --alertmanager", options.file));
-  TRY(auto server, resolve_monitoring_server(options.file, topology, topology.alertmanager->host, topology.alertmanager->port));
+  TRY(auto server,
+      resolve_monitoring_server(options.file, topology, topology.alertmanager->host, topology.alertmanager->port));
   return AlertmanagerTarget{.server = std::move(server), .installation = topology.name};
 }
 
 using IntegrationCounts = std::map<std::string, unsigned>;
 using NotificationCounts = std::map<std::string, deploy::NotificationCounts>;
 
-Result<NotificationCounts> fetch_notification_counts(MonitoringClient& alertmanager, const IntegrationCounts& integrations) {
+Result<NotificationCounts> fetch_notification_counts(MonitoringClient& alertmanager,
+                                                     const IntegrationCounts& integrations) {
   TRY(const std::string metrics, alertmanager.get("/metrics"));
   NotificationCounts counts;
   for (const auto& [integration, count] : integrations)
@@ -60,16 +62,15 @@ Result<> check_alert_routing(MonitoringClient& alertmanager, const deploy::TestA
     for (const auto& receiver : item.at("receivers").as_array())
       accepted_by.emplace_back(receiver.at("name").as_string());
   if (accepted_by == std::vector{alert.receiver}) return {};
-  return fail(
-      Code::conflict,
-      tr("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
+  return fail(Code::conflict,
+              tr("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
                  "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center deploy topology render",
                  format_list(accepted_by), deploy::kTestAlertName, alert.receiver));
 }
 
 // Waits until all integrations have delivered the notification.
-Result<> wait_for_delivery(MonitoringClient& alertmanager, const IntegrationCounts& integrations, const NotificationCounts& before,
-                     const Deadline& deadline) {
+Result<> wait_for_delivery(MonitoringClient& alertmanager, const IntegrationCounts& integrations,
+                           const NotificationCounts& before, const Deadline& deadline) {
   while (true) {
     TRY(NotificationCounts current, fetch_notification_counts(alertmanager, integrations));
     std::vector<std::string> missing, failed;
@@ -79,11 +80,10 @@ Result<> wait_for_delivery(MonitoringClient& alertmanager, const IntegrationCoun
     }
     if (missing.empty()) return {};
     if (deadline.is_expired()) {
-      return fail(
-          Code::unavailable,
-          failed.empty()
-              ? tr("no notification has been sent via {} yet: is the alert silenced?", format_list(missing))
-              : tr("sending via {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
+      return fail(Code::unavailable,
+                  failed.empty()
+                      ? tr("no notification has been sent via {} yet: is the alert silenced?", format_list(missing))
+                      : tr("sending via {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
                            format_list(failed)));
     }
     std::this_thread::sleep_for(kAlertPollInterval);
@@ -97,12 +97,16 @@ Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
   TRY(MonitoringClient alertmanager, MonitoringClient::make(session, target.server));
   TRY(const std::string status, alertmanager.get("/api/v2/status"));
   TRY(const IntegrationCounts integrations,
-      deploy::count_receiver_integrations(boost::json::parse(status).at("config").at("original").as_string(), options.receiver));
-  if (integrations.empty()) return fail(Code::conflict, tr("the receiver \"{}\" has no integrations", options.receiver));
+      deploy::count_receiver_integrations(boost::json::parse(status).at("config").at("original").as_string(),
+                                          options.receiver));
+  if (integrations.empty())
+    return fail(Code::conflict, tr("the receiver \"{}\" has no integrations", options.receiver));
   TRY(const NotificationCounts before, fetch_notification_counts(alertmanager, integrations));
   const SystemClock clock;
-  const deploy::TestAlert alert{
-      .receiver = options.receiver, .installation = target.installation, .id = random_id(), .starts_at = clock.wall_time()};
+  const deploy::TestAlert alert{.receiver = options.receiver,
+                                .installation = target.installation,
+                                .id = random_id(),
+                                .starts_at = clock.wall_time()};
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));
   TRYV(check_alert_routing(alertmanager, alert));
   TRYV(wait_for_delivery(alertmanager, integrations, before, {clock, clock.now() + *timeout}));
@@ -131,10 +135,13 @@ void add_monitoring_test_alert_command(CLI::App& parent, Session& session) {
       ->type_name("RECEIVER");
   add_topology_option(*command, options->file);
   command->add_option("--alertmanager", options->url, "Alertmanager address; overrides the topology")->type_name("URL");
-  command->add_option("--timeout", options->timeout, "Maximum time to wait")->capture_default_str()->type_name("DURATION");
-  command->footer(format_examples({"config-center deploy monitoring test-alert operators",
-                            "config-center deploy monitoring test-alert on-call -t prod.yaml -o json",
-                            "config-center deploy monitoring test-alert chat --alertmanager http://127.0.0.1:9093"}));
+  command->add_option("--timeout", options->timeout, "Maximum time to wait")
+      ->capture_default_str()
+      ->type_name("DURATION");
+  command->footer(
+      format_examples({"config-center deploy monitoring test-alert operators",
+                       "config-center deploy monitoring test-alert on-call -t prod.yaml -o json",
+                       "config-center deploy monitoring test-alert chat --alertmanager http://127.0.0.1:9093"}));
   set_handler(*command, session, [&session, options] { return send_test_alert(session, *options); });
 }
 

@@ -11,15 +11,15 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/playground_site.h"
 #include "cli/servers/deploy/status_screen.h"
 #include "cli/session.h"
-#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "operations/playground/workspace.h"
 #include "operations/playground/supervisor.h"
+#include "operations/playground/workspace.h"
 
 namespace cc::cli {
 namespace {
@@ -98,23 +98,22 @@ std::string format_endpoints(const boost::json::object& endpoints) {
   }
   line(tr("nodes"), join_json_strings(endpoints.at("nodes")));
   if (endpoints.contains("ca_file"))
-    line(tr("trust"),
-         fmt::format("export CONFIG_CENTER_CA_FILE={0}    (curl --cacert {0})", endpoints.at("ca_file").as_string().c_str()));
+    line(tr("trust"), fmt::format("export CONFIG_CENTER_CA_FILE={0}    (curl --cacert {0})",
+                                  endpoints.at("ca_file").as_string().c_str()));
   if (endpoints.contains("postgresql")) {
     const auto& database = endpoints.at("postgresql").as_object();
     const auto& cache = endpoints.at("redis").as_object();
-    line("PostgreSQL",
-         tr("{}  (user and database {}, password in {})", join_json_strings(database.at("servers")),
-                    database.at("user").as_string().c_str(), database.at("password_file").as_string().c_str()));
+    line("PostgreSQL", tr("{}  (user and database {}, password in {})", join_json_strings(database.at("servers")),
+                          database.at("user").as_string().c_str(), database.at("password_file").as_string().c_str()));
     line("Redis", tr("{}  (password in {})", join_json_strings(cache.at("servers")),
-                             cache.at("password_file").as_string().c_str()));
+                     cache.at("password_file").as_string().c_str()));
     line("Sentinels", join_json_strings(cache.at("sentinels")));
     line("Prometheus", endpoints.at("prometheus").as_string());
     line("Alertmanager", endpoints.at("alertmanager").as_string());
     if (endpoints.contains("grafana")) line("Grafana", endpoints.at("grafana").at("url").as_string());
     for (const boost::json::value& item : endpoints.at("skipped").as_array())
-      line(tr("left out"), tr("{}, package {}", item.at("program").as_string().c_str(),
-                                              item.at("package").as_string().c_str()));
+      line(tr("left out"),
+           tr("{}, package {}", item.at("program").as_string().c_str(), item.at("package").as_string().c_str()));
   }
   line(tr("administrator"),
        tr("admin, password in {}", endpoints.at("administrator").at("password_file").as_string().c_str()));
@@ -143,8 +142,8 @@ void wait_for_tick(const DeferredSignals& signals) {
   ::poll(&fd, DeferredSignals::pending_signal() == 0 ? 1 : 0, static_cast<int>(kSupervisorTick / 1ms));
 }
 
-Result<> run_until_signal(Session& session, const pg::PlaygroundSpec& site, const pg::Workspace& directory, pg::Supervisor& supervisor,
-                          const Clock& clock, const DeferredSignals& signals) {
+Result<> run_until_signal(Session& session, const pg::PlaygroundSpec& site, const pg::Workspace& directory,
+                          pg::Supervisor& supervisor, const Clock& clock, const DeferredSignals& signals) {
   const SteadyTime started_at = clock.now();
   const bool structured = session.output_format != OutputFormat::table;
   StatusScreen screen(clock, supervisor, structured);
@@ -179,8 +178,8 @@ Result<> run_until_signal(Session& session, const pg::PlaygroundSpec& site, cons
 
 Result<> run_playground(Session& session, const PlaygroundOptions& options) {
   if (options.node_count && (*options.node_count % 2 == 0 || *options.node_count > kMaxPlaygroundNodes))
-    return usage_error(tr(
-        "--nodes must be an odd number up to {}: an even number tolerates no additional failures", kMaxPlaygroundNodes));
+    return usage_error(tr("--nodes must be an odd number up to {}: an even number tolerates no additional failures",
+                          kMaxPlaygroundNodes));
   const SystemClock clock;
   TRY(const pg::Workspace directory,
       options.directory.empty() ? pg::Workspace::make_temporary() : pg::Workspace::open(options.directory));
@@ -218,9 +217,9 @@ void add_playground_command(CLI::App& parent, Session& session) {
   command->add_option("--dir", options->directory, "Folder to keep data in between runs")->type_name("DIR");
   command->footer(
       format_examples({"config-center deploy playground                            three nodes on free ports",
-                "config-center deploy playground --full --port-base 20000   a complete installation",
-                "config-center deploy playground --full --dir ./play        keeps its data between runs",
-                "config-center deploy playground --nodes 1 -o json          prints its addresses for scripts"}));
+                       "config-center deploy playground --full --port-base 20000   a complete installation",
+                       "config-center deploy playground --full --dir ./play        keeps its data between runs",
+                       "config-center deploy playground --nodes 1 -o json          prints its addresses for scripts"}));
   set_handler(*command, session, [&session, options] { return run_playground(session, *options); });
 }
 

@@ -3,9 +3,9 @@
 #include <filesystem>
 
 #include "base/system/portable.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -17,8 +17,10 @@ Result<pg::Layout> load_or_create_layout(const PlaygroundOptions& options, const
   TRY(const auto existing, pg::read_layout(directory.path()));
   if (existing) {
     const bool other_ports =
-        options.port_base && existing->ports.at(pg::port_names(existing->node_count, existing->full_stack).front()) != *options.port_base;
-    if ((options.node_count && *options.node_count != existing->node_count) || (options.full_stack && !existing->full_stack) || other_ports) {
+        options.port_base &&
+        existing->ports.at(pg::port_names(existing->node_count, existing->full_stack).front()) != *options.port_base;
+    if ((options.node_count && *options.node_count != existing->node_count) ||
+        (options.full_stack && !existing->full_stack) || other_ports) {
       return usage_error(tr_plural(
           existing->node_count,
           "{} already contains a playground of {} node with other options: omit --nodes, --full and --port-base, or "
@@ -59,19 +61,20 @@ Result<pg::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& opti
   TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(workspace.path() / "secrets"));
   deploy::StandaloneCertificate certificate;
   if (layout.full_stack) {
-    TRY(certificate, deploy::ensure_standalone_certificate(workspace.path() / "secrets/tls", "playground",
-                                                  {"localhost", "127.0.0.1", "::1"}, SystemClock().wall_time()));
+    TRY(certificate,
+        deploy::ensure_standalone_certificate(workspace.path() / "secrets/tls", "playground",
+                                              {"localhost", "127.0.0.1", "::1"}, SystemClock().wall_time()));
   }
   std::error_code error;
   const Path binary = executable_path(error);
   if (error) return fail(Code::internal, tr("cannot find the path of this program: {}", error.message()));
   return pg::PlaygroundSpec{.directory = workspace.path(),
-                  .layout = std::move(layout),
-                  .secrets = std::move(secrets),
-                  .programs = std::move(programs),
-                  .binary_path = binary.string(),
-                  .database_user = database_user,
-                  .certificate = std::move(certificate)};
+                            .layout = std::move(layout),
+                            .secrets = std::move(secrets),
+                            .programs = std::move(programs),
+                            .binary_path = binary.string(),
+                            .database_user = database_user,
+                            .certificate = std::move(certificate)};
 }
 
 }  // namespace cc::cli

@@ -13,11 +13,12 @@ namespace cc::cli {
 struct PlaygroundOptions {
   std::optional<unsigned> node_count;
   std::optional<playground::Port> port_base;
-  std::string directory;  // empty: a temporary folder
+  std::string directory;  // empty: a temporary directory
   bool full_stack = false, install_missing = false;
 };
 
-// Finds or installs the programs, and reads or creates the ports and secrets in the folder. Starts nothing.
-Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const playground::Workspace& workspace);
+// Finds or installs the programs, and reads or creates the ports and secrets in the directory. Starts nothing.
+Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options,
+                                                           const playground::Workspace& workspace);
 
 }  // namespace cc::cli

@@ -1,10 +1,10 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
-#include "cli/i18n.h"
 #include "operations/deploy/topology/topology_edit.h"
 
 namespace cc::cli {
@@ -21,7 +21,7 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
   TRYV(require_managed_component(before.topology, options.component));
   const std::string list = options.component == "app" ? "app.hosts" : options.component + ".replicas";
   auto text = scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
-                  : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts);
+                        : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts);
   if (!text) return usage_error(std::move(text).error());
   auto after = copy_with_topology(before, options.file, *text);
   if (!after) return usage_error(std::move(after).error());
@@ -42,11 +42,11 @@ void add_scale_command(CLI::App& parent, Session& session) {
   CLI::App* group =
       add_command(parent, "scale", "Add nodes or replicas to an installation, or remove them")->require_subcommand(1);
   group->footer(format_examples({"config-center deploy scale out --host app4,app5",
-                          "config-center deploy scale in --component database --host db3"}));
+                                 "config-center deploy scale in --component database --host db3"}));
   for (const bool scale_out : {true, false}) {
     CLI::App* command = add_command(*group, scale_out ? "out" : "in",
                                     scale_out ? "Add hosts that are listed under hosts in the topology"
-                                        : "Remove hosts, which stay listed under hosts in the topology");
+                                              : "Remove hosts, which stay listed under hosts in the topology");
     command
         ->add_option("--component", options->component,
                      "What to scale: nodes, or replicas of the database or the cache")
@@ -61,9 +61,9 @@ void add_scale_command(CLI::App& parent, Session& session) {
     add_topology_option(*command, options->file);
     if (!scale_out) add_yes_flag(*command, session);
     command->footer(scale_out ? format_examples({"config-center deploy scale out --host app4,app5",
-                                    "config-center deploy scale out --component database --host db4"})
-                        : format_examples({"config-center deploy scale in --host app4,app5",
-                                    "config-center deploy scale in --component cache --host cache2"}));
+                                                 "config-center deploy scale out --component database --host db4"})
+                              : format_examples({"config-center deploy scale in --host app4,app5",
+                                                 "config-center deploy scale in --component cache --host cache2"}));
     set_handler(*command, session, [&session, options, scale_out] { return run_scale(session, *options, scale_out); });
   }
 }

@@ -4,8 +4,8 @@
 #include <tuple>
 
 #include "base/text/text.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 #include "operations/deploy/files/secret_rotation.h"
 #include "operations/deploy/topology/sites.h"
 #include "server/node/settings/settings.h"
@@ -30,13 +30,15 @@ std::vector<std::string> configured_values(const deploy::Topology& topology, con
 }
 
 // How long the old jwt secret is still needed after its last use.
-Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topology, const SecretRotationOptions& options) {
+Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topology,
+                                                 const SecretRotationOptions& options) {
   std::chrono::milliseconds max_lifetime{0};
   if (options.end_sessions) return max_lifetime;
   const std::string setting = "security.jwt_expiration";
   std::vector<std::string> values = configured_values(topology, setting);
   if (values.size() < deploy::all_node_hosts(topology).size())
-    values.emplace_back(std::ranges::find(node::all_settings(), setting, &node::SettingDescriptor::name)->default_value);
+    values.emplace_back(
+        std::ranges::find(node::all_settings(), setting, &node::SettingDescriptor::name)->default_value);
   for (const std::string& value : values) {
     TRY(const std::chrono::milliseconds lifetime, parse_duration(value));
     max_lifetime = std::max(max_lifetime, lifetime);
@@ -47,9 +49,10 @@ Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topolog
 Result<> require_generated_secret(const deploy::Topology& topology, const std::string& secret) {
   for (const std::string setting : {secret == "raft" ? "raft.secret" : "security.jwt_secret",
                                     secret == "raft" ? "raft.previous_secret" : "security.previous_jwt_secret"}) {
-    if (configured_values(topology, setting).empty() && configured_values(topology, setting + "_file").empty()) continue;
-    return usage_error(tr(
-        "the topology sets {}: change it there, following the steps in docs/operators/security.md", setting));
+    if (configured_values(topology, setting).empty() && configured_values(topology, setting + "_file").empty())
+      continue;
+    return usage_error(
+        tr("the topology sets {}: change it there, following the steps in docs/operators/security.md", setting));
   }
   return {};
 }
@@ -68,8 +71,8 @@ Result<> start_secret_rotation(const Installation& installation, const SecretRot
   if (const auto sites = skipped_site_names(installation.topology); !sites.empty()) {
     return fail(Code::unavailable,
                 tr("no secret was changed, because these sites could not connect afterward: {}. Rerun the "
-                           "command when they can be reached, or remove them from the topology",
-                           format_list(sites)));
+                   "command when they can be reached, or remove them from the topology",
+                   format_list(sites)));
   }
   for (const std::string& secret : options.secret_names)
     TRYV(require_generated_secret(installation.topology, secret));
@@ -82,8 +85,8 @@ Result<> start_secret_rotation(const Installation& installation, const SecretRot
       TRY(const Timestamp expires_at, jwt.read_overlap_deadline());
       return fail(Code::conflict,
                   tr("security.jwt_secret was already changed, and earlier logins are valid until {}. Wait "
-                             "until then, or add --end-sessions; to finish an interrupted change, omit --rotate",
-                             format_display_time(expires_at)));
+                     "until then, or add --end-sessions; to finish an interrupted change, omit --rotate",
+                     format_display_time(expires_at)));
     }
   }
   for (const std::string& secret : options.secret_names)
@@ -91,7 +94,8 @@ Result<> start_secret_rotation(const Installation& installation, const SecretRot
   return {};
 }
 
-Result<bool> advance_secret_rotation(Session& session, const Installation& installation, const SecretRotationOptions& options) {
+Result<bool> advance_secret_rotation(Session& session, const Installation& installation,
+                                     const SecretRotationOptions& options) {
   const Path directory = installation_secrets_dir(installation);
   const deploy::SecretRotation raft(directory, "raft"), jwt(directory, "jwt");
   const auto is_in_progress = [](const deploy::SecretRotation& rotation) {
@@ -101,12 +105,15 @@ Result<bool> advance_secret_rotation(Session& session, const Installation& insta
       !sites.empty() && (is_in_progress(raft) || is_in_progress(jwt))) {
     return fail(Code::unavailable,
                 tr("the rest is deployed, but the secret rotation is waiting for these sites: {}. The old and "
-                           "the new secrets are valid until config-center deploy apply reaches them",
-                           format_list(sites)));
+                   "the new secrets are valid until config-center deploy apply reaches them",
+                   format_list(sites)));
   }
   // Another command may have gone to a phase that these nodes do not have yet.
   TRY(const deploy::Secrets stored, deploy::load_or_create_secrets(directory));
-  const auto node_secrets = [](const deploy::Secrets& secrets) { return std::tie(secrets.raft_secret, secrets.secondary_raft_secret, secrets.jwt_secret, secrets.secondary_jwt_secret); };
+  const auto node_secrets = [](const deploy::Secrets& secrets) {
+    return std::tie(secrets.raft_secret, secrets.secondary_raft_secret, secrets.jwt_secret,
+                    secrets.secondary_jwt_secret);
+  };
   if (node_secrets(stored) != node_secrets(installation.secrets)) return true;
 
   TRY(const auto lifetime, token_lifetime(installation.topology, options));
@@ -115,10 +122,10 @@ Result<bool> advance_secret_rotation(Session& session, const Installation& insta
   if (raft_changed || jwt_changed) return true;
   if (jwt.phase() == RotationPhase::overlapping) {
     TRY(const Timestamp expires_at, jwt.read_overlap_deadline());
-    session.add_notice(tr(
-        "the previous security.jwt_secret is still accepted, so that nobody is logged out. To remove it, run "
-        "config-center deploy apply after {}, or now with --end-sessions",
-        format_display_time(expires_at)));
+    session.add_notice(
+        tr("the previous security.jwt_secret is still accepted, so that nobody is logged out. To remove it, run "
+           "config-center deploy apply after {}, or now with --end-sessions",
+           format_display_time(expires_at)));
   }
   return false;
 }

@@ -5,12 +5,12 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/checks/verify.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -26,7 +26,8 @@ struct ServicesOptions {
 };
 
 // The selected services, or all. Returns a usage error if none matches.
-Result<std::vector<deploy::SystemdService>> select_services(const Installation& installation, const ServicesOptions& options) {
+Result<std::vector<deploy::SystemdService>> select_services(const Installation& installation,
+                                                            const ServicesOptions& options) {
   const auto all_services = deploy::list_services(installation.topology, installation.secrets);
   TRYV(validate_host_names(installation.topology, options.hosts));
   TRYV(validate_site_names(installation.topology, options.sites));
@@ -85,8 +86,8 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
     stages = deploy::make_start_stages(desired, services);
   } else if (action == ServiceAction::stop) {
     name = "stop";
-    TRYV(session.confirm(tr_plural(services.size(), "stop {} service of {}", "stop {} services of {}",
-                                           services.size(), installation.topology.name)));
+    TRYV(session.confirm(tr_plural(services.size(), "stop {} service of {}", "stop {} services of {}", services.size(),
+                                   installation.topology.name)));
     stages = deploy::make_stop_stages(services);
   } else if (action == ServiceAction::reload) {
     name = "reload";
@@ -96,8 +97,12 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
     stages = deploy::make_restart_stages(desired, services);
   }
   return execute_deploy_operation(session, installation,
-                   {.name = name, .release_name = last.release_name, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
-                   run, stages);
+                                  {.name = name,
+                                   .release_name = last.release_name,
+                                   .topology_yaml = installation.topology_yaml,
+                                   .undo_on_failure = false,
+                                   .is_full_deployment = false},
+                                  run, stages);
 }
 
 Result<> print_service_logs(const ServicesOptions& options) {
@@ -106,16 +111,19 @@ Result<> print_service_logs(const ServicesOptions& options) {
   for (const deploy::SystemdService& service : services) {
     const auto connection = deploy::connect_to_host(installation.topology, installation.topology.host(service.host));
     TRY(const ProcessResult finished,
-        connection->run(deploy::wrap_as_root(deploy::make_host_script(
-                            "services", "show_log", {{"unit", service.unit}, {"lines", std::to_string(options.lines)}})),
-                        {installation.clock, installation.clock.now() + 1min}));
-    if (!finished.succeeded()) return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
+        connection->run(
+            deploy::wrap_as_root(deploy::make_host_script(
+                "services", "show_log", {{"unit", service.unit}, {"lines", std::to_string(options.lines)}})),
+            {installation.clock, installation.clock.now() + 1min}));
+    if (!finished.succeeded())
+      return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
     TRYV(write_stdout(escape_if_tty(tr("== {} on {}\n{}", service.unit, service.host, finished.stdout_text))));
   }
   return {};
 }
 
-CLI::App* add_service_subcommand(CLI::App& root, const std::string& name, const std::string& description, ServicesOptions& options) {
+CLI::App* add_service_subcommand(CLI::App& root, const std::string& name, const std::string& description,
+                                 ServicesOptions& options) {
   CLI::App* command = add_command(root, name, description);
   command->add_option("--component", options.components, "Only these components, separated by commas")
       ->delimiter(',')
@@ -145,22 +153,29 @@ void add_service_commands(CLI::App& parent, Session& session) {
 
   command = add_service_subcommand(parent, "start", "Start an installation's services in dependency order", *options);
   command->footer(format_examples({"config-center deploy start", "config-center deploy start --host app1"}));
-  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::start); });
+  set_handler(*command, session,
+              [&session, options] { return control_services(session, *options, ServiceAction::start); });
 
   command = add_service_subcommand(parent, "stop", "Stop an installation's services in reverse order", *options);
   add_yes_flag(*command, session);
   command->footer(
       format_examples({"config-center deploy stop --yes", "config-center deploy stop --component app --host app1"}));
-  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::stop); });
+  set_handler(*command, session,
+              [&session, options] { return control_services(session, *options, ServiceAction::stop); });
 
-  command = add_service_subcommand(parent, "restart", "Restart an installation's services, one host at a time", *options);
+  command =
+      add_service_subcommand(parent, "restart", "Restart an installation's services, one host at a time", *options);
   command->footer(
       format_examples({"config-center deploy restart --component app", "config-center deploy restart --host lb1"}));
-  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::restart); });
+  set_handler(*command, session,
+              [&session, options] { return control_services(session, *options, ServiceAction::restart); });
 
-  command = add_service_subcommand(parent, "reload", "Reload the settings and certificates of services without a restart", *options);
-  command->footer(format_examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
-  set_handler(*command, session, [&session, options] { return control_services(session, *options, ServiceAction::reload); });
+  command = add_service_subcommand(parent, "reload",
+                                   "Reload the settings and certificates of services without a restart", *options);
+  command->footer(
+      format_examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
+  set_handler(*command, session,
+              [&session, options] { return control_services(session, *options, ServiceAction::reload); });
 
   command = add_service_subcommand(parent, "logs", "Print recent logs from an installation's services", *options);
   command->add_option("-n,--lines", options->lines, "Number of lines per service")

@@ -10,9 +10,9 @@
 
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -81,9 +81,10 @@ void StatusScreen::draw() {
   for (std::size_t index = 0; index < last_states_.size(); ++index) {
     const playground::ComponentStatus& status = supervisor_.statuses()[index];
     const playground::Component& component = supervisor_.components()[index];
-    table.add_row({component.name, format_process_state(status), std::to_string(component.port), dash_if_zero(status.pid),
-               std::to_string(status.restart_count), format_coarse_duration(last_drawn_at_ - status.state_changed_at),
-               localize_phrase(status.exit_reason.value_or(""))});
+    table.add_row({component.name, format_process_state(status), std::to_string(component.port),
+                   dash_if_zero(status.pid), std::to_string(status.restart_count),
+                   format_coarse_duration(last_drawn_at_ - status.state_changed_at),
+                   localize_phrase(status.exit_reason.value_or(""))});
   }
   const std::string text = table.render() + "\n" + footer_;
   const std::size_t width = terminal_width();

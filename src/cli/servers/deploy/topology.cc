@@ -10,11 +10,11 @@
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/load_balancer.h"
@@ -82,8 +82,7 @@ Result<> init_topology(Session& session, const TopologyOptions& options) {
   }
   TRYV(write_file(options.file, text));
   return session.print({{"file", options.file}, {"template", options.template_name}}, [&] {
-    return tr("wrote {0}; add your hosts, then run: config-center deploy topology check -t {0}\n",
-                      options.file);
+    return tr("wrote {0}; add your hosts, then run: config-center deploy topology check -t {0}\n", options.file);
   });
 }
 
@@ -111,7 +110,7 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   if (std::ranges::any_of(sites, [](const auto& site) { return site.load_balancer && !uses_proxy_protocol(site); })) {
     notes.push_back(boost::json::string(
         tr("the nodes will see all clients with the address of a load balancer: specify the load balancers by "
-                   "IP address, or add their addresses to server.trusted_proxies in components.app.settings")));
+           "IP address, or add their addresses to server.trusted_proxies in components.app.settings")));
   }
   return session.print(
       {{"name", topology.name}, {"hosts", topology.hosts.size()}, {"components", components}, {"warnings", notes}},
@@ -122,7 +121,7 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
         }
         std::string text =
             tr_plural(topology.hosts.size(), "{}: {} is valid, {} host\n\n", "{}: {} is valid, {} hosts\n\n",
-                              options.file, topology.name, topology.hosts.size()) +
+                      options.file, topology.name, topology.hosts.size()) +
             table.render();
         for (const auto& note : notes)
           text += tr("\nwarning: {}\n", note.as_string().c_str());
@@ -149,11 +148,12 @@ Result<> render_topology(Session& session, const TopologyOptions& options) {
   return session.print({{"directory", options.directory}, {"files", output}}, [&] {
     return table.render() + "\n" +
            tr_plural(output.size(), "wrote {} file under {}\n", "wrote {} files under {}\n", output.size(),
-                             options.directory);
+                     options.directory);
   });
 }
 
-CLI::App* add_topology_subcommand(CLI::App& group, const std::string& name, const std::string& description, TopologyOptions& options) {
+CLI::App* add_topology_subcommand(CLI::App& group, const std::string& name, const std::string& description,
+                                  TopologyOptions& options) {
   CLI::App* command = add_command(group, name, description);
   add_topology_option(*command, options.file);
   return command;
@@ -173,21 +173,22 @@ void add_topology_command(CLI::App& parent, Session& session) {
       ->check(one_of({"single", "three", "full", "sites"}))
       ->capture_default_str()
       ->type_name("NAME");
-  command->footer(format_examples({"config-center deploy topology init", "config-center deploy topology init --template three",
-                            "config-center deploy topology init --template single -t -"}));
+  command->footer(
+      format_examples({"config-center deploy topology init", "config-center deploy topology init --template three",
+                       "config-center deploy topology init --template single -t -"}));
   set_handler(*command, session, [&session, options] { return init_topology(session, *options); });
 
-  command =
-      add_topology_subcommand(*group, "check", "Validate a topology, and show which components run on which hosts", *options);
-  command->footer(
-      format_examples({"config-center deploy topology check", "config-center deploy topology check -t prod.yaml -o json"}));
+  command = add_topology_subcommand(*group, "check",
+                                    "Validate a topology, and show which components run on which hosts", *options);
+  command->footer(format_examples(
+      {"config-center deploy topology check", "config-center deploy topology check -t prod.yaml -o json"}));
   set_handler(*command, session, [&session, options] { return check_topology(session, *options); });
 
-  command = add_topology_subcommand(*group, "render",
-                          "Write each host's files to a local folder, including alert rules and dashboards", *options);
+  command = add_topology_subcommand(
+      *group, "render", "Write each host's files to a local folder, including alert rules and dashboards", *options);
   command->add_option("folder", options->directory, "Output folder")->required()->type_name("FOLDER");
   command->footer(format_examples({"config-center deploy topology render ./rendered",
-                            "config-center deploy topology render ./rendered -t prod.yaml"}));
+                                   "config-center deploy topology render ./rendered -t prod.yaml"}));
   set_handler(*command, session, [&session, options] { return render_topology(session, *options); });
 }
 

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/session.h"
 #include "cli/i18n.h"
+#include "cli/session.h"
 #include "operations/deploy/topology/sites.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
@@ -33,7 +33,8 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     }
     if (name == "sso.grants") return usage_error(Error(errors::SsoGrantsRemoved{}).with_context(file));
     const auto& definitions = node::all_settings();
-    if (const auto setting = std::ranges::find(definitions, name, &node::SettingDescriptor::name); setting != definitions.end()) {
+    if (const auto setting = std::ranges::find(definitions, name, &node::SettingDescriptor::name);
+        setting != definitions.end()) {
       node::Settings unused{};
       if (auto valid = setting->set(unused, value); !valid)
         return usage_error(std::move(valid).error().with_context(fmt::format("{}: {}", file, name)));
@@ -41,9 +42,9 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (std::ranges::find(known, name) != known.end()) continue;
     const std::string_view suggestion = find_closest_match(name, known);
     return usage_error(
-        suggestion.empty() ? tr("{}: unknown node setting \"{}\"; to list all: config-center node settings reference",
-                                  file, name)
-                     : tr("{}: unknown node setting \"{}\"; did you mean \"{}\"?", file, name, suggestion));
+        suggestion.empty()
+            ? tr("{}: unknown node setting \"{}\"; to list all: config-center node settings reference", file, name)
+            : tr("{}: unknown node setting \"{}\"; did you mean \"{}\"?", file, name, suggestion));
   }
   return {};
 }
@@ -93,14 +94,15 @@ Result<> require_managed_component(const deploy::Topology& topology, std::string
   if (!database && !cache) return {};
   return usage_error(
       tr("{} is external, so config-center does not manage it: use its own tools. The nodes reconnect "
-                 "automatically",
-                 database ? "PostgreSQL" : "Redis"));
+         "automatically",
+         database ? "PostgreSQL" : "Redis"));
 }
 
 Result<deploy::Secrets> load_or_create_secrets(const Path& directory, const deploy::Topology& topology) {
   const Path secrets_dir = directory / topology.security.secrets_dir;
   TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(secrets_dir));
-  TRY(secrets.certificates, deploy::ensure_certificates(secrets_dir / "tls", topology, directory, SystemClock().wall_time()));
+  TRY(secrets.certificates,
+      deploy::ensure_certificates(secrets_dir / "tls", topology, directory, SystemClock().wall_time()));
   TRY(secrets.local_files, load_local_files(directory, topology));
   return secrets;
 }

@@ -21,7 +21,7 @@ void add_topology_option(CLI::App& command, std::string& file);
 // explains how to create one.
 Result<deploy::Topology> read_topology_file(const std::string& file);
 
-// The folder with generated secrets, next to the topology.
+// The directory with generated secrets, next to the topology.
 Path secrets_directory(const std::string& topology_file, const deploy::Topology& topology);
 
 // Reads the local files that the settings of nodes name. Returns a usage error if one is missing.
@@ -30,8 +30,8 @@ Result<deploy::LocalFileContents> load_local_files(const Path& directory, const 
 // Returns a usage error if the component ("database", "cache", "sentinel") is run by the operator.
 Result<> require_managed_component(const deploy::Topology& topology, std::string_view component);
 
-// Reads the passwords and certificates of the installation whose topology is in that folder. Creates missing ones and
-// renews certificates.
+// Reads the passwords and certificates of the installation whose topology is in that directory. Creates missing ones
+// and renews certificates.
 Result<deploy::Secrets> load_or_create_secrets(const Path& directory, const deploy::Topology& topology);
 
 }  // namespace cc::cli

@@ -16,8 +16,8 @@
 #include "base/text/lower_case.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "net/http/client/url.h"
 #include "net/http/errors.h"
 
@@ -28,7 +28,7 @@ using std::chrono::milliseconds;
 
 constexpr std::string_view kProbePath = "/probes/proxy/";
 constexpr std::chrono::seconds kShortTimeout{5};
-constexpr std::uint64_t kGrpcPortOffset = 1000;                   // its port, above that of HTTP
+constexpr std::uint64_t kGrpcPortOffset = 1000;             // its port, above that of HTTP
 constexpr std::string_view kSpoofedAddress = "192.0.2.77";  // RFC 5737
 
 // How a request has arrived at a node, and the settings of that node: server/api/probe/proxy_probe.cc.
@@ -40,7 +40,7 @@ struct ProbeEcho {
   bool is_own_address = false;  // the client has the address that it has sent in `from`
   std::string external_url;
   bool health_checked = false, health_checked_by_peer = false;  // its health
-  std::string grpc_settings;                      // empty: it does not serve Nacos
+  std::string grpc_settings;                                    // empty: it does not serve Nacos
   std::uint64_t max_body = 0;
   milliseconds max_wait{};
   milliseconds stream_duration{};  // from the first event of the probe to its last
@@ -56,21 +56,21 @@ Result<ProbeEcho> parse_probe_echo(const Result<http::ClientResponse>& response)
     const auto text = [&](std::string_view name) { return std::string(report.at(name).as_string()); };
     const auto flag = [&](std::string_view name) { return report.at(name).as_bool(); };
     return ProbeEcho{.path = text("path"),
-                   .headers = boost::json::value_to<std::vector<std::string>>(report.at("headers")),
-                   .direct = flag("direct"),
-                   .knows_client = flag("knows_client"),
-                   .tls = flag("tls"),
-                   .url_is_set = flag("url_is_set"),
-                   .is_single_node = flag("alone"),
-                   .client_address = text("client_address"),
-                   .is_own_address = flag("is_own_address"),
-                   .external_url = text("outer_url"),
-                   .health_checked = flag("checked"),
-                   .health_checked_by_peer = flag("checked_by_peer"),
-                   .grpc_settings = from_base64url(text("grpc_settings")).value_or(""),
-                   .max_body = report.at("max_body").to_number<std::uint64_t>(),
-                   .max_wait = milliseconds(report.at("max_wait_ms").to_number<std::uint32_t>()),
-                   .stream_duration = milliseconds(report.at("stream_ms").to_number<std::uint32_t>())};
+                     .headers = boost::json::value_to<std::vector<std::string>>(report.at("headers")),
+                     .direct = flag("direct"),
+                     .knows_client = flag("knows_client"),
+                     .tls = flag("tls"),
+                     .url_is_set = flag("url_is_set"),
+                     .is_single_node = flag("alone"),
+                     .client_address = text("client_address"),
+                     .is_own_address = flag("is_own_address"),
+                     .external_url = text("outer_url"),
+                     .health_checked = flag("checked"),
+                     .health_checked_by_peer = flag("checked_by_peer"),
+                     .grpc_settings = from_base64url(text("grpc_settings")).value_or(""),
+                     .max_body = report.at("max_body").to_number<std::uint64_t>(),
+                     .max_wait = milliseconds(report.at("max_wait_ms").to_number<std::uint32_t>()),
+                     .stream_duration = milliseconds(report.at("stream_ms").to_number<std::uint32_t>())};
   } catch (const std::exception&) {
     return fail(errors::ResponseNotFromConfigCenter{.status = 200, .status_text = "OK"});
   }
@@ -91,7 +91,8 @@ ProxyType detect_proxy(const http::ClientResponse& response, const ProbeEcho& ec
 // On a connection of its own, so that a proxy for TCP also chooses a node again.
 Result<ProbeEcho> probe_once(const http::ClientOptions& options) {
   TRY(http::Client client, http::Client::create(options));
-  return parse_probe_echo(client.send({.target = fmt::format("{}{}", kProbePath, random_id()), .headers = {}, .body = {}}));
+  return parse_probe_echo(
+      client.send({.target = fmt::format("{}{}", kProbePath, random_id()), .headers = {}, .body = {}}));
 }
 
 // Its name; empty if there is none.
@@ -138,13 +139,13 @@ class ProxyChecker {
     if (response && is_gateway_login(*response)) {
       return fail(Code::unauthenticated,
                   tr("a gateway returned {} instead of forwarding the request. Clients cannot follow redirects "
-                             "or log in to a gateway: use the final URL, and let the nodes handle authentication",
-                             format_status(*response)));
+                     "or log in to a gateway: use the final URL, and let the nodes handle authentication",
+                     format_status(*response)));
     }
     if (response && http::parse_response_error(*response).is<errors::ProxyWithoutServer>()) {
       return fail(Code::unavailable, tr("the proxy returned {}: it cannot reach any node. Check the node "
-                                                "addresses in the proxy, and server.host on the nodes",
-                                                response->status));
+                                        "addresses in the proxy, and server.host on the nodes",
+                                        response->status));
     }
     TRY(node_, parse_probe_echo(response));
     proxy_ = detect_proxy(*response, node_);
@@ -165,8 +166,8 @@ class ProxyChecker {
       if (differs.empty()) continue;
       return Finding{
           .verdict = Verdict::failed,
-          .message = tr(
-              "the nodes have different values for {}, so the other results depend on which node responds", differs)};
+          .message = tr("the nodes have different values for {}, so the other results depend on which node responds",
+                        differs)};
     }
     return make_passed(tr("{} requests reached nodes with the same settings", kRequests));
   }
@@ -178,16 +179,17 @@ class ProxyChecker {
          {"/v1/session", "/apollo/doctor/services/config", "/nacos/v1/console/health/liveness", "/spring/doctor"}) {
       const auto response = client_.send({.target = std::string(target), .headers = {}, .body = {}});
       if (!response) return make_inconclusive(response.error());
-      const bool is_from_node = response->status == 200 ? response->header("X-Content-Type-Options") == "nosniff" &&
-                                                            !response->header("Content-Type").contains("html")
-                                                      : http::parse_response_error(*response).is<errors::NoResourceAtPath>();
+      const bool is_from_node = response->status == 200
+                                    ? response->header("X-Content-Type-Options") == "nosniff" &&
+                                          !response->header("Content-Type").contains("html")
+                                    : http::parse_response_error(*response).is<errors::NoResourceAtPath>();
       if (!is_from_node || response->header("X-Request-Id").empty())
         blocked.push_back(fmt::format("{} ({})", target.substr(0, target.find('/', 1)), format_status(*response)));
     }
     if (blocked.empty()) return make_passed(tr("every protocol's paths reach the nodes"));
     return {.verdict = blocked.front().starts_with("/v1") ? Verdict::failed : Verdict::warning,
-            .message = tr("these paths do not reach the nodes, so their clients cannot get configs: {}",
-                                  format_list(blocked)),
+            .message =
+                tr("these paths do not reach the nodes, so their clients cannot get configs: {}", format_list(blocked)),
             .advice = tr("have the proxy forward all paths under {}/", options_.url)};
   }
 
@@ -210,37 +212,35 @@ class ProxyChecker {
     if (!node_.knows_client && (node_.has_header("X-Forwarded-For") || node_.has_header("Forwarded"))) {
       return {.verdict = Verdict::failed,
               .message = tr("the nodes do not trust the proxy, so gray releases, limits and the audit log see "
-                                    "its address for every client"),
+                            "its address for every client"),
               .node_setting = "server.trusted_proxies: ADDRESS",
               .advice = tr("ADDRESS is the proxy's address; it is in the node logs")};
     }
     if (!node_.knows_client) {
       const bool is_known = proxy_ != ProxyType::other;
       return {.verdict = is_known ? Verdict::failed : Verdict::warning,
-              .message =
-                  is_known ? tr("the proxy does not pass on client addresses, so gray releases, limits and the "
-                                        "audit log see only its own")
-                           : tr("the nodes do not see the address of this machine. Behind a proxy, all clients "
-                                        "then have one address for gray releases, limits and the audit log"),
+              .message = is_known ? tr("the proxy does not pass on client addresses, so gray releases, limits and the "
+                                       "audit log see only its own")
+                                  : tr("the nodes do not see the address of this machine. Behind a proxy, all clients "
+                                       "then have one address for gray releases, limits and the audit log"),
               .proxy_setting = suggested_setting(ProxyRequirement::client_address),
               .advice = tr("let it send X-Forwarded-For, or for TCP the PROXY protocol. Only then add it to "
-                                   "server.trusted_proxies")};
+                           "server.trusted_proxies")};
     }
     const auto spoofed = parse_probe_echo(send({.headers = {{"X-Forwarded-For", std::string(kSpoofedAddress)}}}));
     if (!spoofed) return make_inconclusive(spoofed.error());
     if (spoofed->client_address == kSpoofedAddress) {
       return {.verdict = Verdict::warning,
               .message = tr("this machine can spoof its address with X-Forwarded-For; that is expected only if "
-                                    "it is a proxy in server.trusted_proxies"),
+                            "it is a proxy in server.trusted_proxies"),
               .proxy_setting = suggested_setting(ProxyRequirement::client_address)};
     }
     if (node_.is_own_address) return make_passed(tr("the nodes see the address of each client"));
-    return {
-        .verdict = Verdict::unknown,
-        .message = tr(
-            "the nodes see this machine as {}. That is expected behind NAT, but wrong if it is a proxy's address",
-            node_.client_address.empty() ? tr("the proxy itself") : node_.client_address),
-        .advice = tr("with several proxies, each must pass the address on, and be in server.trusted_proxies")};
+    return {.verdict = Verdict::unknown,
+            .message = tr(
+                "the nodes see this machine as {}. That is expected behind NAT, but wrong if it is a proxy's address",
+                node_.client_address.empty() ? tr("the proxy itself") : node_.client_address),
+            .advice = tr("with several proxies, each must pass the address on, and be in server.trusted_proxies")};
   }
 
   Finding check_forwarded_header() {
@@ -293,12 +293,13 @@ class ProxyChecker {
     if (echo->path == sent) return make_passed(tr("paths reach the nodes unchanged"));
     return {.verdict = Verdict::failed,
             .message = tr("the proxy rewrites paths, so a publish to an invalid name such as a//b or a/../b "
-                                  "changes another config"),
+                          "changes another config"),
             .proxy_setting = suggested_setting(ProxyRequirement::unchanged_path),
             .node_setting = url_.base_path.empty() || node_.url_is_set ? "" : url_setting(),
             .advice = proxy_ == ProxyType::nginx ? tr("remove the slash after the upstream name")
-                      : url_.base_path.empty()    ? ""
-                                          : tr("do not let the proxy remove {}; the nodes do that", url_.base_path)};
+                      : url_.base_path.empty()
+                          ? ""
+                          : tr("do not let the proxy remove {}; the nodes do that", url_.base_path)};
   }
 
   std::optional<Finding> check_scheme() const {
@@ -306,7 +307,7 @@ class ProxyChecker {
     if (node_.tls) return make_passed(tr("the nodes know that clients use HTTPS"));
     return Finding{.verdict = Verdict::failed,
                    .message = tr("the nodes do not know that clients use HTTPS, so the console's cookie is "
-                                         "also sent without TLS"),
+                                 "also sent without TLS"),
                    .proxy_setting = suggested_setting(ProxyRequirement::scheme),
                    .node_setting = url_setting()};
   }
@@ -314,24 +315,28 @@ class ProxyChecker {
   Finding check_external_url() const {
     const auto known = http::parse_server_url(node_.external_url);
     const bool is_same_host = known && equals_ignore_case(known->origin(), url_.origin());
-    if (is_same_host && known->base_path == url_.base_path) return make_passed(tr("Apollo's clients are sent to this URL"));
+    if (is_same_host && known->base_path == url_.base_path)
+      return make_passed(tr("Apollo's clients are sent to this URL"));
     if (node_.url_is_set) {
       // The certificate of this client is not for a server that the node has named.
-      const http::ClientOptions other{
-          .url = node_.external_url, .ca_file = options_.ca_file, .timeout = kShortTimeout, .max_body_bytes = options_.max_body_bytes};
+      const http::ClientOptions other{.url = node_.external_url,
+                                      .ca_file = options_.ca_file,
+                                      .timeout = kShortTimeout,
+                                      .max_body_bytes = options_.max_body_bytes};
       if (probe_once(other)) {
-        return {
-            .verdict = Verdict::warning,
-            .message = tr("server.url sends Apollo's clients to {0}; to check that: config-center doctor {0}",
-                                  node_.external_url)};
+        return {.verdict = Verdict::warning,
+                .message = tr("server.url sends Apollo's clients to {0}; to check that: config-center doctor {0}",
+                              node_.external_url)};
       }
     }
     const bool helps_in_proxy = !is_same_host && url_.base_path.empty() && !node_.url_is_set;
     return {.verdict = Verdict::failed,
             .message = tr("Apollo's clients are sent to {}. If nothing responds there, the Java client falls "
-                                  "back to hard-coded defaults",
-                                  node_.external_url),
-            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::scheme : ProxyRequirement::host) : "",
+                          "back to hard-coded defaults",
+                          node_.external_url),
+            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::scheme
+                                                                                          : ProxyRequirement::host)
+                                            : "",
             .node_setting = url_setting()};
   }
 
@@ -360,18 +365,19 @@ class ProxyChecker {
     const std::uint64_t size = std::min(node_.max_body, kMaxProbeBytes);
     const auto response = send({.method = "POST", .headers = {}, .body = std::string(size, ' ')});
     if (!response) return make_inconclusive(response.error());
-    const bool has_arrived = response->status == 200 || http::parse_response_error(*response).code == Code::unauthenticated;
+    const bool has_arrived =
+        response->status == 200 || http::parse_response_error(*response).code == Code::unauthenticated;
     if (has_arrived && (proxy_ == ProxyType::caddy || proxy_ == ProxyType::envoy || proxy_ == ProxyType::other)) {
       return {.verdict = Verdict::unknown,
               .message = tr("a request of {} is not rejected up front, but the proxy may enforce a limit later",
-                                    format_size(size))};
+                            format_size(size))};
     }
     if (has_arrived) return make_passed(tr("a request of {} is passed on", format_size(size)));
     if (response->status != 413) return make_inconclusive(http::parse_response_error(*response));
     return {.verdict = Verdict::failed,
             .message = tr("the proxy refuses a request of {}, which the nodes accept for imports and large "
-                                  "changes",
-                                  format_size(size)),
+                          "changes",
+                          format_size(size)),
             .proxy_setting = suggested_setting(ProxyRequirement::body_size)};
   }
 
@@ -408,16 +414,15 @@ class ProxyChecker {
       return make_passed(tr("port {} reaches a config-center gRPC server, for Nacos clients", grpc.port));
     const std::string advice = proxy_ == ProxyType::caddy
                                    ? tr("Caddy cannot forward TCP: use another proxy for this port")
-                                   : tr(
-                                         "forward this port as TCP. A proxy that sends the PROXY protocol must "
-                                         "be in server.trusted_proxies");
+                                   : tr("forward this port as TCP. A proxy that sends the PROXY protocol must "
+                                        "be in server.trusted_proxies");
     constexpr std::size_t kFrameTypeOffset = 3;
     constexpr char kSettingsFrame = 4;
     if (reply && reply->size() > kFrameTypeOffset && (*reply)[kFrameTypeOffset] == kSettingsFrame) {
       return Finding{.verdict = Verdict::failed,
                      .message = tr("an HTTP/2 proxy or another server responds on port {}. Nacos 2 and 3 "
-                                           "clients cannot get configs through it",
-                                           grpc.port),
+                                   "clients cannot get configs through it",
+                                   grpc.port),
                      .proxy_setting = suggested_setting(ProxyRequirement::grpc_as_tcp),
                      .advice = advice};
     }
@@ -447,13 +452,13 @@ class ProxyChecker {
     if (echo->health_checked) {
       return Finding{.verdict = Verdict::unknown,
                      .message = tr("the health of the nodes is checked, but not by the proxy; that is enough "
-                                           "if it follows these checks, as in Kubernetes"),
+                                   "if it follows these checks, as in Kubernetes"),
                      .proxy_setting = suggested_setting(ProxyRequirement::health_check)};
     }
     return Finding{
         .verdict = proxy_ == ProxyType::other ? Verdict::warning : Verdict::failed,
-        .message = tr(
-            "nothing checks /readyz. When a node fails or hangs, Apollo clients can miss changes for minutes"),
+        .message =
+            tr("nothing checks /readyz. When a node fails or hangs, Apollo clients can miss changes for minutes"),
         .proxy_setting = suggested_setting(ProxyRequirement::health_check),
         .advice = tr("check /readyz, and retry failed requests on another node")};
   }
@@ -462,7 +467,8 @@ class ProxyChecker {
   Finding check_long_poll() {
     const WaitIndicator waiting(tr("waiting as long as a long poll does"));
     const SteadyTime started_at = steady_now();
-    const auto response = send({.method = "POST", .headers = {}, .body = {}, .long_poll_timeout = node_.max_wait}, "?wait");
+    const auto response =
+        send({.method = "POST", .headers = {}, .body = {}, .long_poll_timeout = node_.max_wait}, "?wait");
     const SteadyTime::duration elapsed = steady_now() - started_at;
     const auto echo = parse_probe_echo(response);
     if (echo) return make_passed(tr("a long poll of {} is answered", format_seconds(elapsed)));
@@ -472,8 +478,8 @@ class ProxyChecker {
         std::chrono::floor<std::chrono::seconds>(std::min<SteadyTime::duration>(elapsed, node_.max_wait) * 4 / 5);
     return {.verdict = Verdict::failed,
             .message = tr("a long poll is cut off after {}, but may take {}. Apollo's clients then pause, and "
-                                  "get changes up to two minutes late",
-                                  format_seconds(elapsed), format_seconds(node_.max_wait)),
+                          "get changes up to two minutes late",
+                          format_seconds(elapsed), format_seconds(node_.max_wait)),
             .proxy_setting = suggested_setting(ProxyRequirement::long_timeout),
             .node_setting = "server.max_wait: " + format_duration(std::max(shorter, std::chrono::seconds(1))),
             .advice = tr("the proxy's timeout must be longer than server.max_wait: change one of them")};
@@ -491,17 +497,16 @@ class ProxyChecker {
     constexpr std::uint64_t kMiB = 1U << 20U, kMarginSeconds = 15;
     const auto wait = static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(node_.max_wait).count());
     return render_proxy_setting(proxy_, requirement,
-                       {.max_body_mib = (node_.max_body + kMiB - 1) / kMiB,
-                        .timeout_seconds = std::max<std::uint64_t>(60, wait + kMarginSeconds),
-                        .grpc_port = grpc_port()});
+                                {.max_body_mib = (node_.max_body + kMiB - 1) / kMiB,
+                                 .timeout_seconds = std::max<std::uint64_t>(60, wait + kMarginSeconds),
+                                 .grpc_port = grpc_port()});
   }
 
   std::string url_setting() const { return "server.url: " + url_.origin() + url_.base_path; }
 
   std::string explain_not_found(const http::ClientResponse& response) const {
     if (url_.base_path.empty() || !http::parse_response_error(response).is<errors::NoResourceAtPath>())
-      return tr("the proxy at {} has no route to a node; have it forward all paths under that URL",
-                        options_.url);
+      return tr("the proxy at {} has no route to a node; have it forward all paths under that URL", options_.url);
     return tr("a node answers, but does not know the path {}; set {}", url_.base_path, url_setting());
   }
 
@@ -526,7 +531,7 @@ class ProxyChecker {
 }  // namespace
 
 Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy_detected,
-                   const std::function<void(const Finding&)>& on_finding) {
+                          const std::function<void(const Finding&)>& on_finding) {
   TRY(http::ServerUrl url, http::parse_server_url(options.url));
   TRY(http::Client client, http::Client::create(options));
   ProxyChecker checker(options, std::move(url), std::move(client));

@@ -32,6 +32,6 @@ struct Finding {
 // Passes on each finding as soon as it is known; one takes as long as a long poll. Fails if no node of this or a
 // later version answers at the URL.
 Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy_detected,
-                   const std::function<void(const Finding&)>& on_finding);
+                          const std::function<void(const Finding&)>& on_finding);
 
 }  // namespace cc::cli::doctor

@@ -12,9 +12,9 @@
 
 #include "base/text/table.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/doctor/checks.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -47,12 +47,10 @@ std::string format_finding(const Finding& finding, ProxyType proxy) {
 
 boost::json::object finding_to_json(const Finding& finding) {
   constexpr std::array kVerdictNames{"ok", "unknown", "warning", "failed"};
-  return {{"check", finding.check_name},
-          {"result", kVerdictNames.at(static_cast<std::size_t>(finding.verdict))},
-          {"message", finding.message},
-          {"proxy_setting", finding.proxy_setting},
-          {"node_setting", finding.node_setting},
-          {"advice", finding.advice}};
+  return {
+      {"check", finding.check_name},          {"result", kVerdictNames.at(static_cast<std::size_t>(finding.verdict))},
+      {"message", finding.message},           {"proxy_setting", finding.proxy_setting},
+      {"node_setting", finding.node_setting}, {"advice", finding.advice}};
 }
 
 Result<int> run_doctor(Session& session, const std::string& url_argument) {
@@ -62,8 +60,11 @@ Result<int> run_doctor(Session& session, const std::string& url_argument) {
   const std::string& url = urls.front();
   TRY(const TlsFiles tls, session.tls_files());
   constexpr std::size_t kMaxResponse = 16u << 20;
-  const http::ClientOptions options{
-      .url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file, .max_body_bytes = kMaxResponse};
+  const http::ClientOptions options{.url = url,
+                                    .ca_file = tls.ca_file,
+                                    .certificate_file = tls.cert_file,
+                                    .key_file = tls.key_file,
+                                    .max_body_bytes = kMaxResponse};
 
   const auto show = [&](const std::string& text) {
     if (session.output_format != OutputFormat::table) return;
@@ -88,16 +89,16 @@ Result<int> run_doctor(Session& session, const std::string& url_argument) {
 
   const std::string_view name = proxy == ProxyType::none    ? "none"
                                 : proxy == ProxyType::other ? "other"
-                                                        : doctor::proxy_name(proxy);
+                                                            : doctor::proxy_name(proxy);
   TRYV(session.print({{"url", url}, {"proxy", name}, {"passed", failed == 0}, {"checks", findings}}, [&] {
     std::string summary = "\n" + (failed == 0 ? tr("No checks failed.")
-                                          : tr_plural(failed, "{} check failed.", "{} checks failed.", failed));
+                                              : tr_plural(failed, "{} check failed.", "{} checks failed.", failed));
     if (unknown != 0)
       summary += " " + tr_plural(unknown, "{} check was inconclusive.", "{} checks were inconclusive.", unknown);
     if (proxy == ProxyType::none) return summary + "\n";
     return fmt::format("{}\n{}\n{}\n", summary,
                        tr("Not checked: retries after a node fails; whether the gRPC port reaches the same "
-                                  "cluster and passes client addresses."),
+                          "cluster and passes client addresses."),
                        tr("Complete settings for each proxy: {}/docs/proxies.html", url));
   }));
   return failed == 0 ? 0 : 1;

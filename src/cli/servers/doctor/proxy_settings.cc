@@ -21,7 +21,8 @@ constexpr auto kFixes = std::to_array<Fix>({
     {ProxyType::nginx, ProxyRequirement::body_size, "client_max_body_size <MiB>m;"},
     {ProxyType::nginx, ProxyRequirement::unbuffered_stream, "proxy_buffering off;"},
     {ProxyType::nginx, ProxyRequirement::long_timeout, "proxy_read_timeout <seconds>s;"},
-    {ProxyType::nginx, ProxyRequirement::grpc_as_tcp, "stream { server { listen <port>; proxy_pass grpc; proxy_protocol on; } }"},
+    {ProxyType::nginx, ProxyRequirement::grpc_as_tcp,
+     "stream { server { listen <port>; proxy_pass grpc; proxy_protocol on; } }"},
 
     {ProxyType::traefik, ProxyRequirement::no_forwarded_header, R"(headers: {customRequestHeaders: {Forwarded: ""}})"},
     {ProxyType::traefik, ProxyRequirement::host, "passHostHeader: true"},
@@ -76,8 +77,8 @@ std::string_view proxy_name(ProxyType proxy) {
 }
 
 std::string render_proxy_setting(ProxyType proxy, ProxyRequirement requirement, const ProxySettingValues& values) {
-  const auto* const found =
-      std::ranges::find_if(kFixes, [&](const Fix& fix) { return fix.proxy == proxy && fix.requirement == requirement; });
+  const auto* const found = std::ranges::find_if(
+      kFixes, [&](const Fix& fix) { return fix.proxy == proxy && fix.requirement == requirement; });
   std::string setting(found == kFixes.end() ? std::string_view() : found->setting);
   const auto fill_in = [&](std::string_view name, std::uint64_t number) {
     if (const std::size_t pos = setting.find(name); pos != std::string::npos)

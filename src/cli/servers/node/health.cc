@@ -28,8 +28,8 @@ struct HealthOptions {
   }
 };
 
-// The data folder of the node that is to be asked, if its settings are in the environment, as in its container, and it
-// uses TLS. Its certificate may not name this machine, and it may demand one from clients.
+// The data directory of the node that is to be asked, if its settings are in the environment, as in its container, and
+// it uses TLS. Its certificate may not name this machine, and it may demand one from clients.
 std::optional<Path> find_local_tls_data_dir(const Session& session) {
   if (!session.server_option.empty()) return std::nullopt;
   const auto settings = node::load_settings({});
@@ -69,8 +69,9 @@ void add_health_command(CLI::App& parent, Session& session) {
   command->add_flag("--for-writes", options->for_writes, "Also check whether it accepts changes");
   command->footer(
       format_examples({"config-center node health", "config-center node health --ready --server http://10.0.0.2:8848",
-                "config-center node health --for-writes -o json"}));
-  set_handler(*command, session, std::function<Result<int>()>([&session, options] { return run_health(session, *options); }));
+                       "config-center node health --for-writes -o json"}));
+  set_handler(*command, session,
+              std::function<Result<int>()>([&session, options] { return run_health(session, *options); }));
 }
 
 }  // namespace cc::cli

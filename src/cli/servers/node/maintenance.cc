@@ -5,9 +5,9 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -21,13 +21,15 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
     TRY(result, node::run_maintenance(settings, clock.wall_time(), {}));
   }
   boost::json::array removed;
-  std::string text =
-      tr("state: {}, of which {} unused\n", format_size(result.usage_after.total_bytes), format_size(result.usage_after.free_bytes));
+  std::string text = tr("state: {}, of which {} unused\n", format_size(result.usage_after.total_bytes),
+                        format_size(result.usage_after.free_bytes));
   if (session.dry_run && will_reclaim) text += tr("  unused space will be reclaimed\n");
   for (const node::ObsoleteFile& leftover : result.removed_files) {
-    removed.push_back(
-        {{"path", leftover.path.string()}, {"bytes", leftover.size_bytes}, {"reason", format_message(leftover.reason, ErrorLanguage::english)}});
-    const std::string path = leftover.path.string(), size = format_size(leftover.size_bytes), reason = localize_phrase(leftover.reason);
+    removed.push_back({{"path", leftover.path.string()},
+                       {"bytes", leftover.size_bytes},
+                       {"reason", format_message(leftover.reason, ErrorLanguage::english)}});
+    const std::string path = leftover.path.string(), size = format_size(leftover.size_bytes),
+                      reason = localize_phrase(leftover.reason);
     text += session.dry_run ? tr("would remove {} ({}, {})\n", path, size, reason)
                             : tr("removed {} ({}, {})\n", path, size, reason);
   }
@@ -48,7 +50,7 @@ void add_node_maintenance_command(CLI::App& parent, Session& session) {
   add_node_options(*command, options);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center node maintenance --data-dir ./data --dry-run",
-                            "config-center node maintenance --config /etc/config-center/config.yaml"}));
+                                   "config-center node maintenance --config /etc/config-center/config.yaml"}));
   set_handler(*command, session, [&session, options] { return run_node_maintenance(session, *options); });
 }
 

@@ -9,7 +9,8 @@
 namespace cc::cli {
 
 CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
-                      const std::string& setting, const std::string& description, const std::string& value_name) {
+                             const std::string& setting, const std::string& description,
+                             const std::string& value_name) {
   command
       .add_option_function<std::string>(
           flag, [options, setting](const std::string& text) { options->overrides[setting] = text; }, description)
@@ -18,8 +19,10 @@ CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOption
 }
 
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options) {
-  command.add_option("--config", options->config_path, "The node's settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
-  add_setting_option(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings", "DIR");
+  command.add_option("--config", options->config_path, "The node's settings file (YAML; or CONFIG_PATH)")
+      ->type_name("FILE");
+  add_setting_option(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings",
+                     "DIR");
 }
 
 Result<node::Settings> load_node_settings(const NodeOptions& options) {

@@ -1,4 +1,4 @@
-// The settings of a node, for commands that work on its data folder without it.
+// The settings of a node, for commands that work on its data directory without it.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ struct NodeOptions {
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options);
 // An option for a setting of the node.
 CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOptions>& options, const std::string& flag,
-                      const std::string& setting, const std::string& description, const std::string& value_name);
+                             const std::string& setting, const std::string& description, const std::string& value_name);
 // Returns a usage error if a setting is invalid, and conflict if the data directory is from 1.x. Asks Vault for the
 // secrets that it has encrypted.
 Result<node::Settings> load_node_settings(const NodeOptions& options);

@@ -30,7 +30,8 @@ void add_serve_command(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "serve", "Run a node until it receives a signal");
   command->add_option("--config", options->config_path, "Settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
   for (const node::SettingDescriptor& setting : node::all_settings()) {
-    const std::string_view default_label = setting.default_description.empty() ? setting.default_value : setting.default_description;
+    const std::string_view default_label =
+        setting.default_description.empty() ? setting.default_value : setting.default_description;
     const auto add = [&](const std::string& flag, const std::string& name, const std::string& description) {
       command
           ->add_option_function<std::string>(
@@ -40,7 +41,8 @@ void add_serve_command(CLI::App& root, Session& session) {
     };
     const std::string name(setting.name);
     add(setting.flag_name(), name, std::string(setting.description));
-    if (setting.is_secret) add(setting.flag_name() + "-file", name + "_file", std::string(setting.description) + ", from a file");
+    if (setting.is_secret)
+      add(setting.flag_name() + "-file", name + "_file", std::string(setting.description) + ", from a file");
   }
   command->footer(format_examples({
       "config-center serve                                       one node, all defaults, on 127.0.0.1:8848",

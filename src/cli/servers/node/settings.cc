@@ -10,9 +10,9 @@
 #include <boost/json.hpp>
 
 #include "cli/commands.h"
+#include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "server/node/backend_check.h"
 #include "server/node/settings/certificate_warnings.h"
 #include "server/node/settings/security_warnings.h"
@@ -49,8 +49,7 @@ Result<> check_without_files(Session& session, const std::string& file, const st
   sources.get_env = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
   if (auto settings = node::load_settings(sources); !settings) return usage_error(std::move(settings).error());
   return session.print({{"file", file}, {"not_mounted", not_mounted}}, [&] {
-    return tr("{} is not mounted yet, so only the names and values of the settings were checked\n",
-                      not_mounted);
+    return tr("{} is not mounted yet, so only the names and values of the settings were checked\n", not_mounted);
   });
 }
 
@@ -105,7 +104,8 @@ Result<> show_settings(Session& session, const std::string& file) {
   boost::json::object out;
   for (const node::SettingDescriptor& setting : node::all_settings()) {
     const std::string name(setting.name), value = setting.get(*settings);
-    out[name] = {{"value", setting.is_secret && !value.empty() ? "***" : value}, {"origin", settings->origin_by_setting.at(name)}};
+    out[name] = {{"value", setting.is_secret && !value.empty() ? "***" : value},
+                 {"origin", settings->origin_by_setting.at(name)}};
   }
   return session.print(out, {});
 }
@@ -114,12 +114,13 @@ Result<> print_settings_reference(Session& session) {
   boost::json::array out;
   for (const node::SettingDescriptor& setting : node::all_settings()) {
     const std::vector<std::string> variables = setting.environment_variables();
-    out.push_back({{"name", setting.name},
-                   {"default", setting.default_description.empty() ? setting.default_value : setting.default_description},
-                   {"meaning", setting.description},
-                   {"secret", setting.is_secret},
-                   {"flag", setting.flag_name()},
-                   {"variables", boost::json::array(variables.begin(), variables.end())}});
+    out.push_back(
+        {{"name", setting.name},
+         {"default", setting.default_description.empty() ? setting.default_value : setting.default_description},
+         {"meaning", setting.description},
+         {"secret", setting.is_secret},
+         {"flag", setting.flag_name()},
+         {"variables", boost::json::array(variables.begin(), variables.end())}});
   }
   return session.print(out, [] { return node::render_settings_reference(); });
 }
@@ -142,21 +143,21 @@ void add_settings_command(CLI::App& parent, Session& session) {
       ->allow_extra_args(false)
       ->type_name("FILE");
   check_command->footer(format_examples({"config-center node settings check /etc/config-center/config.yaml",
-                                  "APP_ENV=production config-center node settings check config.yaml"}));
+                                         "APP_ENV=production config-center node settings check config.yaml"}));
   set_handler(*check_command, session, [&session, file, mounts] { return check_settings(session, *file, *mounts); });
 
   CLI::App* connect_command =
       add_command(*group, "connect", "Test the PostgreSQL and Redis credentials and permissions; changes nothing");
   connect_command->add_option("file,--config", *file, description)->type_name("FILE");
   connect_command->footer(format_examples({"config-center node settings connect /etc/config-center/config.yaml",
-                                    "config-center node settings connect -o json"}));
+                                           "config-center node settings connect -o json"}));
   set_handler(*connect_command, session, [&session, file] { return connect_to_servers(session, *file); });
 
   CLI::App* show_command =
       add_command(*group, "show", "Print the effective settings as YAML with their sources; secrets are masked");
   show_command->add_option("file,--config", *file, description)->type_name("FILE");
-  show_command->footer(
-      format_examples({"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
+  show_command->footer(format_examples(
+      {"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
   set_handler(*show_command, session, [&session, file] { return show_settings(session, *file); });
 
   CLI::App* reference_command =

@@ -1,8 +1,8 @@
 // An invalid value of any setting is refused in Chinese, too.
 #include <gtest/gtest.h>
 
-#include "cli/language.h"
 #include "cli/i18n.h"
+#include "cli/language.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {

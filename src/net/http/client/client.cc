@@ -93,20 +93,24 @@ ErrorValue time_or_unknown(std::optional<Timestamp> time) {
 }
 
 // The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
-LocalizedMessage describe_verify_failure(const VerifyFailure& failure, const ClientOptions& options, const std::string& host) {
+LocalizedMessage describe_verify_failure(const VerifyFailure& failure, const ClientOptions& options,
+                                         const std::string& host) {
   const std::string now = format_timestamp(SystemClock().wall_time());
   switch (failure.reason) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      if (failure.is_ca) return errors::DistrustCaExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
+      if (failure.is_ca)
+        return errors::DistrustCaExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
       return errors::DistrustExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      if (failure.is_ca) return errors::DistrustCaNotYetValid{.time = time_or_unknown(failure.certificate.not_before), .now = now};
+      if (failure.is_ca)
+        return errors::DistrustCaNotYetValid{.time = time_or_unknown(failure.certificate.not_before), .now = now};
       return errors::DistrustNotYetValid{.time = time_or_unknown(failure.certificate.not_before), .now = now};
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return errors::DistrustOtherName{
-          .names = failure.certificate.alt_names.empty() ? ErrorValue(errors::DistrustNoName{}) : ErrorValue(failure.certificate.alt_names),
-          .host = host};
+      return errors::DistrustOtherName{.names = failure.certificate.alt_names.empty()
+                                                    ? ErrorValue(errors::DistrustNoName{})
+                                                    : ErrorValue(failure.certificate.alt_names),
+                                       .host = host};
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
@@ -197,7 +201,8 @@ Error Client::Impl::connection_error(const error_code& error, const LocalizedMes
         .operation = operation, .url = options.url, .milliseconds = options.timeout.count()};
   }
   if (is_client_certificate_error(error)) {
-    return errors::ServerRequiresClientCertificate{.operation = operation, .url = options.url, .cause = error.message()};
+    return errors::ServerRequiresClientCertificate{
+        .operation = operation, .url = options.url, .cause = error.message()};
   }
   LocalizedMessage advice = errors::HttpCheckServerAndUrl{};
   if (is_not_tls_error(error)) {
@@ -217,7 +222,8 @@ Error Client::Impl::connection_error(const error_code& error, const LocalizedMes
 bool Client::Impl::is_closed_by_server() {
   char byte = 0;
   const ssize_t bytes_read = ::recv(lowest_layer().socket().native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-  if (tls) return bytes_read == 0 || (bytes_read < 0 && errno != EAGAIN);  // pending bytes may be TLS messages, not a response
+  if (tls)
+    return bytes_read == 0 || (bytes_read < 0 && errno != EAGAIN);  // pending bytes may be TLS messages, not a response
   return bytes_read >= 0 || errno != EAGAIN;
 }
 
@@ -248,13 +254,14 @@ Result<> Client::Impl::connect(SteadyTime deadline) {
     X509_STORE_CTX* const store = context.native_handle();
     const X509* const certificate = X509_STORE_CTX_get_current_cert(store);
     verify_failure = {.reason = X509_STORE_CTX_get_error(store),
-                .is_ca = X509_STORE_CTX_get_error_depth(store) > 0,
-                .certificate = certificate != nullptr ? certificate_info(certificate) : CertificateInfo{}};
+                      .is_ca = X509_STORE_CTX_get_error_depth(store) > 0,
+                      .certificate = certificate != nullptr ? certificate_info(certificate) : CertificateInfo{}};
     return false;
   });
   error = run([&](auto done) { secure->async_handshake(ssl::stream_base::client, done); });
   if (error && verify_failure.reason != X509_V_OK) {
-    return fail(errors::ServerNotTrusted{.url = options.url, .cause = describe_verify_failure(verify_failure, options, url.host)});
+    return fail(errors::ServerNotTrusted{.url = options.url,
+                                         .cause = describe_verify_failure(verify_failure, options, url.host)});
   }
   secure->set_verify_callback([](bool trusted, ssl::verify_context&) { return trusted; });
   if (error) return fail(connection_error(error, errors::HttpSpeakTls{}));
@@ -299,8 +306,8 @@ std::string Client::Impl::format_request_head(const ClientRequest& request) cons
 }
 
 template <class Stream>
-Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_chunk,
-                                              bool& nothing_received) {
+Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request,
+                                              const BodyCallback& on_chunk, bool& nothing_received) {
   const SteadyTime deadline = SteadyTime::clock::now() + options.timeout + request.long_poll_timeout;
   lowest_layer().expires_at(deadline);
   const std::string head = format_request_head(request);
@@ -315,7 +322,9 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
   parser.skip(request.method == "HEAD");
   error_code error = run([&](auto done) { beast_http::async_read_header(stream, buffer, parser, done); });
   nothing_received = !parser.got_some();
-  if (error) return fail(connection_error(write_error && !is_client_certificate_error(error) ? write_error : error, errors::HttpAsk{}));
+  if (error)
+    return fail(
+        connection_error(write_error && !is_client_certificate_error(error) ? write_error : error, errors::HttpAsk{}));
 
   ClientResponse response;
   response.status = parser.get().result_int();
@@ -348,7 +357,7 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
 }
 
 Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, const BodyCallback& on_chunk,
-                                          bool& nothing_received) {
+                                               bool& nothing_received) {
   nothing_received = false;
   if (!connected()) {
     TRYV(connect(SteadyTime::clock::now() + options.timeout));
@@ -378,7 +387,8 @@ Result<ClientResponse> Client::Impl::send_with_reconnect(const ClientRequest& re
   return send_once(request, on_chunk, nothing_received);
 }
 
-Result<ClientResponse> Client::Impl::send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_chunk) {
+Result<ClientResponse> Client::Impl::send_with_token_refresh(const ClientRequest& request,
+                                                             const BodyCallback& on_chunk) {
   if (!options.token_provider) return send_with_reconnect(request, on_chunk);
   TRY(options.bearer_token, options.token_provider());
   auto response = send_with_reconnect(request, on_chunk);
@@ -443,9 +453,11 @@ Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size
   TRYV(impl_->connect(SteadyTime::clock::now() + impl_->options.timeout));
   std::string received;
   const auto exchange = [&](auto& stream) {
-    const error_code write_error = impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(raw_request), done); });
+    const error_code write_error =
+        impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(raw_request), done); });
     if (write_error) return write_error;
-    return impl_->run([&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, response_bytes), done); });
+    return impl_->run(
+        [&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, response_bytes), done); });
   };
   const error_code error = impl_->tls ? exchange(*impl_->tls) : exchange(*impl_->plain);
   impl_->disconnect();
@@ -455,7 +467,8 @@ Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size
 
 std::string Client::local_endpoint() const {
   error_code error;
-  const auto endpoint = impl_->connected() ? impl_->lowest_layer().socket().local_endpoint(error) : asio::ip::tcp::endpoint();
+  const auto endpoint =
+      impl_->connected() ? impl_->lowest_layer().socket().local_endpoint(error) : asio::ip::tcp::endpoint();
   return error || !impl_->connected() ? "" : fmt::format("{}:{}", format_ip(endpoint.address()), endpoint.port());
 }
 
@@ -481,7 +494,8 @@ Error parse_response_error(const ClientResponse& response) {
         .error();
   }
   return fail(status_to_error_code(response.status),
-              errors::ResponseNotFromConfigCenter{.status = response.status, .status_text = reason_phrase(response.status)})
+              errors::ResponseNotFromConfigCenter{.status = response.status,
+                                                  .status_text = reason_phrase(response.status)})
       .error();
 }
 

@@ -32,22 +32,23 @@ struct ClientResponse {
 
 // Sends a request without a token over the new connection. `channel_binding`: see net/http/transport/channel_binding.h.
 using UnauthenticatedSender = std::function<Result<ClientResponse>(const ClientRequest&)>;
-using TokenSelector = std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel_binding)>;
+using TokenSelector =
+    std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel_binding)>;
 
 struct ClientOptions {
   std::string url = "http://127.0.0.1:8848";  // see url.h; its path is put before each target
-  std::string bearer_token;                         // token or access key; empty: none
-  TokenSelector token_selector;                 // called for each new connection, instead of `bearer_token`
-  // Called before each request, instead of `bearer_token`. After status 401, the request is repeated once if the token has
-  // changed: it may have expired during a long poll. Its errors are those of the request.
+  std::string bearer_token;                   // token or access key; empty: none
+  TokenSelector token_selector;               // called for each new connection, instead of `bearer_token`
+  // Called before each request, instead of `bearer_token`. After status 401, the request is repeated once if the token
+  // has changed: it may have expired during a long poll. Its errors are those of the request.
   std::function<Result<std::string>()> token_provider{};
-  std::string ca_file;              // PEM; empty: the system's authorities
+  std::string ca_file;                     // PEM; empty: the system's authorities
   std::string certificate_file, key_file;  // PEM; certificate of the client; empty: none
-  // For each request, in addition to `long_poll_timeout`. Slightly longer than the server's own time limit, whose error message has
-  // more details.
+  // For each request, in addition to `long_poll_timeout`. Slightly longer than the server's own time limit, whose error
+  // message has more details.
   std::chrono::milliseconds timeout{35'000};
   std::size_t max_body_bytes = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
-  std::vector<std::pair<std::string, std::string>> headers;        // of each request
+  std::vector<std::pair<std::string, std::string>> headers;              // of each request
 };
 
 // The headers X-Config-Instance and X-Config-Labels, by which gray releases select instances. Their values are in the
@@ -66,9 +67,10 @@ class Client {
   // unauthenticated when one side does not trust the other's certificate, so that a retry does not help.
   Result<ClientResponse> send(const ClientRequest& request);
   // For event streams: `on_chunk` gets the body in pieces. It returns false to stop.
-  Result<ClientResponse> send_streaming(const ClientRequest& request, const std::function<bool(std::string_view)>& on_chunk);
-  // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `response_bytes` bytes of
-  // the reply; fewer if the server stops earlier.
+  Result<ClientResponse> send_streaming(const ClientRequest& request,
+                                        const std::function<bool(std::string_view)>& on_chunk);
+  // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `response_bytes`
+  // bytes of the reply; fewer if the server stops earlier.
   Result<std::string> exchange_raw(std::string_view raw_request, std::size_t response_bytes);
   // This end of the open connection, as Request::peer() has it at the server; "" without a connection.
   std::string local_endpoint() const;

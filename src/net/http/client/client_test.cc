@@ -89,19 +89,21 @@ TEST(ErrorOf, DerivesAnErrorFromTheStatusOfOtherServers) {
   EXPECT_EQ(parse_response_error({.status = 404, .headers = {}, .body = ""}).code, Code::not_found);
   EXPECT_THAT(parse_response_error({.status = 404, .headers = {}, .body = ""}).message,
               HasReason("response_not_from_config_center"));
-  EXPECT_THAT(parse_response_error({.status = 503, .headers = {}, .body = ""}).message, HasReason("proxy_without_server"));
+  EXPECT_THAT(parse_response_error({.status = 503, .headers = {}, .body = ""}).message,
+              HasReason("proxy_without_server"));
 }
 
 struct HttpClient : ServerTest {
   HttpClient() {
     add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
-    add_route(Method::get, "/header/{name}",
-        [](Request& request) { return Response::text(200, std::string(request.header(request.path_params[0]))); });
+    add_route(Method::get, "/header/{name}", [](Request& request) {
+      return Response::text(200, std::string(request.header(request.path_params[0])));
+    });
     add_route(Method::put, "/echo", [](Request& request) { return Response::text(201, request.body); });
     add_route(Method::post, "/echo", [](Request& request) { return Response::text(200, request.body); });
     add_route(Method::get, "/close", [](Request&) { return Response(204); });
     add_route(Method::get, "/fails",
-        [](Request& request) { return Response::error({Code::not_found, "no such thing"}, request.request_id); });
+              [](Request& request) { return Response::error({Code::not_found, "no such thing"}, request.request_id); });
     router.add(Method::get, "/never", [this](Request&) -> Task<Response> {
       asio::steady_timer never(io, asio::steady_timer::time_point::max());
       co_await never.async_wait(asio::use_awaitable);
@@ -396,7 +398,8 @@ TEST_F(Https, ExplainsHowToTrustACertificate) {
 
 TEST_F(HttpClient, ReportsAServerWithoutTls) {
   start();
-  const auto response = Client::create({.url = "https://127.0.0.1:" + std::to_string(port())})->send({.target = "/hello"});
+  const auto response =
+      Client::create({.url = "https://127.0.0.1:" + std::to_string(port())})->send({.target = "/hello"});
   ASSERT_FALSE(response);
   EXPECT_THAT(response.error(), testing::AnyOf(HasReason("http_server_has_no_https"), HasReason("http_try_plain")));
 }
@@ -404,12 +407,13 @@ TEST_F(HttpClient, ReportsAServerWithoutTls) {
 TEST_F(HttpClient, ChoosesATokenForEachConnectionBeforeItsRequest) {
   start();
   std::vector<std::string> channels;
-  Client http_client = *Client::create({.url = "http://127.0.0.1:" + std::to_string(port()),
-                                 .token_selector = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
-                                   channels.push_back(channel);
-                                   EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
-                                   return "token";
-                                 }});
+  Client http_client = *Client::create(
+      {.url = "http://127.0.0.1:" + std::to_string(port()),
+       .token_selector = [&](const UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
+         channels.push_back(channel);
+         EXPECT_EQ(send_request({.target = "/hello"})->body, "hello");
+         return "token";
+       }});
   EXPECT_TRUE(http_client.send({.target = "/hello"}));
   EXPECT_TRUE(http_client.send({.target = "/hello"}));
   EXPECT_THAT(channels, testing::ElementsAre("address 127.0.0.1 " + std::to_string(port())));
@@ -437,7 +441,8 @@ TEST_F(Https, RequiresClientCertificatesIfItHasAnAuthorityForThem) {
   EXPECT_EQ(response->body, "hello");
   for (const auto& [cert_file, key_file] :
        {std::pair(certificate, std::string()), std::pair(certificate, authority.key_file("server"))}) {
-    const auto created = Client::create({.url = "https://127.0.0.1:1", .certificate_file = cert_file, .key_file = key_file});
+    const auto created =
+        Client::create({.url = "https://127.0.0.1:1", .certificate_file = cert_file, .key_file = key_file});
     ASSERT_FALSE(created);
     EXPECT_EQ(created.error().code, Code::invalid_argument);
   }

@@ -123,8 +123,9 @@ std::string_view to_string(ContentEncoding encoding) {
 
 bool is_compressible(const Response& response) {
   const std::size_t size = response.body().size();
-  return size >= kMinCompressBytes && size <= kMaxCompressBytes && !response.body_producer() && response.header("Content-Encoding").empty() &&
-         is_compressible_type(response.header("Content-Type")) && !response.header("Cache-Control").contains("no-transform");
+  return size >= kMinCompressBytes && size <= kMaxCompressBytes && !response.body_producer() &&
+         response.header("Content-Encoding").empty() && is_compressible_type(response.header("Content-Type")) &&
+         !response.header("Cache-Control").contains("no-transform");
 }
 
 void compress_body(Response& response, ContentEncoding encoding) {

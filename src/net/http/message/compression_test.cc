@@ -91,7 +91,8 @@ TEST(Compress, CompressesTextAndSetsTheHeader) {
 TEST(Compress, SkipsBodiesThatWouldNotBecomeSmaller) {
   EXPECT_FALSE(is_compressible(Response::text(200, std::string(1000, 'x'))));
   EXPECT_FALSE(is_compressible(Response(200).add_header("Content-Type", "image/png").set_body(properties())));
-  EXPECT_FALSE(is_compressible(Response::text(200, properties()).add_header("Cache-Control", "no-cache, no-transform")));
+  EXPECT_FALSE(
+      is_compressible(Response::text(200, properties()).add_header("Cache-Control", "no-cache, no-transform")));
 
   std::string noise;
   for (unsigned i = 0, value = 1; i < 4096; ++i, value = value * 1664525U + 1013904223U)

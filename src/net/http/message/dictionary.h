@@ -9,7 +9,8 @@
 namespace cc::http {
 
 inline constexpr std::string_view kDczEncoding = "dcz";
-inline constexpr std::string_view kAvailableDictionaryHeader = "Available-Dictionary", kDictionaryIdHeader = "Dictionary-ID";
+inline constexpr std::string_view kAvailableDictionaryHeader = "Available-Dictionary",
+                                  kDictionaryIdHeader = "Dictionary-ID";
 
 // The value of Available-Dictionary for these bytes.
 std::string format_available_dictionary(std::string_view dictionary);
@@ -17,7 +18,7 @@ std::string format_available_dictionary(std::string_view dictionary);
 std::optional<std::string> parse_available_dictionary(std::string_view value);
 
 std::string encode_dcz(std::string_view bytes, std::string_view dictionary);
-// Nothing if the body is malformed, was made with another dictionary, or has more than `max_bytes`. A damaged body can
+// Nothing if the body is malformed, was made with another dictionary, or has more than `max_bytes`. A corrupt body can
 // also give wrong bytes: check them against a checksum.
 std::optional<std::string> decode_dcz(std::string_view body, std::string_view dictionary, std::size_t max_bytes);
 

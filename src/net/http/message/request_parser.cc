@@ -45,9 +45,14 @@ Method to_method(beast_http::verb verb) {
 
 }  // namespace
 
-std::expected<std::size_t, RequestError> HeaderScanner::find_header_end(std::string_view input, const ServerLimits& limits) {
-  const auto reject = [](unsigned status, Error cause) { return std::unexpected(RequestError{status, std::move(cause)}); };
-  const auto reject_long_line = [&] { return reject(414, errors::RequestLineTooLong{.limit = limits.max_header_bytes / 2}); };
+std::expected<std::size_t, RequestError> HeaderScanner::find_header_end(std::string_view input,
+                                                                        const ServerLimits& limits) {
+  const auto reject = [](unsigned status, Error cause) {
+    return std::unexpected(RequestError{status, std::move(cause)});
+  };
+  const auto reject_long_line = [&] {
+    return reject(414, errors::RequestLineTooLong{.limit = limits.max_header_bytes / 2});
+  };
   if (scanned_bytes_ == 0 && !input.empty() && !is_token_character(input.front()))
     return reject(400, errors::NotAnHttpRequest{});
   const std::string_view head = input.substr(0, limits.max_header_bytes);
@@ -57,19 +62,21 @@ std::expected<std::size_t, RequestError> HeaderScanner::find_header_end(std::str
     if (line_count_ == 0 && newline > limits.max_header_bytes / 2) return reject_long_line();
     if (newline == 0 || head[newline - 1] != '\r') return reject(400, errors::HeaderLineWithoutCrlf{});
     if (newline - line_start_ == 1) return newline + 1;
-    if (line_count_ > 0 && (head[line_start_] == ' ' || head[line_start_] == '\t')) return reject(400, errors::HeaderFieldFolded{});
+    if (line_count_ > 0 && (head[line_start_] == ' ' || head[line_start_] == '\t'))
+      return reject(400, errors::HeaderFieldFolded{});
     if (++line_count_ > kMaxFields + 1) return reject(431, errors::TooManyHeaderFields{.limit = kMaxFields});
     line_start_ = scanned_bytes_ = static_cast<std::uint32_t>(newline + 1);
   }
   scanned_bytes_ = static_cast<std::uint32_t>(head.size());
   if (line_count_ == 0 && scanned_bytes_ > limits.max_header_bytes / 2) return reject_long_line();
-  if (input.size() >= limits.max_header_bytes) return reject(431, errors::RequestHeaderTooLarge{.limit = limits.max_header_bytes});
+  if (input.size() >= limits.max_header_bytes)
+    return reject(431, errors::RequestHeaderTooLarge{.limit = limits.max_header_bytes});
   return 0;
 }
 
 RequestParser::RequestParser(Request& request, const ServerLimits& limits) : request_(request), limits_(limits) {
-  header_limit(
-      static_cast<std::uint32_t>(std::min<std::size_t>(limits.max_header_bytes, std::numeric_limits<std::uint32_t>::max() / 2)));
+  header_limit(static_cast<std::uint32_t>(
+      std::min<std::size_t>(limits.max_header_bytes, std::numeric_limits<std::uint32_t>::max() / 2)));
   body_limit(limits.max_body_bytes);
 }
 
@@ -120,7 +127,7 @@ void RequestParser::reject(const error_code& error) {
     rejection_ = RequestError{505, errors::HttpVersionNotSupported{}};
   } else {
     rejection_ = RequestError{400, errors::RequestMalformed{.cause = error ? ErrorValue(error.message())
-                                                                         : ErrorValue(errors::RequestEndsEarly{})}};
+                                                                           : ErrorValue(errors::RequestEndsEarly{})}};
   }
 }
 
@@ -158,7 +165,8 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
       if (++host_header_count_ > 1 || !is_host(value)) return reject(400, errors::HostHeaderInvalid{}, error);
       break;
     case beast_http::field::content_length:
-      if (has_content_length_ || has_transfer_encoding_ || value.contains(',')) return reject(400, errors::BodyLengthGivenTwice{}, error);
+      if (has_content_length_ || has_transfer_encoding_ || value.contains(','))
+        return reject(400, errors::BodyLengthGivenTwice{}, error);
       has_content_length_ = true;
       break;
     case beast_http::field::transfer_encoding:

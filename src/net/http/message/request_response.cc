@@ -212,7 +212,10 @@ std::optional<std::string> Request::find_duplicate_query_param() const {
 }
 
 Result<> Request::reserve_response_memory(std::uint64_t bytes) {
-  if (resource_usage == nullptr || response_reservation.try_grow_to(resource_usage->response_memory, bytes, resource_usage->response_memory.large_transfer_limit_bytes())) return {};
+  if (resource_usage == nullptr ||
+      response_reservation.try_grow_to(resource_usage->response_memory, bytes,
+                                       resource_usage->response_memory.large_transfer_limit_bytes()))
+    return {};
   return fail(errors::NoMemoryForResponses{});
 }
 
@@ -232,7 +235,8 @@ bool Request::is_query_valid_utf8() const {
 bool is_valid_request_id(std::string_view text) {
   constexpr std::size_t kMaxRequestIdSize = 64;
   return !text.empty() && text.size() <= kMaxRequestIdSize && std::ranges::all_of(text, [](char c) {
-    return (c >= '0' && c <= '9') || (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || c == '.' || c == '_' || c == '-';
+    return (c >= '0' && c <= '9') || (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || c == '.' || c == '_' ||
+           c == '-';
   });
 }
 
@@ -384,7 +388,8 @@ Response& Response::set_release_body(std::shared_ptr<const Release> release) & {
 }
 
 bool needs_secret_guard(const Request& request, const Response& response) {
-  return request.secret_access_log.has_value() || (response.config_release() != nullptr && response.config_release()->requires_reveal());
+  return request.secret_access_log.has_value() ||
+         (response.config_release() != nullptr && response.config_release()->requires_reveal());
 }
 
 Response& Response::set_body(std::string bytes) & {

@@ -44,9 +44,9 @@ bool is_valid_request_id(std::string_view text);  // see Request::request_id
 // Of a request that another server has received, and has passed to this one. That server claims all but its name.
 struct ForwardingInfo {
   std::string server_name;
-  bool is_tls = false;  // Request::is_tls() there
-  std::string channel_binding;     // Request::channel_binding() there
-  std::string external_url;         // outer_url() there; "": by the header Host
+  bool is_tls = false;          // Request::is_tls() there
+  std::string channel_binding;  // Request::channel_binding() there
+  std::string external_url;     // outer_url() there; "": by the header Host
 };
 
 // Exists until its response has been sent, also while a handler waits.
@@ -56,17 +56,19 @@ class Request {
   std::string target;  // as sent, without a fragment: "/v1/configs/prod/a/default/x.yaml?after=3"
   std::string body;    // decoded from chunks; at most Limits::body
   MemoryReservation body_reservation;
-  MemoryReservation response_reservation;  // memory for the response, until it is sent
+  MemoryReservation response_reservation;   // memory for the response, until it is sent
   ResourceUsage* resource_usage = nullptr;  // budgets for both; null: not counted
-  std::string remote_address;      // "10.0.0.7", without port
-  std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
+  std::string remote_address;               // "10.0.0.7", without port
+  std::string request_id;  // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
   bool keep_alive = true;
-  bool from_trusted_proxy = false;           // its headers about the client count
-  bool has_proxy_header = false;             // its connection began with the PROXY protocol
-  ContentEncoding preferred_encoding = ContentEncoding::identity;          // the best one that the client accepts for the response
-  Transport* transport = nullptr;            // the connection of the request
+  bool from_trusted_proxy = false;  // its headers about the client count
+  bool has_proxy_header = false;    // its connection began with the PROXY protocol
+  ContentEncoding preferred_encoding =
+      ContentEncoding::identity;                    // the best one that the client accepts for the response
+  Transport* transport = nullptr;                   // the connection of the request
   const ForwardingInfo* forwarding_info = nullptr;  // in place of `transport`
-  const ExternalUrl* configured_external_url = nullptr;  // Server::Options::external_url, for outer_url(); null if it is not set
+  const ExternalUrl* configured_external_url =
+      nullptr;  // Server::Options::external_url, for outer_url(); null if it is not set
 
   // What the handler leaves for Server::Options::guard_secrets; empty if the response depends on no secret.
   mutable std::any secret_access_log;
@@ -86,9 +88,9 @@ class Request {
     return find_unknown_query_param(std::span(known_names.begin(), known_names.size()));
   }
   std::string channel_binding() const;  // see net/http/transport/channel_binding.h; "" without a connection
-  std::string peer_endpoint() const;     // the other end of the connection, "10.0.0.5:51234"; "" without one
-  bool is_tls() const;       // whether the client used TLS
-  bool is_query_valid_utf8() const;   // whether the whole query, percent-decoded, is valid UTF-8
+  std::string peer_endpoint() const;    // the other end of the connection, "10.0.0.5:51234"; "" without one
+  bool is_tls() const;                  // whether the client used TLS
+  bool is_query_valid_utf8() const;     // whether the whole query, percent-decoded, is valid UTF-8
   // The first parameter that is given more than once.
   std::optional<std::string> find_duplicate_query_param() const;
 
@@ -105,12 +107,13 @@ class Request {
   void add_header(std::string_view name, std::string_view value);
   void reserve_headers(std::size_t bytes);
   // Call it before waiting for a change. Frees the body and the header fields: afterwards, header() finds only those in
-  // `retained_headers`. Target, captures, address and request id stay. The request's duration no longer counts in the metrics.
-  // If the client disconnects from now on, the handler is cancelled at once.
-  // Returns when the wait must end: at `deadline`, or earlier because of Limits::wait or the timeout of a proxy.
-  [[nodiscard]] SteadyTime start_long_poll(SteadyTime deadline, std::initializer_list<std::string_view> retained_headers = {});
+  // `retained_headers`. Target, captures, address and request id stay. The request's duration no longer counts in the
+  // metrics. If the client disconnects from now on, the handler is cancelled at once. Returns when the wait must end:
+  // at `deadline`, or earlier because of Limits::wait or the timeout of a proxy.
+  [[nodiscard]] SteadyTime start_long_poll(SteadyTime deadline,
+                                           std::initializer_list<std::string_view> retained_headers = {});
   bool is_long_polling() const { return long_polling_; }
-  void free_buffers();                    // frees the same memory when only the response remains to be sent
+  void free_buffers();               // frees the same memory when only the response remains to be sent
   std::size_t header_bytes() const;  // size in memory
 
  private:
@@ -174,8 +177,8 @@ class Response {
   Response&& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &&;
 
   std::string_view body() const;
-  std::uint64_t owned_body_size() const;  // size of the body; 0 when it is shared
-  const Release* config_release() const;   // of set_release_body(); null otherwise
+  std::uint64_t owned_body_size() const;    // size of the body; 0 when it is shared
+  const Release* config_release() const;    // of set_release_body(); null otherwise
   const std::string& header_lines() const;  // "Name: value\r\n"…
   std::string_view header(std::string_view name) const;
   const std::function<Task<>(StreamWriter&)>& body_producer() const;

@@ -19,7 +19,8 @@ std::string_view first_header_value(const Request& request, std::string_view hea
 }
 
 std::string_view requested_host(const Request& request) {
-  const std::string_view forwarded_host = request.from_trusted_proxy ? first_header_value(request, "X-Forwarded-Host") : "";
+  const std::string_view forwarded_host =
+      request.from_trusted_proxy ? first_header_value(request, "X-Forwarded-Host") : "";
   return forwarded_host.empty() ? request.header("Host") : forwarded_host;
 }
 
@@ -27,7 +28,8 @@ std::string_view requested_host(const Request& request) {
 std::optional<ExternalUrl> configured_external_url(const Request& request) {
   if (request.configured_external_url != nullptr) return *request.configured_external_url;
   if (request.forwarding_info != nullptr && !request.forwarding_info->external_url.empty()) {
-    if (auto forwarded_url = parse_external_url(request.forwarding_info->external_url)) return *std::move(forwarded_url);
+    if (auto forwarded_url = parse_external_url(request.forwarding_info->external_url))
+      return *std::move(forwarded_url);
   }
   return std::nullopt;
 }

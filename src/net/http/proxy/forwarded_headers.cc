@@ -62,7 +62,7 @@ std::string_view find_for_parameter(std::string_view element) {
 
 // `nodes` are in the order in which proxies added them.
 std::string last_untrusted_hop(const std::string& proxy_ip, const std::vector<std::string_view>& nodes,
-                           const TrustedProxyPredicate& is_trusted) {
+                               const TrustedProxyPredicate& is_trusted) {
   std::string client = proxy_ip;
   for (const std::string_view node : std::views::reverse(nodes)) {
     auto address = parse_forwarded_node(node);
@@ -84,7 +84,7 @@ std::string format_ip(const asio::ip::address& address) {
 }
 
 std::expected<std::string, RequestError> resolve_client_ip(const std::string& proxy_ip, const Request& request,
-                                                       const TrustedProxyPredicate& is_trusted) {
+                                                           const TrustedProxyPredicate& is_trusted) {
   std::vector<std::string_view> list, elements;
   for (const std::string_view field : request.header_values("X-Forwarded-For")) {
     for (const std::string_view node : split(field, ','))
@@ -97,10 +97,11 @@ std::expected<std::string, RequestError> resolve_client_ip(const std::string& pr
       elements.push_back(find_for_parameter(element));
   }
   if (list.empty() && elements.empty()) return proxy_ip;
-  std::string xff_client = last_untrusted_hop(proxy_ip, list, is_trusted), forwarded_client = last_untrusted_hop(proxy_ip, elements, is_trusted);
+  std::string xff_client = last_untrusted_hop(proxy_ip, list, is_trusted),
+              forwarded_client = last_untrusted_hop(proxy_ip, elements, is_trusted);
   if (!list.empty() && !elements.empty() && xff_client != forwarded_client) {
-    return std::unexpected(
-        RequestError{400, errors::ForwardedHeadersDisagree{.first = xff_client, .second = forwarded_client, .proxy = proxy_ip}});
+    return std::unexpected(RequestError{
+        400, errors::ForwardedHeadersDisagree{.first = xff_client, .second = forwarded_client, .proxy = proxy_ip}});
   }
   return list.empty() ? forwarded_client : xff_client;
 }

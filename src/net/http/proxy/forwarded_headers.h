@@ -21,9 +21,9 @@ using TrustedProxyPredicate = std::function<bool(std::string_view address)>;
 // The address as text, without the zone; IPv4-mapped IPv6 addresses are written as IPv4.
 std::string format_ip(const asio::ip::address& address);
 
-// The last address that is not a trusted proxy; `proxy_ip` if there is no such header. Refuses a request whose two headers
-// contain different clients: one of them does not come from the proxy.
+// The last address that is not a trusted proxy; `proxy_ip` if there is no such header. Refuses a request whose two
+// headers contain different clients: one of them does not come from the proxy.
 std::expected<std::string, RequestError> resolve_client_ip(const std::string& proxy_ip, const Request& request,
-                                                       const TrustedProxyPredicate& is_trusted);
+                                                           const TrustedProxyPredicate& is_trusted);
 
 }  // namespace cc::http

@@ -26,7 +26,8 @@ bool is_partial_match(std::string_view input, std::string_view signature) {
 // "PROXY TCP4 192.0.2.7 10.0.0.1 51234 443\r\n", "PROXY UNKNOWN…\r\n"
 ProxyHeader parse_v1_header(std::string_view input) {
   const std::size_t end = input.substr(0, kMaxV1HeaderBytes).find("\r\n");
-  if (end == std::string_view::npos) return {.status = input.size() < kMaxV1HeaderBytes ? ParseStatus::partial : ParseStatus::malformed};
+  if (end == std::string_view::npos)
+    return {.status = input.size() < kMaxV1HeaderBytes ? ParseStatus::partial : ParseStatus::malformed};
   const std::vector<std::string_view> fields = split(input.substr(0, end), ' ');
   if (fields[1] == "UNKNOWN") return {.status = ParseStatus::complete, .size_bytes = end + 2};
   boost::system::error_code error;
@@ -70,7 +71,8 @@ ProxyHeader parse_v2_header(std::string_view input) {
 ProxyHeader parse_proxy_header(std::string_view input) {
   if (input.starts_with(kV1Prefix)) return parse_v1_header(input);
   if (input.starts_with(kV2Signature)) return parse_v2_header(input);
-  return {.status = is_partial_match(input, kV1Prefix) || is_partial_match(input, kV2Signature) ? ParseStatus::partial : ParseStatus::none};
+  return {.status = is_partial_match(input, kV1Prefix) || is_partial_match(input, kV2Signature) ? ParseStatus::partial
+                                                                                                : ParseStatus::none};
 }
 
 bool is_proxy_header(std::string_view line) {

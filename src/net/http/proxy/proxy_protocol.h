@@ -17,7 +17,7 @@ struct ProxyHeader {
   };
   ParseStatus status = ParseStatus::none;
   std::size_t size_bytes = 0;  // size of a complete header in bytes
-  std::string client_ip;    // address of the client; empty: a connection of the proxy itself, such as a health check
+  std::string client_ip;       // address of the client; empty: a connection of the proxy itself, such as a health check
 };
 
 // `input`: all bytes of the connection so far.

@@ -17,13 +17,14 @@ std::optional<ProxyHeader> ProxyHeaderReader::read(int socket_fd, bool from_trus
   const std::size_t before = consumed_.size();
   consumed_.append(buffer.data(), static_cast<std::size_t>(bytes_read));
   ProxyHeader header = parse_proxy_header(consumed_);
-  const std::size_t end = !from_trusted_proxy                                    ? before
-                          : header.status == ProxyHeader::ParseStatus::complete   ? header.size_bytes
-                          : header.status == ProxyHeader::ParseStatus::partial ? consumed_.size()
-                                                                      : before;
+  const std::size_t end = !from_trusted_proxy                                   ? before
+                          : header.status == ProxyHeader::ParseStatus::complete ? header.size_bytes
+                          : header.status == ProxyHeader::ParseStatus::partial  ? consumed_.size()
+                                                                                : before;
   consumed_.resize(end);
   const std::size_t to_consume = end - before;
-  closed_ = to_consume > 0 && ::recv(socket_fd, buffer.data(), to_consume, MSG_DONTWAIT) != static_cast<ssize_t>(to_consume);
+  closed_ =
+      to_consume > 0 && ::recv(socket_fd, buffer.data(), to_consume, MSG_DONTWAIT) != static_cast<ssize_t>(to_consume);
   return header;
 }
 

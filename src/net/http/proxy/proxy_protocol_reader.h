@@ -10,8 +10,8 @@ namespace cc::http {
 
 class ProxyHeaderReader {
  public:
-  // Parses the available bytes, without waiting. Absent: no bytes, or is_closed(). When absent or partial, call it again
-  // when the socket is readable. Unless `from_trusted_proxy`, the header stays in the socket.
+  // Parses the available bytes, without waiting. Absent: no bytes, or is_closed(). When absent or partial, call it
+  // again when the socket is readable. Unless `from_trusted_proxy`, the header stays in the socket.
   std::optional<ProxyHeader> read(int socket_fd, bool from_trusted_proxy);
   bool is_closed() const { return closed_; }
   // For Kind::none: bytes already read from the socket, because they looked like the start of a header.

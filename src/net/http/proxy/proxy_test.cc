@@ -20,7 +20,9 @@ const std::string kLocalHeader = kBinarySignature + "\x20\0\0\0"s;
 struct Proxied : ServerTest {
   Proxied() {
     add_route(Method::get, "/who", [](Request& request) { return Response::text(200, request.remote_address); });
-    options.is_trusted_proxy = [](std::string_view address) { return address == "127.0.0.1" || address == "127.0.0.2"; };
+    options.is_trusted_proxy = [](std::string_view address) {
+      return address == "127.0.0.1" || address == "127.0.0.2";
+    };
   }
 
   static std::string make_request(std::string_view fields = "") {
@@ -72,7 +74,8 @@ TEST_F(Proxied, UsesTheFieldsOfEachRequest) {
 TEST_F(Proxied, IgnoresFieldsOfAClientBehindTheProxyProtocol) {
   start();
   EXPECT_EQ(round_trip(kClientHeader + make_request("X-Forwarded-For: 8.8.8.8\r\n")), "192.0.2.7");
-  EXPECT_EQ(round_trip("PROXY TCP4 127.0.0.2 10.0.0.1 1 2\r\n" + make_request("X-Forwarded-For: 8.8.8.8\r\n")), "8.8.8.8");
+  EXPECT_EQ(round_trip("PROXY TCP4 127.0.0.2 10.0.0.1 1 2\r\n" + make_request("X-Forwarded-For: 8.8.8.8\r\n")),
+            "8.8.8.8");
 }
 
 TEST_F(Proxied, IgnoresFieldsAndRejectsTheHeaderFromOtherAddresses) {

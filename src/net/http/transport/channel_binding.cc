@@ -14,7 +14,8 @@
 
 namespace cc::http {
 
-std::string compute_channel_binding(const x509_st* server_certificate, const boost::asio::ip::tcp::endpoint& server_endpoint) {
+std::string compute_channel_binding(const x509_st* server_certificate,
+                                    const boost::asio::ip::tcp::endpoint& server_endpoint) {
   if (server_certificate != nullptr) {
     std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
     unsigned size = 0;

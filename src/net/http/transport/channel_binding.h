@@ -11,6 +11,7 @@ struct x509_st;
 namespace cc::http {
 
 // With TLS: the server's certificate (tls-server-end-point of RFC 5929); otherwise (null) the server's address.
-std::string compute_channel_binding(const x509_st* server_certificate, const boost::asio::ip::tcp::endpoint& server_endpoint);
+std::string compute_channel_binding(const x509_st* server_certificate,
+                                    const boost::asio::ip::tcp::endpoint& server_endpoint);
 
 }  // namespace cc::http

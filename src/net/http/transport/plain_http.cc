@@ -43,7 +43,8 @@ bool TlsContext::Impl::allows_plain_http(const asio::ip::address& client_ip) con
   if (allow_all_plain_http) return true;
   // A dual-stack socket reports IPv4 clients as ::ffff:10.0.0.1.
   const bool mapped = client_ip.is_v6() && client_ip.to_v6().is_v4_mapped();
-  const asio::ip::address address = mapped ? asio::ip::make_address_v4(asio::ip::v4_mapped, client_ip.to_v6()) : client_ip;
+  const asio::ip::address address =
+      mapped ? asio::ip::make_address_v4(asio::ip::v4_mapped, client_ip.to_v6()) : client_ip;
   return std::ranges::find(plain_http_allowlist, address) != plain_http_allowlist.end();
 }
 

@@ -54,7 +54,7 @@ constexpr std::string_view kHttp2 = "\x02h2";  // in ALPN format; also the app d
 
 // Selects the protocol of the port by ALPN.
 int select_alpn_protocol(SSL* session, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
-                    unsigned in_size, void*) {
+                         unsigned in_size, void*) {
   const std::string_view supported = SSL_get_app_data(session) != nullptr ? kHttp2 : kHttp1;
   unsigned char* chosen = nullptr;
   if (SSL_select_next_proto(&chosen, out_size, reinterpret_cast<const unsigned char*>(supported.data()),
@@ -153,7 +153,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 Result<> TlsContext::reload() {
   TRY(auto created, make_context(*impl_));
   const MutexLock lock(impl_->mutex);
-  auto result = validate_renewal_period(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
+  auto result =
+      validate_renewal_period(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
   if (const auto current = certificate_info(impl_->ssl_context.get()); result && current)
     result = validate_renewal_names(*current, *certificate_info(created.get()), local_host_names());
   if (!result) return fail(std::move(result).error().with_context(impl_->certificate_file));

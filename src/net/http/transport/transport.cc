@@ -102,7 +102,8 @@ Transport::IoResult Transport::write_tls(std::string_view bytes) {
   while (progress.bytes_transferred < bytes.size()) {
     ERR_clear_error();
     std::size_t written = 0;
-    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes_transferred, bytes.size() - progress.bytes_transferred, &written);
+    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes_transferred,
+                                    bytes.size() - progress.bytes_transferred, &written);
     if (result != 1) {
       progress.status = ssl_status(result);
       return progress;
@@ -129,9 +130,10 @@ Transport::IoResult Transport::write(std::string_view first_buffer, std::string_
   const std::size_t size = first_buffer.size() + second_buffer.size();
   while (progress.bytes_transferred < size) {
     const std::string_view head = first_buffer.substr(std::min(progress.bytes_transferred, first_buffer.size()));
-    const std::string_view tail = second_buffer.substr(progress.bytes_transferred - (first_buffer.size() - head.size()));
+    const std::string_view tail =
+        second_buffer.substr(progress.bytes_transferred - (first_buffer.size() - head.size()));
     std::array<iovec, 2> buffers{iovec{const_cast<char*>(head.data()), head.size()},
-                                iovec{const_cast<char*>(tail.data()), tail.size()}};
+                                 iovec{const_cast<char*>(tail.data()), tail.size()}};
     msghdr message{};
     message.msg_iov = head.empty() ? &buffers[1] : buffers.data();
     message.msg_iovlen = head.empty() || tail.empty() ? 1 : 2;

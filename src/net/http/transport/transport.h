@@ -26,7 +26,8 @@ class Transport {
     std::size_t bytes_transferred = 0;  // transferred; may be more than 0 with any status
   };
 
-  Transport(Socket socket, TlsContext* tls, bool use_http2 = false);  // null: no TLS; `use_http2`: protocol to accept by ALPN
+  Transport(Socket socket, TlsContext* tls,
+            bool use_http2 = false);  // null: no TLS; `use_http2`: protocol to accept by ALPN
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;

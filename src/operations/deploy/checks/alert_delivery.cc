@@ -34,13 +34,15 @@ std::string to_json(const TestAlert& alert) {
   const boost::json::object annotations{
       {"summary", fmt::format("Test: alerts reach {}", alert.receiver)},
       {"description", "This is a test by config-center deploy monitoring test-alert. No action is needed."}};
-  return boost::json::serialize(boost::json::array{boost::json::object{{"labels", std::move(labels)},
-                                                                       {"annotations", annotations},
-                                                                       {"startsAt", format_timestamp(alert.starts_at)},
-                                                                       {"endsAt", format_timestamp(alert.starts_at + 1min)}}});
+  return boost::json::serialize(
+      boost::json::array{boost::json::object{{"labels", std::move(labels)},
+                                             {"annotations", annotations},
+                                             {"startsAt", format_timestamp(alert.starts_at)},
+                                             {"endsAt", format_timestamp(alert.starts_at + 1min)}}});
 }
 
-Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config, std::string_view receiver) {
+Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config,
+                                                                    std::string_view receiver) {
   constexpr std::string_view kSuffix = "_configs";
   try {
     std::vector<std::string> names;
@@ -63,7 +65,8 @@ Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_
 
 NotificationCounts parse_notification_counts(std::string_view metrics, std::string_view integration) {
   const double failed = sum_series(metrics, "alertmanager_notification_requests_failed_total", integration);
-  return {.sent = sum_series(metrics, "alertmanager_notification_requests_total", integration) - failed, .failed = failed};
+  return {.sent = sum_series(metrics, "alertmanager_notification_requests_total", integration) - failed,
+          .failed = failed};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -25,7 +25,8 @@ std::string to_json(const TestAlert& alert);
 
 // The integrations of a receiver in an alertmanager.yml ("email", "webhook", …) and their numbers. Returns not_found
 // with the existing receivers if there is none with this name.
-Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config, std::string_view receiver);
+Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config,
+                                                                    std::string_view receiver);
 
 // How many notifications of one integration ("email") succeeded and failed, from Alertmanager's metrics.
 struct NotificationCounts {
@@ -33,4 +34,4 @@ struct NotificationCounts {
 };
 NotificationCounts parse_notification_counts(std::string_view metrics, std::string_view integration);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -49,4 +49,4 @@ TEST(Notifications, AreCountedFromMetricsOfAlertmanager) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -79,7 +79,8 @@ std::string login_files(const ExternalServer& server, const LocalFileContents& l
 }
 
 std::string login_script(const ExternalServer& server, const LocalFileContents& local_files, std::string_view program) {
-  return make_host_script("external", "log_in", {{"program", std::string(program)}, {"files", login_files(server, local_files)}});
+  return make_host_script("external", "log_in",
+                          {{"program", std::string(program)}, {"files", login_files(server, local_files)}});
 }
 
 LocalizedMessage login_step_name(const ExternalServer& server) {
@@ -108,19 +109,20 @@ bool can_test_locally(const ExternalServer& server) {
          std::ranges::all_of(filter_absolute_path_settings(server.settings), is_readable);
 }
 
-CheckResult test_login_locally(const HostPool& hosts, const Host& host, const ExternalServer& server, const LocalFileContents& local_files,
-                            const Path& program) {
+CheckResult test_login_locally(const HostPool& hosts, const Host& host, const ExternalServer& server,
+                               const LocalFileContents& local_files, const Path& program) {
   CheckResult untested{.host = host.name,
-                    .check_name = login_step_name(server),
-                    .verdict = Verdict::not_tested,
-                    .message = errors::FoundNotTestableFromHere{}};
+                       .check_name = login_step_name(server),
+                       .verdict = Verdict::not_tested,
+                       .message = errors::FoundNotTestableFromHere{}};
   if (!can_test_locally(server)) return untested;
   const auto connection = hosts.connect({.name = "this machine", .local = true});
   const auto run = [&](const std::string& script) {
     return connection->run("bash -eu" + make_heredoc(script), {hosts.clock, hosts.clock.now() + kExternalTimeout});
   };
   if (const auto reached = run(connection_script(server)); !reached || !reached->succeeded()) return untested;
-  CheckResult result = to_check_result(host, login_step_name(server), run(login_script(server, local_files, program.string())));
+  CheckResult result =
+      to_check_result(host, login_step_name(server), run(login_script(server, local_files, program.string())));
   // These rules depend on the address of the client.
   const std::string output = to_english(result.message);
   if (output.contains("no pg_hba.conf entry") || output.contains("pg_hba.conf rejects")) return untested;
@@ -130,14 +132,14 @@ CheckResult test_login_locally(const HostPool& hosts, const Host& host, const Ex
 
 }  // namespace
 
-std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host, const LocalFileContents& local_files,
-                                        const Path& local_binary) {
+std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host,
+                                                const LocalFileContents& local_files, const Path& local_binary) {
   const Topology host_view = host_topology(hosts.topology, host.name);
   if (!is_host_listed(host.name, host_view.app.hosts)) return {};
   const auto connection = hosts.connect(host);
   const auto check = [&](const LocalizedMessage& name, const std::string& script) {
     return to_check_result(host, name,
-                            connection->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
+                           connection->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
   };
   std::vector<CheckResult> results;
   for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host.name)))
@@ -147,13 +149,15 @@ std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Hos
     results.push_back(check(errors::CheckServerConnection{.server = server.name}, connection_script(server)));
     if (results.back().verdict == Verdict::fail) continue;
     CheckResult login = check(login_step_name(server), login_script(server, local_files, kBinaryPath));
-    if (login.verdict == Verdict::not_tested) login = test_login_locally(hosts, host, server, local_files, local_binary);
+    if (login.verdict == Verdict::not_tested)
+      login = test_login_locally(hosts, host, server, local_files, local_binary);
     results.push_back(std::move(login));
   }
   return results;
 }
 
-Stage make_external_servers_stage(const Topology& topology, const LocalFileContents& local_files, const std::string& program) {
+Stage make_external_servers_stage(const Topology& topology, const LocalFileContents& local_files,
+                                  const std::string& program) {
   Stage stage{.name = "external"};
   for (const std::string& host : all_node_hosts(topology)) {
     const Topology host_view = host_topology(topology, host);
@@ -187,9 +191,10 @@ std::vector<HostProbe> make_external_server_probes(const Topology& topology, con
   std::vector<HostProbe> probes;
   for (const std::string& host : all_node_hosts(topology)) {
     for (const ExternalServer& server : list_external_servers(host_topology(topology, host), host))
-      probes.push_back({.host = host, .name = login_step_name(server), .script = login_script(server, local_files, kBinaryPath)});
+      probes.push_back(
+          {.host = host, .name = login_step_name(server), .script = login_script(server, local_files, kBinaryPath)});
   }
   return probes;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -61,13 +61,14 @@ class HostChecker {
 
   // Minimum values; 0: not required and not reported.
   template <class Number>
-  void check_minimum(const LocalizedMessage& check, const std::optional<Number>& found, double required, std::string_view unit) {
+  void check_minimum(const LocalizedMessage& check, const std::optional<Number>& found, double required,
+                     std::string_view unit) {
     if (required == 0) return;
     if (!found) return report(check, Verdict::not_tested, errors::FoundUnknown{});
     const double actual = static_cast<double>(*found);
     report(check, actual >= required ? Verdict::pass : Verdict::fail,
-         errors::FoundAndRequired{.found = fmt::format("{:.4g}{}{}", actual, unit.empty() ? "" : " ", unit),
-                                  .required = fmt::format("{:.4g}", required)});
+           errors::FoundAndRequired{.found = fmt::format("{:.4g}{}{}", actual, unit.empty() ? "" : " ", unit),
+                                    .required = fmt::format("{:.4g}", required)});
   }
 
   void check_hardware() {
@@ -86,21 +87,21 @@ class HostChecker {
     if (required.is_unconstrained()) return;
     if (found.empty()) return report(std::move(check), Verdict::not_tested, errors::FoundUnknown{});
     report(std::move(check), required.contains(found) ? Verdict::pass : Verdict::fail,
-         errors::FoundAndRequired{.found = found, .required = required.to_string()});
+           errors::FoundAndRequired{.found = found, .required = required.to_string()});
   }
 
   void check_software() {
     const auto& [os, runtime, unused] = topology_.requirements.software;
     if (!os.name.empty()) {
       report(errors::CheckOs{}, os.name == facts_.os ? Verdict::pass : Verdict::fail,
-           errors::FoundAndRequired{
-               .found = facts_.os.empty() ? ErrorValue(errors::FoundUnknown{}) : ErrorValue(facts_.os),
-               .required = os.name});
+             errors::FoundAndRequired{
+                 .found = facts_.os.empty() ? ErrorValue(errors::FoundUnknown{}) : ErrorValue(facts_.os),
+                 .required = os.name});
     }
     check_version(errors::CheckOsVersion{}, os.version, facts_.os_version);
     if (!os.architecture.empty()) {
       report(errors::CheckArchitecture{}, os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
-           errors::FoundAndRequired{.found = facts_.architecture, .required = os.architecture});
+             errors::FoundAndRequired{.found = facts_.architecture, .required = os.architecture});
     }
     check_version(errors::CheckKernel{}, runtime.kernel, facts_.kernel_version);
     check_version("libc", runtime.libc, facts_.libc_version);
@@ -113,15 +114,16 @@ class HostChecker {
     const auto installed = facts_.installed_packages.find(name);
     const auto offered = facts_.available_packages.find(name);
     const auto with_required = [&](const ErrorValue& found) {
-      return version.is_unconstrained() ? found
-                           : ErrorValue(errors::FoundAndRequired{.found = found, .required = version.to_string()});
+      return version.is_unconstrained()
+                 ? found
+                 : ErrorValue(errors::FoundAndRequired{.found = found, .required = version.to_string()});
     };
     if (installed != facts_.installed_packages.end()) {
       report(name, version.contains(installed->second) ? Verdict::pass : Verdict::fail,
-           with_required(errors::FoundInstalled{.version = installed->second}));
+             with_required(errors::FoundInstalled{.version = installed->second}));
     } else if (offered != facts_.available_packages.end()) {
       report(name, version.contains(offered->second) ? Verdict::pass : Verdict::fail,
-           with_required(errors::FoundInstallable{.version = offered->second}));
+             with_required(errors::FoundInstallable{.version = offered->second}));
     } else {
       report(name, Verdict::fail, with_required(errors::FoundNotInstallable{}));
     }
@@ -147,7 +149,7 @@ class HostChecker {
       report(errors::CheckOpenFiles{}, Verdict::pass, errors::FoundOpenFiles{.limit = *facts_.max_open_files});
     } else {
       report(errors::CheckOpenFiles{}, Verdict::warn,
-           errors::FoundFewOpenFiles{.limit = *facts_.max_open_files, .needed = kMinOpenFiles});
+             errors::FoundFewOpenFiles{.limit = *facts_.max_open_files, .needed = kMinOpenFiles});
     }
     for (const KernelSetting& setting : required_kernel_settings(topology_, host_)) {
       const auto found = facts_.kernel_settings.find(std::string(setting.name));
@@ -157,7 +159,7 @@ class HostChecker {
         report(setting.name, Verdict::pass, found->second);
       } else {
         report(setting.name, Verdict::warn,
-             errors::FoundLowKernelSetting{.found = found->second, .least = setting.minimum, .why = setting.reason});
+               errors::FoundLowKernelSetting{.found = found->second, .least = setting.minimum, .why = setting.reason});
       }
     }
   }
@@ -178,11 +180,11 @@ class HostChecker {
     if (!facts_.clock_offset) return report(errors::CheckClock{}, Verdict::not_tested, errors::FoundUnknown{});
     const milliseconds skew = std::chrono::abs(*facts_.clock_offset);
     const LocalizedMessage offset = facts_.clock_offset->count() < 0
-                              ? LocalizedMessage(errors::FoundClockBehind{.milliseconds = skew.count()})
-                              : LocalizedMessage(errors::FoundClockAhead{.milliseconds = skew.count()});
+                                        ? LocalizedMessage(errors::FoundClockBehind{.milliseconds = skew.count()})
+                                        : LocalizedMessage(errors::FoundClockAhead{.milliseconds = skew.count()});
     if (skew < kClockSkewWarnThreshold) return report(errors::CheckClock{}, Verdict::pass, offset);
     report(errors::CheckClock{}, skew >= kClockSkewFailThreshold ? Verdict::fail : Verdict::warn,
-         errors::FoundClockOff{.offset = offset});
+           errors::FoundClockOff{.offset = offset});
   }
 
   void check_latency() {
@@ -190,7 +192,7 @@ class HostChecker {
       if (other.name == host_.name) continue;
       if (facts_.unresolved_hosts.contains(other.address)) {
         report(errors::CheckHostName{.host = other.name}, Verdict::fail,
-             errors::FoundNameUnresolved{.name = other.address});
+               errors::FoundNameUnresolved{.name = other.address});
         continue;
       }
       const bool is_same_site = find_site_by_host(topology_, other.name) == find_site_by_host(topology_, host_.name);
@@ -202,9 +204,9 @@ class HostChecker {
       } else {
         const std::string latency = fmt::format("{:.3g}", found->second);
         report(check, max == 0 || found->second <= max ? Verdict::pass : Verdict::fail,
-             max == 0
-                 ? LocalizedMessage(errors::FoundLatency{.milliseconds = latency})
-                 : LocalizedMessage(errors::FoundLatencyAndMaximum{.milliseconds = latency, .max = fmt::format("{:.4g}", max)}));
+               max == 0 ? LocalizedMessage(errors::FoundLatency{.milliseconds = latency})
+                        : LocalizedMessage(errors::FoundLatencyAndMaximum{.milliseconds = latency,
+                                                                          .max = fmt::format("{:.4g}", max)}));
       }
     }
   }
@@ -248,4 +250,4 @@ std::vector<CheckResult> check_host(const Topology& topology, const Host& host, 
   return HostChecker(topology, host, facts).run();
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -28,4 +28,4 @@ std::vector<CheckResult> check_host(const Topology& topology, const Host& host, 
 // separate file. systemd synchronises the clock if no other service does.
 std::string make_repair_script(const Topology& topology, const Host& host, const HostFacts& facts);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -48,8 +48,8 @@ class HostCheckTest : public testing::Test {
  protected:
   CheckResult find(const ErrorValue& check) {
     const auto findings = check_host(topology, topology.hosts[0], facts);
-    const auto at =
-        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
+    const auto at = std::ranges::find(findings, english_message(check),
+                                      [](const CheckResult& entry) { return to_english(entry.check_name); });
     return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;
   }
   Verdict verdict(const ErrorValue& check) { return find(check).verdict; }
@@ -67,7 +67,7 @@ requirements:
       - {name: redis-server, version: ">=7", type: cache}
       - {name: rabbitmq-server, type: message_queue}
 )",
-                                    "topology.yaml")
+                                     "topology.yaml")
                           .value();
   HostFacts facts = parse_host_facts(kFactsOutput).value();
 };
@@ -159,7 +159,8 @@ TEST(HostFacts, RejectIncompleteOutput) {
 }
 
 TEST(HostFacts, IgnoreInvalidValues) {
-  const HostFacts facts = parse_host_facts("cores=many\nmemory_kb=\nport=99999\nport=x\nlatency=10.0.0.1\ndone=yes\n").value();
+  const HostFacts facts =
+      parse_host_facts("cores=many\nmemory_kb=\nport=99999\nport=x\nlatency=10.0.0.1\ndone=yes\n").value();
   EXPECT_FALSE(facts.core_count);
   EXPECT_FALSE(facts.memory_gb);
   EXPECT_TRUE(facts.used_ports.empty());
@@ -173,8 +174,8 @@ TEST(HostFacts, AreReadFromThisMachine) {
                                 "t")
                                 .value();
   const SystemClock clock;
-  const auto facts =
-      gather_host_facts(*connect_to_host(topology, topology.hosts[0]), topology, topology.hosts[0], clock, {clock, clock.now() + 1min});
+  const auto facts = gather_host_facts(*connect_to_host(topology, topology.hosts[0]), topology, topology.hosts[0],
+                                       clock, {clock, clock.now() + 1min});
   ASSERT_TRUE(facts) << facts.error().message;
   EXPECT_GE(facts->thread_count.value(), 1u);
   EXPECT_GT(facts->memory_gb.value(), 0.1);
@@ -204,7 +205,7 @@ hosts:
   b: {address: 10.0.0.2, ssh: {user: admin}}
 components: {app: {hosts: [a]}}
 )",
-                                          "t")
+                                           "t")
                                 .value();
   const auto arguments = ssh_arguments(topology, topology.host("a"));
   EXPECT_THAT(arguments, testing::IsSupersetOf({"BatchMode=yes", "StrictHostKeyChecking=yes", "2222", "/k",
@@ -214,7 +215,8 @@ components: {app: {hosts: [a]}}
 
 TEST(Ssh, ExplainsFailedConnections) {
   const Topology topology =
-      parse_topology("name: x\nhosts: {a: {address: 127.0.0.1, ssh: {port: 1}}}\ncomponents: {app: {hosts: [a]}}\n", "t")
+      parse_topology("name: x\nhosts: {a: {address: 127.0.0.1, ssh: {port: 1}}}\ncomponents: {app: {hosts: [a]}}\n",
+                     "t")
           .value();
   const auto response = connect_to_host(topology, topology.hosts[0])->run("true", {});
   ASSERT_FALSE(response);
@@ -223,4 +225,4 @@ TEST(Ssh, ExplainsFailedConnections) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -26,7 +26,8 @@ Result<std::string> run_tool(const std::vector<std::string>& command, const Dead
   auto result = run_process(command, "", deadline);
   if (!result && result.error().code == Code::not_found) return fail(missing_tool_error(command.front()));
   if (!result) return fail(std::move(result).error());
-  if (!result->succeeded()) return fail(Code::invalid_argument, std::string(trim(result->stdout_text + result->stderr_text)));
+  if (!result->succeeded())
+    return fail(Code::invalid_argument, std::string(trim(result->stdout_text + result->stderr_text)));
   return std::move(result->stdout_text);
 }
 
@@ -53,14 +54,14 @@ std::string dashboard_to_rules(const std::string& dashboard) {
       boost::json::object{{"groups", boost::json::array{{{"name", "queries"}, {"rules", std::move(rules)}}}}});
 }
 
-Result<std::vector<CheckResult>> check_monitoring_files(const RenderedFiles& files, const Host& host, const Path& work_dir,
-                                             const Deadline& deadline) {
+Result<std::vector<CheckResult>> check_monitoring_files(const RenderedFiles& files, const Host& host,
+                                                        const Path& work_dir, const Deadline& deadline) {
   const std::string config_dir = (work_dir / kPrometheusConfigDir.substr(1)).string() + "/";
   std::vector<CheckResult> results;
   for (const RenderedFile& file : files) {
     const Path path = work_dir / file.path.substr(1);
     TRYV(make_directories(path.parent_path(), 0700));
-    // Paths in the files must refer to the temporary folder.
+    // Paths in the files must refer to the temporary directory.
     TRYV(write_file(path, replace_all(file.content, kPrometheusConfigDir, config_dir)));
     if (!file.validate_command.empty()) {
       std::vector<std::string> command;
@@ -70,7 +71,8 @@ Result<std::vector<CheckResult>> check_monitoring_files(const RenderedFiles& fil
     } else if (file.path.starts_with(kGrafanaDashboardsDir)) {
       const Path queries = path.string() + ".rules.yml";
       TRYV(write_file(queries, dashboard_to_rules(file.content)));
-      results.push_back(tool_check_result(host, file.path, run_tool({"promtool", "check", "rules", queries.string()}, deadline)));
+      results.push_back(
+          tool_check_result(host, file.path, run_tool({"promtool", "check", "rules", queries.string()}, deadline)));
     }
   }
   return results;
@@ -82,24 +84,28 @@ std::string_view debian_package_name(std::string_view program) {
   return program == "amtool" ? "prometheus-alertmanager" : "prometheus";
 }
 
-Result<std::vector<CheckResult>> check_monitoring(const Topology& topology, const Path& work_dir, const Deadline& deadline) {
+Result<std::vector<CheckResult>> check_monitoring(const Topology& topology, const Path& work_dir,
+                                                  const Deadline& deadline) {
   std::vector<CheckResult> results;
   for (const Host& host : topology.hosts) {
     // The checks do not need the secrets.
     TRY(std::vector<CheckResult> host_results,
-        check_monitoring_files(render_monitoring_files(topology, Secrets{}, host), host, work_dir / host.name, deadline));
+        check_monitoring_files(render_monitoring_files(topology, Secrets{}, host), host, work_dir / host.name,
+                               deadline));
     std::ranges::move(host_results, std::back_inserter(results));
   }
   return results;
 }
 
-Result<std::vector<std::string>> resolve_alert_receivers(const Path& alertmanager_config, const std::vector<std::string>& labels,
-                                              const Deadline& deadline) {
-  std::vector<std::string> command{"amtool", "config", "routes", "test", "--config.file=" + alertmanager_config.string()};
+Result<std::vector<std::string>> resolve_alert_receivers(const Path& alertmanager_config,
+                                                         const std::vector<std::string>& labels,
+                                                         const Deadline& deadline) {
+  std::vector<std::string> command{"amtool", "config", "routes", "test",
+                                   "--config.file=" + alertmanager_config.string()};
   std::ranges::copy(labels, std::back_inserter(command));
   TRY(const std::string output, run_tool(command, deadline));
   const auto names = split(trim(output), ',');
   return std::vector<std::string>(names.begin(), names.end());
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -27,13 +27,14 @@ constexpr auto kNetworkTimeout = 2min;
 
 std::string listen_script(const std::vector<Port>& ports, const std::string& pid_file) {
   return make_host_script("network", "listen_on_ports",
-                     {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"pid_file", pid_file}});
+                          {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"pid_file", pid_file}});
 }
 
 std::string port_probe_script(const Topology& topology, const std::vector<RequiredConnection>& connections) {
   std::string targets;
   for (const RequiredConnection& connection : connections)
-    targets += fmt::format("{} {} {}\n", connection.target_host, topology.host(connection.target_host).address, connection.port);
+    targets += fmt::format("{} {} {}\n", connection.target_host, topology.host(connection.target_host).address,
+                           connection.port);
   return make_host_script("network", "probe_ports", {{"targets", targets}});
 }
 
@@ -108,7 +109,8 @@ class NetworkProber {
     // It fills the network for a second for each pair of hosts.
     if (hosts_.topology.requirements.hardware.network.bandwidth_mbps > 0) {
       for (const auto& pairs : round_robin_pairs(host_names_))
-        parallel_for_each(pairs, pairs.size(), [this](const auto& pair) { measure_bandwidth(pair.first, pair.second); });
+        parallel_for_each(pairs, pairs.size(),
+                          [this](const auto& pair) { measure_bandwidth(pair.first, pair.second); });
     }
     parallel_for_each(host_names_, host_names_.size(), [this](const std::string& name) {
       run_on_host(name, make_host_script("network", "stop_listening", {{"pid_file", pid_file_path(name)}}));
@@ -131,8 +133,10 @@ class NetworkProber {
 
   void probe_ports(const std::string& name) {
     std::vector<RequiredConnection> connections = required_connections(hosts_.topology);
-    std::erase_if(connections,
-                  [&](const RequiredConnection& connection) { return connection.source_host != name || std::ranges::find(host_names_, connection.target_host) == host_names_.end(); });
+    std::erase_if(connections, [&](const RequiredConnection& connection) {
+      return connection.source_host != name ||
+             std::ranges::find(host_names_, connection.target_host) == host_names_.end();
+    });
     if (connections.empty()) return;
     const auto output = run_on_host(name, port_probe_script(hosts_.topology, connections));
     if (!output) return;
@@ -172,7 +176,9 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   for (const Host& host : topology.hosts) {
     for (const PortAssignment& entry : host_ports(topology, host.name)) {
       for (const std::string& from : port_clients(topology, host, entry)) {
-        if (from != host.name) connections.push_back({.source_host = from, .target_host = host.name, .port = entry.port, .service_name = entry.service_name});
+        if (from != host.name)
+          connections.push_back(
+              {.source_host = from, .target_host = host.name, .port = entry.port, .service_name = entry.service_name});
       }
     }
   }
@@ -219,9 +225,10 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
     if (found == network.bandwidth_mbps.end()) {
       not_measured.push_back(other.name);
     } else {
-      report(errors::CheckBandwidthToHost{.host = other.name}, found->second >= required ? Verdict::pass : Verdict::fail,
-           errors::FoundAndRequired{.found = fmt::format("{:.0f} Mbps", found->second),
-                                    .required = fmt::format("{:.4g}", required)});
+      report(errors::CheckBandwidthToHost{.host = other.name},
+             found->second >= required ? Verdict::pass : Verdict::fail,
+             errors::FoundAndRequired{.found = fmt::format("{:.0f} Mbps", found->second),
+                                      .required = fmt::format("{:.4g}", required)});
     }
   }
   if (!not_measured.empty()) {
@@ -230,4 +237,4 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
   return results;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

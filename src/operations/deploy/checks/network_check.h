@@ -25,9 +25,9 @@ struct RequiredConnection {
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 
 struct NetworkMeasurements {
-  std::set<std::tuple<std::string, std::string, Port>> reachable_ports;    // from, to
+  std::set<std::tuple<std::string, std::string, Port>> reachable_ports;  // from, to
   std::map<std::pair<std::string, std::string>, double> bandwidth_mbps;  // by sender and receiver
-  std::set<std::string> tested_hosts;                                     // hosts that were tested
+  std::set<std::string> tested_hosts;                                    // hosts that were tested
 };
 
 // Measures the network between the hosts in `facts`, and skips the others. Blocks for about a second for each host.
@@ -36,4 +36,4 @@ NetworkMeasurements measure_network(const HostPool& hosts, const std::map<std::s
 // Checks the connections from one host.
 std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const NetworkMeasurements& network);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -10,8 +10,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/system/port_fixture.h"
 #include "base/error_matchers.h"
+#include "base/system/port_fixture.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/steps/step.h"
@@ -23,8 +23,8 @@ namespace {
 using testing::HasSubstr;
 
 CheckResult find(const std::vector<CheckResult>& findings, const ErrorValue& check) {
-  const auto at =
-      std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
+  const auto at = std::ranges::find(findings, english_message(check),
+                                    [](const CheckResult& entry) { return to_english(entry.check_name); });
   return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;
 }
 
@@ -41,7 +41,7 @@ class NetworkCheck : public testing::Test {
 hosts: {a: {address: 127.0.0.1}, b: {address: 127.0.0.2}, c: {address: 127.0.0.3}}
 components: {app: {hosts: [a, b, c]}}
 )",
-                                    "topology.yaml")
+                                     "topology.yaml")
                           .value();
   SystemClock clock;
 };
@@ -50,8 +50,9 @@ TEST_F(NetworkCheck, ListsTheRequiredConnections) {
   topology.prometheus.emplace().host = "b";
   const auto ways = required_connections(topology);
   const auto has = [&](const char* from, const char* to, Port port) {
-    return std::ranges::any_of(
-        ways, [&](const RequiredConnection& way) { return way.source_host == from && way.target_host == to && way.port == port; });
+    return std::ranges::any_of(ways, [&](const RequiredConnection& way) {
+      return way.source_host == from && way.target_host == to && way.port == port;
+    });
   };
   EXPECT_TRUE(has("a", "b", topology.app.raft_port));
   EXPECT_TRUE(has("b", "a", topology.app.metrics_port));
@@ -71,10 +72,11 @@ TEST_F(NetworkCheck, RequiresThePortsOfAllClients) {
 TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
   topology.requirements.hardware.network.bandwidth_mbps = 1;
   const HostFacts facts{.has_root_access = true};
-  const NetworkMeasurements network = measure_network({.topology = topology,
-                                           .connect = [](const Host&) { return std::make_unique<FakeHost>("/", true); },
-                                           .clock = clock},
-                                          {{"a", facts}, {"b", facts}, {"c", facts}});
+  const NetworkMeasurements network =
+      measure_network({.topology = topology,
+                       .connect = [](const Host&) { return std::make_unique<FakeHost>("/", true); },
+                       .clock = clock},
+                      {{"a", facts}, {"b", facts}, {"c", facts}});
   for (const Host& host : topology.hosts) {
     const auto findings = check_network(topology, host, network);
     for (const Host& other : topology.hosts) {
@@ -119,4 +121,4 @@ TEST_F(NetworkCheck, IgnoresHostsThatCannotBeChecked) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

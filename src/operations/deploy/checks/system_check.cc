@@ -21,7 +21,7 @@ const DebianRelease* find_debian_release(const HostFacts& facts) {
 
 // Of the package that is installed, or would be. Without package lists, that of the host's release. 0 if unknown.
 unsigned long package_major_version(const HostFacts& facts, const std::string& package,
-                               std::string_view DebianRelease::* fallback) {
+                                    std::string_view DebianRelease::* fallback) {
   for (const auto* versions : {&facts.installed_packages, &facts.available_packages}) {
     if (const auto found = versions->find(package); found != versions->end()) return major_version(found->second);
   }
@@ -37,7 +37,7 @@ class SystemChecker {
   std::vector<CheckResult> run(const ProgramRelease& release) {
     if (find_debian_release(facts_) == nullptr) {
       report(errors::CheckSystem{}, Verdict::fail,
-           errors::FoundOtherSystem{.system = facts_.os, .version = facts_.os_version});
+             errors::FoundOtherSystem{.system = facts_.os, .version = facts_.os_version});
       return std::move(results_);
     }
     report(errors::CheckSystem{}, Verdict::pass, errors::FoundDebian{.version = facts_.os_version});
@@ -58,13 +58,14 @@ class SystemChecker {
     const LocalizedMessage check = errors::CheckOwnPackage{};
     const std::string libc = release.min_libc_version();
     if (release.architecture != facts_.package_architecture && release.architecture != "all") {
-      return report(check, Verdict::fail,
-                  errors::FoundOtherArchitecture{.package = release.architecture, .host = facts_.package_architecture});
-    }
-    if (const auto range = VersionRange::parse(">=" + libc); range && !range->contains(facts_.libc_version)) {
       return report(
           check, Verdict::fail,
-          errors::FoundOldLibc{.needed = libc, .found = facts_.libc_version, .debian = kDebianReleases.front().version});
+          errors::FoundOtherArchitecture{.package = release.architecture, .host = facts_.package_architecture});
+    }
+    if (const auto range = VersionRange::parse(">=" + libc); range && !range->contains(facts_.libc_version)) {
+      return report(check, Verdict::fail,
+                    errors::FoundOldLibc{
+                        .needed = libc, .found = facts_.libc_version, .debian = kDebianReleases.front().version});
     }
     report(check, Verdict::pass, errors::FoundPackageRuns{});
   }
@@ -93,7 +94,8 @@ class SystemChecker {
   void check_database() {
     const LocalizedMessage check = errors::CheckDatabaseVersion{};
     const std::string& primary = topology_.database->primary;
-    const std::set<unsigned long> local = postgresql_versions(host_.name), primary_versions = postgresql_versions(primary);
+    const std::set<unsigned long> local = postgresql_versions(host_.name),
+                                  primary_versions = postgresql_versions(primary);
     if (local.size() > 1) {
       return report(check, Verdict::fail, errors::FoundSeveralVersions{.versions = local});
     }
@@ -101,20 +103,24 @@ class SystemChecker {
     if (*local.begin() == *primary_versions.begin())
       return report(check, Verdict::pass, errors::FoundVersion{.version = *local.begin()});
     report(check, Verdict::fail,
-         errors::FoundDatabaseVersionDiffers{
-             .version = *local.begin(), .primary_version = *primary_versions.begin(), .primary = primary});
+           errors::FoundDatabaseVersionDiffers{
+               .version = *local.begin(), .primary_version = *primary_versions.begin(), .primary = primary});
   }
 
   unsigned long redis_version(const std::string& host) const {
     const auto found = facts_by_host_.find(host);
-    return found == facts_by_host_.end() ? 0 : package_major_version(found->second, "redis-server", &DebianRelease::redis_version);
+    return found == facts_by_host_.end()
+               ? 0
+               : package_major_version(found->second, "redis-server", &DebianRelease::redis_version);
   }
 
   // With Sentinels, each server that runs may be the primary.
   std::vector<std::string> possible_primaries() const {
     const CacheSpec& cache = *topology_.cache;
     std::vector<std::string> hosts = server_hosts(cache);
-    std::erase_if(hosts, [&](const std::string& host) { return !facts_by_host_.contains(host) || !facts_by_host_.at(host).is_redis_running; });
+    std::erase_if(hosts, [&](const std::string& host) {
+      return !facts_by_host_.contains(host) || !facts_by_host_.at(host).is_redis_running;
+    });
     return cache.sentinels.empty() || hosts.empty() ? std::vector<std::string>{cache.primary} : hosts;
   }
 
@@ -126,8 +132,9 @@ class SystemChecker {
     if (local >= redis_version(latest)) return report(check, Verdict::pass, errors::FoundVersion{.version = local});
     // The Sentinels' primary is replaced last, so there is a time when it is older than its replicas.
     const bool is_being_replaced = facts_.is_redis_running && !topology_.cache->sentinels.empty();
-    report(check, is_being_replaced ? Verdict::warn : Verdict::fail,
-         errors::FoundCacheVersionOlder{.version = local, .primary_version = redis_version(latest), .primary = latest});
+    report(
+        check, is_being_replaced ? Verdict::warn : Verdict::fail,
+        errors::FoundCacheVersionOlder{.version = local, .primary_version = redis_version(latest), .primary = latest});
   }
 
   const Topology& topology_;
@@ -145,4 +152,4 @@ std::vector<CheckResult> check_system(const Topology& topology, const Host& host
   return SystemChecker(topology, host, facts).run(release);
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

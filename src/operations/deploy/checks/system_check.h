@@ -13,9 +13,9 @@
 
 namespace cc::deploy {
 
-// `facts`: by the name of the host, without hosts that cannot be reached; those of gather_system_facts() are enough. `release`:
-// empty if no package is to be checked.
+// `facts`: by the name of the host, without hosts that cannot be reached; those of gather_system_facts() are enough.
+// `release`: empty if no package is to be checked.
 std::vector<CheckResult> check_system(const Topology& topology, const Host& host,
                                       const std::map<std::string, HostFacts>& facts, const ProgramRelease& release);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -18,15 +18,15 @@ class SystemCheckTest : public testing::Test {
  protected:
   // A new host without package lists.
   static HostFacts debian(std::string_view version) {
-    return parse_host_facts(std::string("os=debian\npackage_architecture=amd64\ndone=yes\nversion=") + std::string(version) +
-                      (version == "12" ? "\nlibc=2.36\n" : "\nlibc=2.41\n"))
+    return parse_host_facts(std::string("os=debian\npackage_architecture=amd64\ndone=yes\nversion=") +
+                            std::string(version) + (version == "12" ? "\nlibc=2.36\n" : "\nlibc=2.41\n"))
         .value();
   }
 
   CheckResult find(const std::string& host, const ErrorValue& check) const {
     const auto findings = check_system(topology, topology.host(host), facts, release);
-    const auto at =
-        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
+    const auto at = std::ranges::find(findings, english_message(check),
+                                      [](const CheckResult& entry) { return to_english(entry.check_name); });
     return at == findings.end() ? CheckResult{.verdict = Verdict::not_tested, .message = "no result"} : *at;
   }
 
@@ -37,7 +37,7 @@ components:
   database: {primary: a, replicas: [b]}
   cache: {primary: a, replicas: [b], sentinels: [a, b, c]}
 )",
-                                    "topology.yaml")
+                                     "topology.yaml")
                           .value();
   std::map<std::string, HostFacts> facts{{"a", debian("12")}, {"b", debian("12")}, {"c", debian("13")}};
   ProgramRelease release{.dependencies = "adduser, libc6 (>= 2.36), libssl3", .architecture = "amd64"};
@@ -105,4 +105,4 @@ TEST_F(SystemCheckTest, AcceptsAnOlderRedisOnlyAsThePrimary) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -35,7 +35,8 @@ constexpr auto kProbeTimeout = 3min;  // for one component
 HostProbe service_probe(const SystemdService& service) {
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .script = make_host_script("verify", "verify_service", {{"unit", service.unit}, {"readiness_check", service.readiness_script}}),
+          .script = make_host_script("verify", "verify_service",
+                                     {{"unit", service.unit}, {"readiness_check", service.readiness_script}}),
           .component = service.component};
 }
 
@@ -44,9 +45,9 @@ HostProbe database_replication_probe(const Topology& topology) {
   return {.host = database.primary,
           .name = errors::CheckDatabaseReplication{},
           .script = make_host_script("verify", "verify_database_replication",
-                                {{"port", std::to_string(database.port)},
-                                 {"replicas", fmt::format("'{}'", fmt::join(database.replicas, "', '"))},
-                                 {"count", std::to_string(database.replicas.size())}}),
+                                     {{"port", std::to_string(database.port)},
+                                      {"replicas", fmt::format("'{}'", fmt::join(database.replicas, "', '"))},
+                                      {"count", std::to_string(database.replicas.size())}}),
           .component = "database"};
 }
 
@@ -54,7 +55,8 @@ HostProbe cache_replication_probe(const Topology& topology, const Secrets& secre
   const CacheSpec& cache = *topology.cache;
   return {.host = cache.replicas.front(),
           .name = errors::CheckCacheReplication{},
-          .script = make_host_script("verify", "verify_cache_replication", redis_shell_variables(topology, secrets, cache.port)),
+          .script = make_host_script("verify", "verify_cache_replication",
+                                     redis_shell_variables(topology, secrets, cache.port)),
           .component = "cache"};
 }
 
@@ -63,8 +65,8 @@ HostProbe sentinel_quorum_probe(const Topology& topology, const Secrets& secrets
   return {.host = cache.sentinels.front(),
           .name = errors::CheckSentinelQuorum{},
           .script = make_host_script("verify", "verify_sentinel_quorum",
-                                redis_shell_variables(topology, secrets, cache.sentinel_port) +
-                                    ShellVariables{{"primary_name", cache.primary_name}}),
+                                     redis_shell_variables(topology, secrets, cache.sentinel_port) +
+                                         ShellVariables{{"primary_name", cache.primary_name}}),
           .component = "sentinel"};
 }
 
@@ -72,9 +74,9 @@ HostProbe leader_probe(const Topology& topology, const std::string& host) {
   return {.host = host,
           .name = errors::CheckLeader{},
           .script = make_host_script("verify", "verify_leader",
-                                {{"binary", std::string(kBinaryPath)},
-                                 {"port", std::to_string(topology.app.port)},
-                                 {"observer", to_yes_no(!topology.app.site.empty())}}),
+                                     {{"binary", std::string(kBinaryPath)},
+                                      {"port", std::to_string(topology.app.port)},
+                                      {"observer", to_yes_no(!topology.app.site.empty())}}),
           .component = "app"};
 }
 
@@ -82,10 +84,10 @@ HostProbe balancer_probe(const Topology& topology, const std::string& host) {
   return {.host = host,
           .name = errors::CheckBalancer{},
           .script = make_host_script("verify", "verify_balancer",
-                                {{"port", std::to_string(topology.load_balancer->stats_port)},
-                                 {"path", std::string(kBalancerMetricsPath)},
-                                 {"backend", std::string(kBalancerBackend)},
-                                 {"nodes", fmt::format("{}", fmt::join(topology.app.hosts, " "))}}),
+                                     {{"port", std::to_string(topology.load_balancer->stats_port)},
+                                      {"path", std::string(kBalancerMetricsPath)},
+                                      {"backend", std::string(kBalancerBackend)},
+                                      {"nodes", fmt::format("{}", fmt::join(topology.app.hosts, " "))}}),
           .component = "load_balancer"};
 }
 
@@ -103,7 +105,7 @@ HostProbe address_holder_probe(const Topology& topology, const std::string& host
   return {.host = host,
           .name = errors::CheckAddressHolder{.address = address},
           .script = make_host_script("verify", "holds_virtual_address",
-                                {{"address", address}, {"port", std::to_string(topology.load_balancer->port)}}),
+                                     {{"address", address}, {"port", std::to_string(topology.load_balancer->port)}}),
           .exactly_one_must_pass = true};
 }
 
@@ -117,11 +119,11 @@ HostProbe scrape_targets_probe(const Topology& topology, const Secrets& secrets)
   return {.host = prometheus.host,
           .name = errors::CheckScrapeTargets{},
           .script = make_host_script("verify", "verify_targets",
-                                {{"address", address},
-                                 {"port", std::to_string(prometheus.port)},
-                                 {"endpoint", format_host_and_port(address, prometheus.port)},
-                                 {"excluded_sites", fmt::to_string(fmt::join(skipped_sites, "|"))},
-                                 {"login", topology.security.tls.enabled ? login : ""}})};
+                                     {{"address", address},
+                                      {"port", std::to_string(prometheus.port)},
+                                      {"endpoint", format_host_and_port(address, prometheus.port)},
+                                      {"excluded_sites", fmt::to_string(fmt::join(skipped_sites, "|"))},
+                                      {"login", topology.security.tls.enabled ? login : ""}})};
 }
 
 // The virtual address, and the address of each load balancer.
@@ -147,11 +149,11 @@ HostProbe entry_points_probe(const Topology& topology) {
   return {.host = host,
           .name = errors::CheckEntryPoints{},
           .script = make_host_script("verify", "verify_entry_points",
-                                {{"binary", std::string(kBinaryPath)},
-                                 {"user", std::string(kNodeUser)},
-                                 {"settings", std::string(kNodeSettingsPath)},
-                                 {"urls", fmt::format("{}", fmt::join(urls, " "))},
-                                 {"balancers", fmt::format("{}", fmt::join(balancers, " "))}})};
+                                     {{"binary", std::string(kBinaryPath)},
+                                      {"user", std::string(kNodeUser)},
+                                      {"settings", std::string(kNodeSettingsPath)},
+                                      {"urls", fmt::format("{}", fmt::join(urls, " "))},
+                                      {"balancers", fmt::format("{}", fmt::join(balancers, " "))}})};
 }
 
 HostProbe protocol_ports_probe(const Topology& topology) {
@@ -214,12 +216,14 @@ namespace {
 CheckResult run_probe(HostConnection& connection, const HostProbe& probe, const Clock& clock) {
   CheckResult finding{.host = probe.host, .check_name = probe.name};
   const auto result = connection.run(wrap_as_root(make_host_script("steps", "run_probe", {{"probe", probe.script}})),
-                                  {clock, clock.now() + kProbeTimeout});
+                                     {clock, clock.now() + kProbeTimeout});
   if (!result) {
     finding.verdict = Verdict::not_tested;
     finding.message = result.error();
   } else {
-    finding.verdict = result->succeeded() ? Verdict::pass : result->exit_code == kExitWarning ? Verdict::warn : Verdict::fail;
+    finding.verdict = result->succeeded()                 ? Verdict::pass
+                      : result->exit_code == kExitWarning ? Verdict::warn
+                                                          : Verdict::fail;
     finding.message = parse_script_output(result->stdout_text);
   }
   return finding;
@@ -241,9 +245,9 @@ void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vect
     }
     CheckResult& first = findings[members.front()];
     const LocalizedMessage summary = holders.empty() ? LocalizedMessage(errors::FoundNoAddressHolder{})
-                                       : LocalizedMessage(errors::FoundAddressHolders{.hosts = holders});
+                                                     : LocalizedMessage(errors::FoundAddressHolders{.hosts = holders});
     first.verdict = holders.size() > 1    ? Verdict::fail
-                    : !all_tested          ? Verdict::not_tested
+                    : !all_tested         ? Verdict::not_tested
                     : holders.size() == 1 ? Verdict::pass
                                           : Verdict::fail;
     first.message = all_tested ? summary : LocalizedMessage(errors::FoundSomeUnreachable{.found = summary});
@@ -257,7 +261,7 @@ void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vect
 }  // namespace
 
 std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<HostProbe>& probes,
-                                const std::function<void()>& on_progress) {
+                                    const std::function<void()>& on_progress) {
   std::vector<CheckResult> findings(probes.size());
   Mutex mutex;  // serializes on_progress()
   parallel_for_each(hosts.topology.hosts, hosts.concurrency, [&](const Host& host) {
@@ -283,4 +287,4 @@ std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<Hos
   return findings;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

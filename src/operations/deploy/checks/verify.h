@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/checks/host_check.h"
+#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/steps/executor.h"
 #include "operations/deploy/topology/topology.h"
 
@@ -19,7 +19,7 @@ struct HostProbe {
   std::string host;
   LocalizedMessage name;
   std::string script;
-  bool exactly_one_must_pass = false;    // of all probes with this name, exactly one must succeed
+  bool exactly_one_must_pass = false;  // of all probes with this name, exactly one must succeed
   std::string component = {};  // the one on `host` that it checks; empty if it checks the installation as a whole
 };
 std::vector<HostProbe> make_verification_probes(const Topology& topology, const Secrets& secrets);
@@ -27,9 +27,10 @@ std::vector<HostProbe> make_verification_probes(const Topology& topology, const 
 // the load balancers see the nodes. Each waits for some time, changes nothing, and is fast in a healthy installation.
 std::vector<HostProbe> make_health_gate_probes(const Topology& topology, const Secrets& secrets);
 
-// Runs the probes, one after the other on each host, with a result for each. Probes with exactly_one_must_pass share one result.
-// An unreachable host fails once. Calls `on_progress` after each result, from several threads, one call at a time.
+// Runs the probes, one after the other on each host, with a result for each. Probes with exactly_one_must_pass share
+// one result. An unreachable host fails once. Calls `on_progress` after each result, from several threads, one call at
+// a time.
 std::vector<CheckResult> run_probes(
     const HostPool& hosts, const std::vector<HostProbe>& probes, const std::function<void()>& on_progress = [] {});
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/system/file.h"
 #include "base/error_matchers.h"
+#include "base/system/file.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 
@@ -24,18 +24,23 @@ class Verify : public testing::Test {
 
   std::vector<CheckResult> run(const std::vector<HostProbe>& probes) {
     return run_probes({.topology = topology,
-                   .connect =
-                       [this](const Host& host) {
-                         return std::make_unique<FakeHost>(directory.path() / host.name, host.name != away);
-                       },
-                   .clock = clock},
-                  probes);
+                       .connect =
+                           [this](const Host& host) {
+                             return std::make_unique<FakeHost>(directory.path() / host.name, host.name != away);
+                           },
+                       .clock = clock},
+                      probes);
   }
 
-  const std::vector<HostProbe> address{
-      {.host = "a", .name = make_test_message("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true},
-      {.host = "a", .name = make_test_message("other"), .script = "true\n"},
-      {.host = "b", .name = make_test_message("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true}};
+  const std::vector<HostProbe> address{{.host = "a",
+                                        .name = make_test_message("one has it"),
+                                        .script = "[ -e address ]\n",
+                                        .exactly_one_must_pass = true},
+                                       {.host = "a", .name = make_test_message("other"), .script = "true\n"},
+                                       {.host = "b",
+                                        .name = make_test_message("one has it"),
+                                        .script = "[ -e address ]\n",
+                                        .exactly_one_must_pass = true}};
   TempDirectory directory;
   Topology topology;
   SystemClock clock;
@@ -43,8 +48,9 @@ class Verify : public testing::Test {
 };
 
 TEST_F(Verify, ReportsTheResultOfEachProbe) {
-  const auto findings = run({{.host = "a", .name = make_test_message("good"), .script = "true\n"},
-                             {.host = "b", .name = make_test_message("bad"), .script = "echo 'it is broken'; exit 1\n"}});
+  const auto findings =
+      run({{.host = "a", .name = make_test_message("good"), .script = "true\n"},
+           {.host = "b", .name = make_test_message("bad"), .script = "echo 'it is broken'; exit 1\n"}});
   ASSERT_EQ(findings.size(), 2U);
   EXPECT_EQ(findings[0].verdict, Verdict::pass);
   EXPECT_EQ(findings[1].verdict, Verdict::fail);
@@ -52,7 +58,8 @@ TEST_F(Verify, ReportsTheResultOfEachProbe) {
 }
 
 TEST_F(Verify, SupportsWarnings) {
-  const auto findings = run({{.host = "a", .name = make_test_message("busy"), .script = "echo 'not compared'; exit 3\n"}});
+  const auto findings =
+      run({{.host = "a", .name = make_test_message("busy"), .script = "echo 'not compared'; exit 3\n"}});
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_EQ(findings[0].verdict, Verdict::warn);
   EXPECT_EQ(to_english(findings[0].message), "not compared");
@@ -99,4 +106,4 @@ TEST_F(Verify, SkipsAnExclusiveProbeIfAHostIsUnreachable) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

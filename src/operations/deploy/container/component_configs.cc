@@ -6,9 +6,9 @@
 #include "operations/deploy/container/container_services.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/files/datastore_settings.h"
 #include "operations/deploy/files/haproxy_config.h"
 #include "operations/deploy/files/monitoring.h"
-#include "operations/deploy/files/datastore_settings.h"
 #include "operations/deploy/topology/ports.h"
 
 namespace cc::deploy {
@@ -17,7 +17,8 @@ namespace {
 // Replaces a placeholder. Not with fmt::format, because scripts contain braces.
 std::string replace_placeholder(std::string_view text, std::string_view placeholder, std::string_view replacement) {
   std::string out(text);
-  for (auto pos = out.find(placeholder); pos != std::string::npos; pos = out.find(placeholder, pos + replacement.size()))
+  for (auto pos = out.find(placeholder); pos != std::string::npos;
+       pos = out.find(placeholder, pos + replacement.size()))
     out.replace(pos, placeholder.size(), replacement);
   return out;
 }
@@ -47,13 +48,16 @@ frontend statistics
 // If TLS ends at a proxy before the containers, or is not used, clients speak plain HTTP on the same port.
 std::string render_container_haproxy(const Topology& topology, const ContainerServices& services) {
   const TlsSpec& tls = topology.security.tls;
-  HaproxyConfig balancing{.default_server_arguments = "resolvers names init-addr last,libc,none", .is_edge_proxy = true};
+  HaproxyConfig balancing{.default_server_arguments = "resolvers names init-addr last,libc,none",
+                          .is_edge_proxy = true};
   const auto bind = [&](Port port, bool is_grpc) {
     if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
-    return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificatePath), is_grpc));
+    return fmt::format("bind :{} {}", port,
+                       tls_bind_arguments(fmt::format("crt {}", kContainerCertificatePath), is_grpc));
   };
   (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
-  if (tls.enabled) balancing.default_server_arguments += fmt::format(" ssl verify required ca-file {}", kContainerCertificatePath);
+  if (tls.enabled)
+    balancing.default_server_arguments += fmt::format(" ssl verify required ca-file {}", kContainerCertificatePath);
   for (const ContainerService& node : services.nodes) {
     balancing.nodes.push_back({.name = node.name,
                                .address = node.name,
@@ -192,7 +196,9 @@ std::string render_redis_entrypoint(const CacheSpec& cache) {
   std::string names;
   for (const DatastoreSetting& setting : redis_data_settings(cache))
     names += fmt::format("|{} ", setting.name);
-  return replace_placeholder(replace_placeholder(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")), "{names}", names);
+  return replace_placeholder(
+      replace_placeholder(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")), "{names}",
+      names);
 }
 
 constexpr std::string_view kSentinelEntrypoint = R"~(#!/bin/sh
@@ -213,17 +219,20 @@ exec redis-sentinel /data/sentinel.conf
 )~";
 
 std::string render_sentinel_entrypoint(const CacheSpec& cache) {
-  return replace_placeholder(kSentinelEntrypoint, "{settings}",
-                render_sentinel_settings(cache, {.address = "$(hostname)", .primary_address = "$PRIMARY", .password = "$password"}));
+  return replace_placeholder(
+      kSentinelEntrypoint, "{settings}",
+      render_sentinel_settings(cache,
+                               {.address = "$(hostname)", .primary_address = "$PRIMARY", .password = "$password"}));
 }
 
 // --- monitoring ---
 
 // Each target has the name of its service as the label `host`, which the alert rules use.
 std::string render_container_scrape_job(std::string_view job, const std::vector<ContainerService>& services, Port port,
-                    std::string_view path = kDefaultMetricsPath) {
+                                        std::string_view path = kDefaultMetricsPath) {
   std::string out = fmt::format("  - job_name: {}\n", job);
-  if (path != kDefaultMetricsPath) out += fmt::format("    metrics_path: {}\n", double_quote(path, DollarEscaping::none));
+  if (path != kDefaultMetricsPath)
+    out += fmt::format("    metrics_path: {}\n", double_quote(path, DollarEscaping::none));
   out += "    static_configs:\n";
   for (const ContainerService& service : services)
     out += fmt::format("      - {{targets: [\"{0}:{1}\"], labels: {{host: \"{0}\"}}}}\n", service.name, port);
@@ -255,7 +264,8 @@ std::string render_container_prometheus(const Topology& topology, const Containe
   if (topology.alertmanager)
     out += "alerting:\n  alertmanagers: [{static_configs: [{targets: [\"alertmanager:9093\"]}]}]\n";
   out += "scrape_configs:\n";
-  out += render_container_scrape_job("config-center", services.nodes, topology.app.metrics_port, metrics_path(topology.app));
+  out += render_container_scrape_job("config-center", services.nodes, topology.app.metrics_port,
+                                     metrics_path(topology.app));
   if (!services.load_balancers.empty()) out += render_container_scrape_job("haproxy", services.load_balancers, 8404);
   out += render_container_scrape_job("prometheus", {{"localhost", ""}}, 9090);
   if (topology.alertmanager) out += render_container_scrape_job("alertmanager", {{"alertmanager", ""}}, 9093);
@@ -290,7 +300,8 @@ RenderedFiles render_component_configs(const Topology& topology) {
     add("postgresql/postgresql.conf", render_container_postgres(topology, services));
     add("postgresql/pg_hba.conf", render_container_hba(topology, replicated));
     add("postgresql/first.sql", render_init_sql(topology, services));
-    if (topology.security.tls.enabled) add("postgresql/primary.sh", render_database_entrypoint(kPrimaryEntrypoint, topology));
+    if (topology.security.tls.enabled)
+      add("postgresql/primary.sh", render_database_entrypoint(kPrimaryEntrypoint, topology));
     if (replicated) add("postgresql/replica.sh", render_database_entrypoint(kReplicaEntrypoint, topology));
   }
   if (topology.cache) {
@@ -305,8 +316,8 @@ RenderedFiles render_component_configs(const Topology& topology) {
   const MonitoringSpec& monitoring = topology.monitoring;
   if (topology.prometheus) {
     add("prometheus/prometheus.yml", render_container_prometheus(topology, services));
-    for (TextFile& rules :
-         render_alert_rules(monitoring, {.base_url = published_url(topology), .backup_interval = max_backup_interval(topology.app)}))
+    for (TextFile& rules : render_alert_rules(
+             monitoring, {.base_url = published_url(topology), .backup_interval = max_backup_interval(topology.app)}))
       add("prometheus/rules/" + rules.name, std::move(rules.content));
   }
   // Without receivers in the topology, the operator writes this file.
@@ -315,15 +326,17 @@ RenderedFiles render_component_configs(const Topology& topology) {
   if (topology.grafana) {
     add("grafana/datasources/prometheus.yml",
         render_datasources(monitoring, topology.prometheus ? "http://prometheus:9090" : "",
-                     topology.alertmanager ? "http://alertmanager:9093" : ""));
-    add("grafana/dashboards/config-center.yml", render_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
+                           topology.alertmanager ? "http://alertmanager:9093" : ""));
+    add("grafana/dashboards/config-center.yml",
+        render_dashboard_provider(fmt::format("/config/{}", kDashboardsSubdir)));
     for (TextFile& dashboard : render_dashboards(monitoring))
       add(fmt::format("grafana/{}/{}", kDashboardsSubdir, dashboard.name), std::move(dashboard.content));
   }
   return out;
 }
 
-RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFileContents& local_files) {
+RenderedFiles render_container_files(const Topology& topology, std::string_view version,
+                                     const LocalFileContents& local_files) {
   RenderedFiles out{{.path = "Dockerfile", .content = render_dockerfile(topology)},
                     {.path = "compose.yaml", .content = render_compose_file(topology)},
                     {.path = ".env", .content = render_env_file(topology, version), .create_only = true}};
@@ -339,4 +352,4 @@ RenderedFiles render_container_files(const Topology& topology, std::string_view 
   return out;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

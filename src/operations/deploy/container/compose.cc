@@ -59,8 +59,9 @@ std::string render_env_entries(std::string_view indent, const EnvMap& values) {
   return out;
 }
 
-std::string render_healthcheck(std::string_view indent, const std::vector<std::string>& test, std::string_view interval = "5s",
-                      std::string_view timeout = "3s", std::uint64_t retries = 6) {
+std::string render_healthcheck(std::string_view indent, const std::vector<std::string>& test,
+                               std::string_view interval = "5s", std::string_view timeout = "3s",
+                               std::uint64_t retries = 6) {
   return fmt::format(
       "{0}healthcheck:\n{0}  test: {1}\n{0}  interval: {2}\n{0}  timeout: {3}\n{0}  retries: {4}\n"
       "{0}  start_period: 20s\n",
@@ -84,8 +85,8 @@ std::string render_ports(const std::vector<std::string>& ports) {
 }
 
 std::string render_mount(std::string_view type, std::string_view source, std::string_view target, bool read_only) {
-  return fmt::format("      - {{type: {}, source: {}, target: {}{}}}\n", type, double_quote(source), double_quote(target),
-                     read_only ? ", read_only: true" : "");
+  return fmt::format("      - {{type: {}, source: {}, target: {}{}}}\n", type, double_quote(source),
+                     double_quote(target), read_only ? ", read_only: true" : "");
 }
 
 std::string render_config_mount(std::string_view source, std::string_view target) {
@@ -124,7 +125,8 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
   set_env(out, "server.port", std::to_string(app.port));
   set_env(out, "server", fmt::format("http://127.0.0.1:{}", app.port));  // for commands in the container
   // The networks that Docker creates. There, only the load balancers reach the nodes.
-  if (topology.load_balancer) set_env(out, "server.trusted_proxies", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7");
+  if (topology.load_balancer)
+    set_env(out, "server.trusted_proxies", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7");
   set_env(out, "monitoring.prometheus_port", std::to_string(app.metrics_port));
   set_secret(out, "security.jwt_secret", "jwt_secret");
   set_secret(out, "security.encryption_key", "encryption_key");
@@ -191,7 +193,7 @@ std::string render_node_template(const Topology& topology, const ContainerServic
   out += "  tmpfs: [/tmp]\n  stop_grace_period: 30s\n";
   out += fmt::format("  secrets: [{}]\n", fmt::join(secrets, ", "));
   out += render_healthcheck("  ", healthcheck_command(topology.container), format_duration(health.interval),
-                   format_duration(health.timeout), health.retries);
+                            format_duration(health.timeout), health.retries);
   // Nodes work without PostgreSQL and Redis, so they do not wait until those are healthy.
   if (topology.database || topology.cache) {
     out += "  depends_on:\n";
@@ -217,7 +219,8 @@ std::vector<std::string> allocate_client_ports(const Topology& topology, HostPor
   const auto publish_listed = [&](Port container_port) {
     std::vector<Port> hosts;
     for (const auto& port : topology.container.ports)
-      if (port.container_port == container_port && port.protocol == "tcp") hosts.push_back(publish(container_port, port.host_port));
+      if (port.container_port == container_port && port.protocol == "tcp")
+        hosts.push_back(publish(container_port, port.host_port));
     return hosts;
   };
   const std::vector<Port> http = publish_listed(topology.app.port);
@@ -249,13 +252,15 @@ std::vector<std::string> allocate_node_ports(const Topology& topology, HostPortA
   return out;
 }
 
-// All nodes mount the volumes of the host, but each node has its own data folder there.
-std::string render_node_mounts(const Topology& topology, const ContainerService& node, bool is_single_node, bool& has_data_mount) {
+// All nodes mount the volumes of the host, but each node has its own data directory there.
+std::string render_node_mounts(const Topology& topology, const ContainerService& node, bool is_single_node,
+                               bool& has_data_mount) {
   std::string out;
   for (const Mount& volume : topology.container.volumes) {
     const bool data = volume.container_path == topology.app.data_dir;
     has_data_mount = has_data_mount || data;
-    const std::string source = data && !is_single_node ? fmt::format("{}/{}", volume.host_path, node.name) : volume.host_path;
+    const std::string source =
+        data && !is_single_node ? fmt::format("{}/{}", volume.host_path, node.name) : volume.host_path;
     out += render_mount("bind", source, volume.container_path, volume.read_only);
   }
   if (!has_data_mount) out = render_mount("volume", node.name, topology.app.data_dir, false) + out;
@@ -266,7 +271,8 @@ std::string render_node_mounts(const Topology& topology, const ContainerService&
 
 class ComposeRenderer {
  public:
-  explicit ComposeRenderer(const Topology& topology) : topology_(topology), services_(list_container_services(topology)) {}
+  explicit ComposeRenderer(const Topology& topology)
+      : topology_(topology), services_(list_container_services(topology)) {}
 
   std::string render() {
     std::string services;
@@ -318,7 +324,8 @@ class ComposeRenderer {
       // The image stops HAProxy with SIGUSR1, so running requests can finish.
       out += "    stop_grace_period: 95s\n    depends_on:\n" + render_depends_on(services_.nodes, "service_started");
       // The image has no HTTP client, so bash checks whether the port accepts connections.
-      out += render_healthcheck("    ", {"CMD", "bash", "-c", fmt::format("exec 3<>/dev/tcp/127.0.0.1/{}", topology_.app.port)});
+      out += render_healthcheck(
+          "    ", {"CMD", "bash", "-c", fmt::format("exec 3<>/dev/tcp/127.0.0.1/{}", topology_.app.port)});
       out += render_limits("    ", "1", "256m", 64);
     }
     return out;
@@ -361,9 +368,10 @@ class ComposeRenderer {
       // PGDATA is a subfolder of the volume: a complete copy of the primary is moved there in one step.
       out += render_service_header(servers[i].name, "postgres:${POSTGRESQL_VERSION:?}", "999:999");
       EnvMap environment{{"PGDATA", "/var/lib/postgresql/data/pgdata"},
-                              {"POSTGRES_INITDB_ARGS", "--data-checksums"},
-                              {"POSTGRES_PASSWORD_FILE", "/run/secrets/database_password"}};
-      if (replica) environment.insert({{"PRIMARY", servers[0].name}, {"REPLICA", replication_slot_name(servers[i].host)}});
+                         {"POSTGRES_INITDB_ARGS", "--data-checksums"},
+                         {"POSTGRES_PASSWORD_FILE", "/run/secrets/database_password"}};
+      if (replica)
+        environment.insert({{"PRIMARY", servers[0].name}, {"REPLICA", replication_slot_name(servers[i].host)}});
       out += "    environment:\n" + render_env_entries("      ", environment);
       const bool tls = topology_.security.tls.enabled;
       if (replica || tls)
@@ -377,9 +385,9 @@ class ComposeRenderer {
       if (!replica) out += render_config_mount("postgresql/first.sql", "/docker-entrypoint-initdb.d/first.sql");
       // Checked over TCP, because PostgreSQL listens only on the socket during its setup. With an existing user,
       // because failed logins would be logged.
-      out += render_healthcheck("    ",
-                       {"CMD", "pg_isready", "-q", "-h", "127.0.0.1", "-U", database.username, "-d", database.database},
-                       "5s", "3s", 20);
+      out += render_healthcheck(
+          "    ", {"CMD", "pg_isready", "-q", "-h", "127.0.0.1", "-U", database.username, "-d", database.database},
+          "5s", "3s", 20);
       if (replica) out += "    depends_on:\n" + render_depends_on({servers[0]}, "service_healthy");
       out += "    stop_signal: SIGINT\n    stop_grace_period: 60s\n";
       out += render_limits("    ", "${DATABASE_CPUS:?}", "${DATABASE_MEMORY:?}", 512);
@@ -389,7 +397,7 @@ class ComposeRenderer {
 
   // Redis or Sentinel, which use the same image. A replica or Sentinel gets the name of the first primary.
   std::string render_redis_service(const ContainerService& service, std::string_view entrypoint, std::string_view port,
-                    std::string_view memory) {
+                                   std::string_view memory) {
     const ContainerService& primary = services_.caches.front();
     std::string out = render_service_header(service.name, "redis:${REDIS_VERSION:?}", "999:999");
     out += fmt::format("    entrypoint: [sh, /config/{}]\n", entrypoint);
@@ -398,9 +406,10 @@ class ComposeRenderer {
     out += fmt::format("    secrets: [cache_password{}]\n    volumes:\n", tls ? ", tls.pem, tls.pem.key" : "");
     out += add_volume(service.name, "/data") + render_config_mount("redis", "/config");
     out += render_healthcheck(
-        "    ", {"CMD-SHELL", fmt::format("REDISCLI_AUTH=\"$(cat /run/secrets/cache_password)\" redis-cli"
-                                          "{} -p {} ping | grep -q PONG",
-                                          tls ? fmt::format(" --tls --cacert {}", kContainerCertificatePath) : "", port)});
+        "    ",
+        {"CMD-SHELL", fmt::format("REDISCLI_AUTH=\"$(cat /run/secrets/cache_password)\" redis-cli"
+                                  "{} -p {} ping | grep -q PONG",
+                                  tls ? fmt::format(" --tls --cacert {}", kContainerCertificatePath) : "", port)});
     if (service.name != primary.name) out += "    depends_on:\n" + render_depends_on({primary}, "service_healthy");
     return out + render_limits("    ", "1", memory, 64);
   }
@@ -426,8 +435,8 @@ class ComposeRenderer {
   std::string render_monitoring() {
     std::string out;
     const auto http_healthcheck = [](Port port, std::string_view path) {
-      return render_healthcheck("    ",
-                       {"CMD", "wget", "-q", "-O", "/dev/null", fmt::format("http://127.0.0.1:{}{}", port, path)});
+      return render_healthcheck(
+          "    ", {"CMD", "wget", "-q", "-O", "/dev/null", fmt::format("http://127.0.0.1:{}{}", port, path)});
     };
     if (const auto& prometheus = topology_.prometheus) {
       out += render_service_header("prometheus", "prom/prometheus:${PROMETHEUS_VERSION:?}", "65534:65534");
@@ -437,8 +446,8 @@ class ComposeRenderer {
           "      - {}\n",
           double_quote("--storage.tsdb.retention.time=" + topology_.monitoring.retention));
       out += render_loopback_port(ports_, prometheus->port, 9090);
-      out +=
-          "    volumes:\n" + add_volume("prometheus", "/prometheus") + render_config_mount("prometheus", "/etc/prometheus");
+      out += "    volumes:\n" + add_volume("prometheus", "/prometheus") +
+             render_config_mount("prometheus", "/etc/prometheus");
       out += http_healthcheck(9090, "/-/ready");
       if (topology_.alertmanager) out += "    depends_on:\n      alertmanager: {condition: service_started}\n";
       out += render_limits("    ", "1", "${PROMETHEUS_MEMORY:?}", 128);
@@ -458,11 +467,11 @@ class ComposeRenderer {
       out += render_service_header("grafana", "grafana/grafana:${GRAFANA_VERSION:?}", "472:0");
       // Disables all requests of Grafana to the internet.
       out += render_environment({{"GF_SECURITY_ADMIN_PASSWORD__FILE", "/run/secrets/grafana_admin_password"},
-                               {"GF_PATHS_PROVISIONING", "/config"},
-                               {"GF_ANALYTICS_REPORTING_ENABLED", "false"},
-                               {"GF_ANALYTICS_CHECK_FOR_UPDATES", "false"},
-                               {"GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES", "false"},
-                               {"GF_PLUGINS_PREINSTALL_DISABLED", "true"}});
+                                 {"GF_PATHS_PROVISIONING", "/config"},
+                                 {"GF_ANALYTICS_REPORTING_ENABLED", "false"},
+                                 {"GF_ANALYTICS_CHECK_FOR_UPDATES", "false"},
+                                 {"GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES", "false"},
+                                 {"GF_PLUGINS_PREINSTALL_DISABLED", "true"}});
       out += "    secrets: [grafana_admin_password]\n    tmpfs: [/tmp]\n";
       out += render_loopback_port(ports_, grafana->port, 3000);
       out += "    volumes:\n" + add_volume("grafana", "/var/lib/grafana") + render_config_mount("grafana", "/config");
@@ -485,4 +494,4 @@ std::string render_compose_file(const Topology& topology) {
   return ComposeRenderer(topology).render();
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -10,7 +10,7 @@
 
 namespace cc::deploy {
 
-// The Dockerfile of the repository, with the base image and the data folder of the topology.
+// The Dockerfile of the repository, with the base image and the data directory of the topology.
 std::string render_dockerfile(const Topology& topology);
 
 // All components of the topology on one network, with one service for each host of a component. Components listen on
@@ -20,9 +20,10 @@ std::string render_compose_file(const Topology& topology);
 // ".env": the variables of the compose file, with initial values.
 std::string render_env_file(const Topology& topology, std::string_view version);
 
-// The folder of the installation: all files above, and config/ with the files that the compose file mounts. Paths are
-// relative to the folder. Files that users edit are marked with `once`.
-// Files marked with `secret` come from the settings of the nodes: their folder must be closed to other users.
-RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFileContents& local_files = {});
+// The directory of the installation: all files above, and config/ with the files that the compose file mounts. Paths
+// are relative to the directory. Files that users edit are marked with `once`. Files marked with `secret` come from the
+// settings of the nodes: their directory must be closed to other users.
+RenderedFiles render_container_files(const Topology& topology, std::string_view version,
+                                     const LocalFileContents& local_files = {});
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -115,11 +115,11 @@ std::vector<std::string> healthcheck_command(const ContainerSpec& container) {
 }
 
 std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
-                   std::string_view suffix) {
+                               std::string_view suffix) {
   std::string out;
   for (const ContainerService& service : services)
     out += fmt::format("{}{}{}", out.empty() ? "" : separator, service.name, suffix);
   return out;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

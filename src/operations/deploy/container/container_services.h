@@ -40,8 +40,8 @@ ContainerNodeSettings container_node_settings(const AppSpec& app, const std::str
 // The files of all nodes.
 std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files = {});
 
-// The certificate of all services in the container, which is also the trusted CA. Its key is in the same folder, with
-// the suffix ".key".
+// The certificate of all services in the container, which is also the trusted CA. Its key is in the same directory,
+// with the suffix ".key".
 inline constexpr std::string_view kContainerCertificatePath = "/run/secrets/tls.pem";
 // The names of the services and those that clients use, in the format of openssl: "DNS:localhost,IP:127.0.0.1".
 std::string container_subject_alt_names(const Topology& topology);
@@ -58,8 +58,8 @@ class HostPortAllocator {
   std::set<std::pair<Port, std::string>> allocated_;
 };
 
-// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `escaping` must be doubled, because a single
-// one begins a variable.
+// Text in double quotes, for JSON, YAML and a Dockerfile. In a compose file `escaping` must be doubled, because a
+// single one begins a variable.
 enum class DollarEscaping { none, doubled };
 std::string double_quote(std::string_view text, DollarEscaping escaping = DollarEscaping::doubled);
 
@@ -68,6 +68,6 @@ std::vector<std::string> healthcheck_command(const ContainerSpec& container);
 
 // The names of the services, each followed by `suffix`.
 std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
-                   std::string_view suffix = "");
+                               std::string_view suffix = "");
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -69,7 +69,8 @@ TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
                                      .retries = 2};
   EXPECT_THAT(render_dockerfile(topology), HasSubstr("\nARG BASE_IMAGE=debian:trixie-slim\n"));
   EXPECT_THAT(render_compose_file(topology), HasSubstr("interval: 10s\n    timeout: 1500ms\n    retries: 2\n"));
-  EXPECT_THAT(render_compose_file(topology), HasSubstr("test: [\"CMD\", \"/app/config-center\", \"node\", \"health\"]"));
+  EXPECT_THAT(render_compose_file(topology),
+              HasSubstr("test: [\"CMD\", \"/app/config-center\", \"node\", \"health\"]"));
 }
 
 TEST(Container, HasTheDockerfileOfTheRepository) {
@@ -151,7 +152,8 @@ TEST(Container, CreatesADataFolderForEachNodeOnTheHost) {
 }
 
 TEST(Container, NeedsOnlyTheSecretsOfItsServices) {
-  EXPECT_THAT(container_secret_names(make_single_node_topology()), ElementsAre("jwt_secret", "encryption_key", "tls.pem", "tls.pem.key"));
+  EXPECT_THAT(container_secret_names(make_single_node_topology()),
+              ElementsAre("jwt_secret", "encryption_key", "tls.pem", "tls.pem.key"));
   EXPECT_THAT(container_secret_names(make_complete_topology()),
               ElementsAre("jwt_secret", "encryption_key", "raft_secret", "database_password", "replication_password",
                           "cache_password", "grafana_admin_password", "tls.pem", "tls.pem.key"));
@@ -177,4 +179,4 @@ TEST(HostPorts, UsesTheNextPortIfOneIsTaken) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -20,4 +20,4 @@ std::string render_dockerfile(const Topology& topology) {
                    kImageDataDir, double_quote(topology.app.data_dir, DollarEscaping::none));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -4,11 +4,11 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/render_util.h"
+#include "operations/deploy/checks/alert_delivery.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
-#include "operations/deploy/checks/alert_delivery.h"
+#include "operations/deploy/files/render_util.h"
 
 namespace cc::deploy {
 namespace {
@@ -243,12 +243,12 @@ RenderedFiles render_alertmanager_files(const Topology& topology, const Host& ho
            .create_only = topology.monitoring.receivers.empty(),
            .validate_command = "amtool check-config {}"},
           {.path = "/etc/default/prometheus-alertmanager",
-           .content =
-               generated_file_header("To change settings, use components.alertmanager in topology.yaml.") +
-               // A single instance: it does not look for cluster peers.
-               fmt::format("ARGS=\"--web.listen-address={} --cluster.listen-address={}\"\n",
-                           listen_address(host, topology.alertmanager->port), web_config_flag(topology, kBasicAuthWebConfigPath))},
+           .content = generated_file_header("To change settings, use components.alertmanager in topology.yaml.") +
+                      // A single instance: it does not look for cluster peers.
+                      fmt::format("ARGS=\"--web.listen-address={} --cluster.listen-address={}\"\n",
+                                  listen_address(host, topology.alertmanager->port),
+                                  web_config_flag(topology, kBasicAuthWebConfigPath))},
           render_network_online_drop_in("prometheus-alertmanager")};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

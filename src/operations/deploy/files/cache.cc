@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/datastore_settings.h"
+#include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -33,8 +33,8 @@ constexpr std::string_view kServerCertificate = "/etc/redis/tls/redis",
 std::string render_port_lines(bool tls, Port port, std::string_view certificate) {
   if (!tls) return render_redis_port_settings(port, std::nullopt);
   return render_redis_port_settings(port, TlsPaths{.certificate = fmt::format("{}.pem", certificate),
-                                            .key = fmt::format("{}.key", certificate),
-                                            .ca = std::string(kInstalledCaFile)});
+                                                   .key = fmt::format("{}.key", certificate),
+                                                   .ca = std::string(kInstalledCaFile)});
 }
 
 std::string render_redis_base_settings(const Host& host, std::string_view port, std::string_view log) {
@@ -55,7 +55,8 @@ std::string render_redis_config(const Topology& topology, const Secrets& secrets
               ? "# Written by config-center deploy: change the topology, not this file.\n\n"
               : "# Created once by config-center deploy. Redis rewrites this file when the Sentinels change its role:\n"
                 "# change settings with CONFIG SET and CONFIG REWRITE.\n\n";
-  text += render_redis_base_settings(host, render_port_lines(uses_tls(topology, cache), cache.port, kServerCertificate), "redis-server");
+  text += render_redis_base_settings(host, render_port_lines(uses_tls(topology, cache), cache.port, kServerCertificate),
+                                     "redis-server");
   text += render_redis_password_settings(secrets.cache_password) + render_redis_settings(redis_data_settings(cache));
   if (cache.replicas.empty()) return text;
   text += fmt::format(
@@ -76,13 +77,13 @@ std::string render_sentinel_config(const Topology& topology, const Secrets& secr
       "# Sentinel on {}, for {}'s edge copy. If the primary fails, the Sentinels promote a replica.\n"
       "# Created once by config-center deploy. Sentinel rewrites this file: change settings with SENTINEL SET.\n\n",
       host.name, topology.name);
-  text += render_redis_base_settings(host, render_port_lines(uses_tls(topology, cache), cache.sentinel_port, kSentinelCertificate),
-                 "redis-sentinel");
+  text += render_redis_base_settings(
+      host, render_port_lines(uses_tls(topology, cache), cache.sentinel_port, kSentinelCertificate), "redis-sentinel");
   return text + render_sentinel_settings(cache, {.address = host.address,
-                                          .port = cache.sentinel_port,
-                                          .primary_address = topology.host(cache.primary).address,
-                                          .primary_port = cache.port,
-                                          .password = secrets.cache_password});
+                                                 .port = cache.sentinel_port,
+                                                 .primary_address = topology.host(cache.primary).address,
+                                                 .primary_port = cache.port,
+                                                 .password = secrets.cache_password});
 }
 
 // A size with a unit of Redis: 1k is 1000 bytes, 1kb is 1024.
@@ -90,19 +91,25 @@ std::uint64_t parse_redis_size(std::string_view size) {
   const std::size_t digits = std::min(size.find_first_not_of("0123456789"), size.size());
   std::uint64_t bytes = parse_uint(size.substr(0, digits), "max_memory").value_or(0);
   const std::string_view unit = size.substr(digits);
-  const std::size_t power = unit.empty() ? std::string_view::npos : std::string_view("bkmg").find(to_ascii_lower(unit.front()));
+  const std::size_t power =
+      unit.empty() ? std::string_view::npos : std::string_view("bkmg").find(to_ascii_lower(unit.front()));
   for (std::size_t i = 0; power != std::string_view::npos && i < power; ++i)
     bytes *= unit.size() > 1 ? 1024 : 1000;
   return bytes;
 }
 
 Step cache_tls_step(const Topology& topology, const DeploymentRun& run, const std::string& host, std::string_view unit,
-              std::string_view file, std::string_view lines) {
+                    std::string_view file, std::string_view lines) {
   const bool tls = uses_tls(topology, *topology.cache);
-  const ShellVariables variables{{"unit", std::string(unit)},   {"file", std::string(file)},  {"tls", to_yes_no(tls)},
-                                 {"lines", std::string(lines)}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", run.state_dir()}};
+  const ShellVariables variables{{"unit", std::string(unit)},
+                                 {"file", std::string(file)},
+                                 {"tls", to_yes_no(tls)},
+                                 {"lines", std::string(lines)},
+                                 {"state_dir", std::string(kDeployStateDir)},
+                                 {"run_dir", run.state_dir()}};
   return {.host = host,
-          .name = tls ? LocalizedMessage(errors::StepWithTls{.file = file}) : LocalizedMessage(errors::StepWithoutTls{.file = file}),
+          .name = tls ? LocalizedMessage(errors::StepWithTls{.file = file})
+                      : LocalizedMessage(errors::StepWithoutTls{.file = file}),
           .check_script = make_host_script("cache", "check_cache_tls", variables),
           .apply_script = make_host_script("cache", "change_cache_tls", variables),
           .undo_script = make_host_script("cache", "restore_cache_tls", variables),
@@ -127,11 +134,11 @@ Stage make_cache_tls_stage(const Topology& topology, const DeploymentRun& run) {
   Stage stage{.name = "TLS settings of the cache"};
   if (cache.sentinels.empty()) return stage;
   for (const std::string& host : server_hosts(cache))
-    stage.steps.push_back(
-        cache_tls_step(topology, run, host, kCacheUnit, kRedisConfigPath, render_port_lines(tls, cache.port, kServerCertificate)));
+    stage.steps.push_back(cache_tls_step(topology, run, host, kCacheUnit, kRedisConfigPath,
+                                         render_port_lines(tls, cache.port, kServerCertificate)));
   for (const std::string& host : cache.sentinels)
     stage.steps.push_back(cache_tls_step(topology, run, host, kSentinelUnit, kSentinelConfigPath,
-                                   render_port_lines(tls, cache.sentinel_port, kSentinelCertificate)));
+                                         render_port_lines(tls, cache.sentinel_port, kSentinelCertificate)));
   return stage;
 }
 
@@ -191,12 +198,13 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
   const CacheSpec& cache = *topology.cache;
   Stage stage{.name = "limits of the cache"};
   if (cache.sentinels.empty()) return stage;
-  const ShellVariables variables = redis_shell_variables(topology, secrets, cache.port) +
-                                   ShellVariables{{"unit", std::string(kCacheUnit)},
-                                                  {"file", std::string(kRedisConfigPath)},
-                                                  {"limit", std::to_string(parse_redis_size(cache.max_memory))},
-                                                  {"replicas", writes_require_replica(cache.replicas.size()) ? "1" : "0"},
-                                                  {"run_dir", run.state_dir()}};
+  const ShellVariables variables =
+      redis_shell_variables(topology, secrets, cache.port) +
+      ShellVariables{{"unit", std::string(kCacheUnit)},
+                     {"file", std::string(kRedisConfigPath)},
+                     {"limit", std::to_string(parse_redis_size(cache.max_memory))},
+                     {"replicas", writes_require_replica(cache.replicas.size()) ? "1" : "0"},
+                     {"run_dir", run.state_dir()}};
   for (const std::string& host : server_hosts(cache)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepCacheMemory{},
@@ -227,7 +235,7 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
     for (RenderedFile& file : render_certificate_files(secrets, host, path, "redis"))
       files.push_back(std::move(file));
   };
-  // Redis writes these files itself, so it must own them and their folder.
+  // Redis writes these files itself, so it must own them and their directory.
   if (is_host_listed(host.name, server_hosts(cache))) {
     add_certificate(kServerCertificate);
     files.push_back({.path = std::string(kRedisConfigPath),
@@ -251,4 +259,4 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

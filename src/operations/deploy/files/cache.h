@@ -40,4 +40,4 @@ Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets
 // Sentinels: the file of the settings is then created once. A higher memory limit that was set by hand stays.
 Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -95,7 +95,8 @@ TEST(CacheFiles, LetSentinelsResolveNamesIfThereAreAny) {
 
 TEST(CacheFiles, AreNotReadableForOtherUsers) {
   for (const RenderedFile& file : cache_files_on(make_full_topology(), "cache1")) {
-    EXPECT_EQ(file.is_secret, file.content.contains(make_test_secrets().cache_password) || file.content.contains("keyOfTests"))
+    EXPECT_EQ(file.is_secret,
+              file.content.contains(make_test_secrets().cache_password) || file.content.contains("keyOfTests"))
         << file.path;
     if (!file.is_secret) continue;
     EXPECT_EQ(file.mode & 0037, 0U) << file.path;
@@ -104,4 +105,4 @@ TEST(CacheFiles, AreNotReadableForOtherUsers) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

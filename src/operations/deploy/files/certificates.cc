@@ -30,7 +30,8 @@ Result<std::optional<std::string>> read_optional_file(const Path& file) {
 Result<CertificateAndKey> read_key_pair(const Path& directory, const std::string& name) {
   TRY(auto certificate, read_optional_file(directory / (name + ".pem")));
   TRY(auto key, read_optional_file(directory / (name + ".key")));
-  return CertificateAndKey{.certificate_pem = std::move(certificate).value_or(""), .key_pem = std::move(key).value_or("")};
+  return CertificateAndKey{.certificate_pem = std::move(certificate).value_or(""),
+                           .key_pem = std::move(key).value_or("")};
 }
 
 // Writes the key first. A certificate without a key is created again the next time.
@@ -56,8 +57,9 @@ Result<CertificateAndKey> ensure_ca(const Path& directory, const std::string& in
   return authority;
 }
 
-Result<CertificateAndKey> ensure_certificate(const Path& directory, const CertificateAndKey& authority, const std::string& file,
-                                 const std::vector<std::string>& names, Timestamp now, std::string_view unit = "") {
+Result<CertificateAndKey> ensure_certificate(const Path& directory, const CertificateAndKey& authority,
+                                             const std::string& file, const std::vector<std::string>& names,
+                                             Timestamp now, std::string_view unit = "") {
   TRYV(make_directories(directory, 0700));
   TRY(CertificateAndKey pair, read_key_pair(directory, file));
   const auto info = parse_certificate(pair.certificate_pem);
@@ -99,29 +101,33 @@ Result<CertificateAndKey> read_user_certificate(const TlsSpec& tls, const Path& 
 }
 
 // Each names only the raft.node_id of its node. That of an observer says so, and other nodes then never let it vote.
-Result<> ensure_raft_certificates(const Path& directory, const Topology& topology, Timestamp now, Certificates& certificates) {
+Result<> ensure_raft_certificates(const Path& directory, const Topology& topology, Timestamp now,
+                                  Certificates& certificates) {
   TRY(const CertificateAndKey authority, ensure_ca(directory, topology.name + " Raft", now));
   certificates.raft_ca_certificate = authority.certificate_pem;
   for (const std::string& host : all_node_hosts(topology)) {
     const std::string node = std::to_string(node_id(topology, host));
     const bool is_voter = is_host_listed(host, topology.app.hosts);
-    TRY(certificates.raft_nodes[host], ensure_certificate(directory / (is_voter ? "voters" : "observers"), authority, node, {node}, now,
-                                         is_voter ? "" : "observer"));
+    TRY(certificates.raft_nodes[host], ensure_certificate(directory / (is_voter ? "voters" : "observers"), authority,
+                                                          node, {node}, now, is_voter ? "" : "observer"));
   }
   return {};
 }
 
 }  // namespace
 
-Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir, Timestamp now) {
+Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir,
+                                         Timestamp now) {
   Certificates certificates;
-  if (topology.security.node_certificates) TRYV(ensure_raft_certificates(directory / "raft", topology, now, certificates));
+  if (topology.security.node_certificates)
+    TRYV(ensure_raft_certificates(directory / "raft", topology, now, certificates));
   if (!topology.security.tls.enabled) return certificates;
   TRY(const CertificateAndKey authority, ensure_ca(directory, topology.name, now));
   certificates.ca_certificate = authority.certificate_pem;
   for (const Host& host : topology.hosts) {
-    TRY(certificates.by_host[host.name], ensure_certificate(directory / "hosts", authority, host.name,
-                                               host_subject_alt_names(host_topology(topology, host.name), host), now));
+    TRY(certificates.by_host[host.name],
+        ensure_certificate(directory / "hosts", authority, host.name,
+                           host_subject_alt_names(host_topology(topology, host.name), host), now));
   }
   for (const Topology& site : split_topology_by_site(topology)) {
     const TlsSpec& tls = site.security.tls;
@@ -132,10 +138,11 @@ Result<Certificates> ensure_certificates(const Path& directory, const Topology& 
 }
 
 Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
-                                            const std::vector<std::string>& subject_alt_names, Timestamp now) {
+                                                            const std::vector<std::string>& subject_alt_names,
+                                                            Timestamp now) {
   TRY(const CertificateAndKey authority, ensure_ca(directory, installation, now));
   TRY(CertificateAndKey pair, ensure_certificate(directory, authority, "server", subject_alt_names, now));
   return StandaloneCertificate{.ca_certificate = authority.certificate_pem, .key_pair = std::move(pair)};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

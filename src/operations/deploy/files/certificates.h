@@ -16,19 +16,20 @@ namespace cc::deploy {
 struct Topology;
 
 struct Certificates {
-  std::string ca_certificate;                   // PEM; trusted by all hosts
-  std::map<std::string, CertificateAndKey> by_host;    // by host name
+  std::string ca_certificate;                              // PEM; trusted by all hosts
+  std::map<std::string, CertificateAndKey> by_host;        // by host name
   std::map<std::string, CertificateAndKey> user_provided;  // the operator's own certificates, by their certificate_file
   // For SecuritySpec::node_certificates. The authority is another one, so that no certificate of a host names a node.
   std::string raft_ca_certificate = {};
   std::map<std::string, CertificateAndKey> raft_nodes = {};  // by host name
 };
 
-// Reads or creates the certificates in `directory` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each host,
-// with mode 0600; likewise those of the nodes in raft/. An authority of the operator is used and never renewed. Returns
-// an error if a certificate must be signed and ca.key is missing. `base_dir`: the base folder for relative paths in
-// security.tls.
-Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir, Timestamp now);
+// Reads or creates the certificates in `directory` (0700): ca.pem and ca.key, and hosts/NAME.pem and .key for each
+// host, with mode 0600; likewise those of the nodes in raft/. An authority of the operator is used and never renewed.
+// Returns an error if a certificate must be signed and ca.key is missing. `base_dir`: the base directory for relative
+// paths in security.tls.
+Result<Certificates> ensure_certificates(const Path& directory, const Topology& topology, const Path& base_dir,
+                                         Timestamp now);
 
 // One certificate for these names, for installations on one machine. It is replaced when the names change.
 struct StandaloneCertificate {
@@ -36,6 +37,7 @@ struct StandaloneCertificate {
   CertificateAndKey key_pair;
 };
 Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
-                                            const std::vector<std::string>& subject_alt_names, Timestamp now);
+                                                            const std::vector<std::string>& subject_alt_names,
+                                                            Timestamp now);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

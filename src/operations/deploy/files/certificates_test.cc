@@ -22,7 +22,9 @@ struct InstallationCertificates : testing::Test {
   Certificates keep(Timestamp now = kFirstDay) {
     return ensure_certificates(directory.path() / "tls", topology, {}, now).value();
   }
-  static std::vector<std::string> names_in(const CertificateAndKey& pair) { return parse_certificate(pair.certificate_pem)->alt_names; }
+  static std::vector<std::string> names_in(const CertificateAndKey& pair) {
+    return parse_certificate(pair.certificate_pem)->alt_names;
+  }
 
   TempDirectory directory;
   Topology topology = make_full_topology();
@@ -94,4 +96,4 @@ TEST_F(InstallationCertificates, AreNotCreatedWithoutTls) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -6,26 +6,27 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/render_util.h"
-#include "operations/deploy/files/listen_address.h"
-#include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/datastore_settings.h"
+#include "operations/deploy/files/listen_address.h"
+#include "operations/deploy/files/render_util.h"
+#include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
 namespace {
 
-// Debian's postgresql.conf includes conf.d, which is outside the data folder. So pg_rewind does not change these files
-// when it copies the files of the other server.
-constexpr std::string_view kPostgresValidator = "/usr/lib/postgresql/VERSION/bin/postgres -C port -D / -c config_file={}";
+// Debian's postgresql.conf includes conf.d, which is outside the data directory. So pg_rewind does not change these
+// files when it copies the files of the other server.
+constexpr std::string_view kPostgresValidator =
+    "/usr/lib/postgresql/VERSION/bin/postgres -C port -D / -c config_file={}";
 
 // Without the version, because the settings name it.
 constexpr std::string_view kDatabaseCertificate = "/etc/postgresql/config-center";
 
 const std::string* find_setting_override(const DatabaseSpec& database, std::string_view name) {
-  const auto found =
-      std::ranges::find_if(database.settings, [&](const auto& setting) { return equals_ignore_case(setting.first, name); });
+  const auto found = std::ranges::find_if(database.settings,
+                                          [&](const auto& setting) { return equals_ignore_case(setting.first, name); });
   return found == database.settings.end() ? nullptr : &found->second;
 }
 
@@ -72,11 +73,13 @@ std::string hba_address(const Host& host) {
 std::vector<HbaRule> hba_rules(const Topology& topology) {
   const DatabaseSpec& database = *topology.database;
   const std::string connection_type = uses_tls(database) ? "hostssl" : "host";
-  const auto add_host = [&](std::vector<HbaRule>& out, std::string database_name, std::string_view role, const Host& from) {
-    out.push_back({connection_type, std::move(database_name), std::string(role), hba_address(from), "scram-sha-256", from.name});
+  const auto add_host = [&](std::vector<HbaRule>& out, std::string database_name, std::string_view role,
+                            const Host& from) {
+    out.push_back(
+        {connection_type, std::move(database_name), std::string(role), hba_address(from), "scram-sha-256", from.name});
   };
   std::vector<HbaRule> rules{{"local", "all", "postgres", "", "peer", "the system user postgres on this host"},
-                          {"local", "replication", "postgres", "", "peer", "backups"}};
+                             {"local", "replication", "postgres", "", "peer", "backups"}};
   if (topology.exporters)
     rules.push_back({"local", "postgres", std::string(kExporterRole), "", "peer", "the exporter for Prometheus"});
   for (const std::string& name : topology.app.hosts)
@@ -91,13 +94,14 @@ std::vector<HbaRule> hba_rules(const Topology& topology) {
 }
 
 std::string render_hba_file(const Topology& topology) {
-  std::string text = generated_file_header("This file has no settings: it is generated from the hosts of topology.yaml.") +
-                     "#\n"
-                     "# Allowed connections: from the nodes, and between the PostgreSQL servers, since each may become "
-                     "the primary.\n\n";
+  std::string text =
+      generated_file_header("This file has no settings: it is generated from the hosts of topology.yaml.") +
+      "#\n"
+      "# Allowed connections: from the nodes, and between the PostgreSQL servers, since each may become "
+      "the primary.\n\n";
   for (const HbaRule& rule : hba_rules(topology)) {
-    text += fmt::format("{:<7} {:<17} {:<17} {:<20} {:<13}  # {}\n", rule.type, rule.database, rule.role,
-                        rule.address, rule.method, rule.comment);
+    text += fmt::format("{:<7} {:<17} {:<17} {:<20} {:<13}  # {}\n", rule.type, rule.database, rule.role, rule.address,
+                        rule.method, rule.comment);
   }
   return text;
 }
@@ -197,7 +201,8 @@ RenderedFiles render_database_files(const Topology& topology, const Secrets& sec
   if (!topology.database) return {};
   if (!is_host_listed(host.name, server_hosts(*topology.database))) return {};
   RenderedFiles files;
-  if (uses_managed_certificate(topology)) files = render_certificate_files(secrets, host, kDatabaseCertificate, "postgres");
+  if (uses_managed_certificate(topology))
+    files = render_certificate_files(secrets, host, kDatabaseCertificate, "postgres");
   files.push_back({.path = std::string(kDatabaseConfigPath),
                    .content = render_postgres_config(topology, host),
                    .owner = "postgres",
@@ -215,4 +220,4 @@ RenderedFiles render_database_files(const Topology& topology, const Secrets& sec
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

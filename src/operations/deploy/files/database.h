@@ -56,4 +56,4 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets);
 // another installation.
 Step make_replica_clone_step(const Topology& topology, const Host& replica);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

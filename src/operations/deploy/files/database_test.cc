@@ -103,7 +103,8 @@ TEST(DatabaseFiles, SupportIpv6AddressesAndNames) {
 TEST(DatabaseFiles, AllowOnlyPostgresqlToReadPasswords) {
   for (const RenderedFile& file : database_files_on(make_full_topology(), "db2")) {
     EXPECT_EQ(file.owner, "postgres");
-    EXPECT_EQ(file.is_secret, file.content.contains(make_test_secrets().replication_password) || file.content.contains("keyOfTests"))
+    EXPECT_EQ(file.is_secret,
+              file.content.contains(make_test_secrets().replication_password) || file.content.contains("keyOfTests"))
         << file.path;
     if (file.is_secret) {
       EXPECT_EQ(file.mode, 0600U) << file.path;
@@ -116,4 +117,4 @@ TEST(ReplicationSlot, TruncatesTheHostNameToTheLimitOfPostgresql) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -77,7 +77,8 @@ std::string render_postgres_settings(const PostgresOptions& options) {
   for (const DatastoreSetting& setting : postgres_defaults(options)) {
     const auto is_override = [&](const auto& other) { return equals_ignore_case(other.first, setting.name); };
     if (std::ranges::any_of(options.overrides, is_override)) continue;
-    text += fmt::format("{}{} = {}\n", render_setting_comment(setting), setting.name, quote_postgres_setting(setting.value));
+    text += fmt::format("{}{} = {}\n", render_setting_comment(setting), setting.name,
+                        quote_postgres_setting(setting.value));
   }
   if (!options.overrides.empty()) text += "\n# Settings of this installation:\n";
   for (const auto& [name, value] : options.overrides)
@@ -155,4 +156,4 @@ std::string render_sentinel_settings(const CacheSpec& cache, const SentinelOptio
       fmt::arg("primary_port", options.primary_port));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

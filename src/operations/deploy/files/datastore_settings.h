@@ -56,4 +56,4 @@ struct SentinelOptions {
 };
 std::string render_sentinel_settings(const CacheSpec& cache, const SentinelOptions& options);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

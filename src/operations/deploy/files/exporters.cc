@@ -3,10 +3,10 @@
 #include "base/system/host_port.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
+#include "operations/deploy/files/render_util.h"
 
 namespace cc::deploy {
 namespace {
@@ -37,9 +37,10 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
     files.push_back(std::move(file));
     files.push_back(render_network_online_drop_in(unit));
   };
-  add("prometheus-node-exporter", {.content = exporters_header() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
-                                                                      listen_address(host, exporters.node_port),
-                                                                      web_config_flag(topology, kExporterWebConfigPath))});
+  add("prometheus-node-exporter",
+      {.content = exporters_header() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
+                                                   listen_address(host, exporters.node_port),
+                                                   web_config_flag(topology, kExporterWebConfigPath))});
   // Without a password: PostgreSQL identifies local users by the socket (peer authentication).
   if (topology.database && is_host_listed(host.name, server_hosts(*topology.database))) {
     add("prometheus-postgres-exporter",
@@ -54,15 +55,16 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
   if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) {
     add("prometheus-redis-exporter",
         {.content = exporters_header() + fmt::format("REDIS_ADDR={}://{}\n"
-                                            "REDIS_PASSWORD={}\n"
-                                            "ARGS=\"-web.listen-address={}{}\"\n",
-                                            uses_tls(topology, *topology.cache) ? "rediss" : "redis",
-                                            format_host_and_port(host.address, topology.cache->port), secrets.cache_password,
-                                            listen_address(host, exporters.redis_port), redis_exporter_tls_flags(topology)),
+                                                     "REDIS_PASSWORD={}\n"
+                                                     "ARGS=\"-web.listen-address={}{}\"\n",
+                                                     uses_tls(topology, *topology.cache) ? "rediss" : "redis",
+                                                     format_host_and_port(host.address, topology.cache->port),
+                                                     secrets.cache_password, listen_address(host, exporters.redis_port),
+                                                     redis_exporter_tls_flags(topology)),
          .mode = 0640,
          .is_secret = true});
   }
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

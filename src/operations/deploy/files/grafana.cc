@@ -3,10 +3,10 @@
 #include "base/text/text.h"
 #include "embedded/dashboards.h"
 #include "monitoring/dashboard.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/tls_files.h"
 
 namespace cc::deploy {
@@ -65,8 +65,9 @@ std::string render_grafana_drop_in(const Topology& topology, const GrafanaSpec& 
 
 }  // namespace
 
-std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url, const std::string& alertmanager_url,
-                         std::string_view ca_certificate, std::string_view password) {
+std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
+                               const std::string& alertmanager_url, std::string_view ca_certificate,
+                               std::string_view password) {
   const std::string tls_settings = render_datasource_tls(ca_certificate, password);
   std::string text = generated_file_header("To add data sources, create other files in this folder.") +
                      "apiVersion: 1\n"
@@ -131,7 +132,7 @@ std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring) {
     const auto dashboard = monitoring::parse_dashboard(text, name);
     if (!dashboard) continue;
     files.push_back({.name = fmt::format("{}.json", stem),
-                   .content = monitoring::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
+                     .content = monitoring::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
   }
   for (const monitoring::Dashboard& custom : monitoring.dashboards) {
     const std::string stem = "own-" + slugify(custom.name).substr(0, 30);
@@ -162,8 +163,8 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
   if (topology.prometheus || topology.alertmanager) {
     files.push_back({.path = "/etc/grafana/provisioning/datasources/config-center.yml",
                      .content = render_datasources(topology.monitoring, component_url(topology, topology.prometheus),
-                                             component_url(topology, topology.alertmanager), secrets.certificates.ca_certificate,
-                                             secrets.monitoring_password),
+                                                   component_url(topology, topology.alertmanager),
+                                                   secrets.certificates.ca_certificate, secrets.monitoring_password),
                      .mode = 0640,
                      .owner = "grafana",
                      .is_secret = topology.security.tls.enabled});
@@ -171,4 +172,4 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -49,16 +49,19 @@ frontend plain_http
 
 constexpr std::string_view kLivenessBackend = "running";
 
-std::string render_server_line(const HaproxyServer& node, Port port, std::string_view extra_arguments, std::string_view suffix = "") {
+std::string render_server_line(const HaproxyServer& node, Port port, std::string_view extra_arguments,
+                               std::string_view suffix = "") {
   return fmt::format("    server {}{} {}{}{}\n", node.name, suffix, format_host_and_port(node.address, port),
                      node.certificate_name.empty() ? "" : " verifyhost " + node.certificate_name, extra_arguments);
 }
 
 // For HaproxyConfig::fall_back_to_unready. The alert rules know these servers by the end of their names.
-std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServer& node, Port port, std::string_view extra_arguments) {
+std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServer& node, Port port,
+                                 std::string_view extra_arguments) {
   if (!config.fall_back_to_unready) return "";
-  return render_server_line(node, port, fmt::format("{} backup no-check track {}/{}", extra_arguments, kLivenessBackend, node.name),
-                     ":fallback");
+  return render_server_line(node, port,
+                            fmt::format("{} backup no-check track {}/{}", extra_arguments, kLivenessBackend, node.name),
+                            ":fallback");
 }
 
 // The arguments that all servers of a backend have, each after a blank.
@@ -76,8 +79,8 @@ std::string render_tracking_servers(const HaproxyConfig& config, const HaproxyPr
   for (std::size_t i = 0; i < config.nodes.size(); ++i) {
     const HaproxyServer& node = config.nodes[i];
     const std::string_view alpn = protocol.is_grpc && !node.certificate_name.empty() ? " alpn h2" : "";
-    lines +=
-        render_server_line(node, protocol.node_ports[i], fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
+    lines += render_server_line(node, protocol.node_ports[i],
+                                fmt::format("{} track {}/{}", alpn, kBalancerBackend, node.name));
     lines += render_fallback_line(config, node, protocol.node_ports[i], alpn);
   }
   return config.fall_back_to_unready ? lines + "    option allbackups\n" : lines;
@@ -207,4 +210,4 @@ backend {backend}
              fmt::arg("servers", servers), fmt::arg("other_sections", other_sections));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -28,7 +28,8 @@ struct HaproxyConfig {
   std::string http_bind;    // address for plain HTTP; empty: none
   bool serves_http = true;  // false: plain HTTP gets a redirect, or an error that names https and `https_port`
   Port https_port = 443;
-  std::string default_server_arguments;  // arguments of every server, without those of health checks and of the PROXY protocol
+  std::string
+      default_server_arguments;  // arguments of every server, without those of health checks and of the PROXY protocol
   std::vector<HaproxyServer> nodes;
   std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless
@@ -52,4 +53,4 @@ std::string tls_bind_arguments(std::string_view certificates, bool is_grpc);
 // Options for the section "global": TLS 1.2 and 1.3 with forward secrecy.
 std::string haproxy_tls_options();
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -35,4 +35,4 @@ RenderedFile render_network_online_drop_in(std::string_view unit) {
                      "After=network-online.target\n"};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -21,4 +21,4 @@ std::string local_address(const Host& host);
 // ".service".
 RenderedFile render_network_online_drop_in(std::string_view unit);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/haproxy_config.h"
 #include "operations/deploy/files/listen_address.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -23,7 +23,7 @@ constexpr unsigned kMaxBalancerConnections = 50'000;
 constexpr unsigned kBalancerFileLimit = 2 * kMaxBalancerConnections + 4'000;
 
 constexpr std::string_view kCheckScript = "/usr/libexec/config-center/check_haproxy";
-// Debian's node exporter reads additional metrics from this folder.
+// Debian's node exporter reads additional metrics from this directory.
 constexpr std::string_view kTextfileCollectorDir = "/var/lib/prometheus/node-exporter";
 constexpr std::string_view kAlivePath = "/alive";
 constexpr std::string_view kHostCertificatePath = "/etc/haproxy/config-center/host.pem";
@@ -38,8 +38,9 @@ std::string wildcard_bind_address(Port port, const Host& host, const LoadBalance
 HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
   const LoadBalancerSpec& balancer = *topology.load_balancer;
   const TlsSpec& tls = topology.security.tls;
-  const std::string certificates = fmt::format(
-      "crt {}{}", kHostCertificatePath, tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kUserCertificatePath));
+  const std::string certificates =
+      fmt::format("crt {}{}", kHostCertificatePath,
+                  tls.certificate_file.empty() ? "" : fmt::format(" crt {}", kUserCertificatePath));
   const auto bind = [&](Port port, bool with_tls, bool is_grpc) {
     return fmt::format("bind {}{}", wildcard_bind_address(port, host, balancer),
                        with_tls ? " " + tls_bind_arguments(certificates, is_grpc) : "");
@@ -55,15 +56,15 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
   // A certificate contains the name of its host besides the address.
   for (const std::string& name : topology.app.hosts) {
     config.nodes.push_back({.name = name,
-                               .address = topology.host(name).address,
-                               .port = topology.app.port,
-                               .certificate_name = tls.enabled ? name : ""});
+                            .address = topology.host(name).address,
+                            .port = topology.app.port,
+                            .certificate_name = tls.enabled ? name : ""});
   }
   for (const FrontendPort& frontend : frontend_ports(topology)) {
     if (config.protocols.empty() || config.protocols.back().name != frontend.backend.name) {
       config.protocols.push_back({.name = frontend.backend.name,
-                                     .is_grpc = frontend.backend.is_grpc,
-                                     .node_ports = std::vector<Port>(config.nodes.size(), frontend.backend.port)});
+                                  .is_grpc = frontend.backend.is_grpc,
+                                  .node_ports = std::vector<Port>(config.nodes.size(), frontend.backend.port)});
     }
     config.protocols.back().binds.push_back(bind(frontend.port, frontend.uses_tls, frontend.backend.is_grpc));
   }
@@ -126,10 +127,11 @@ frontend statistics
     stats realm {name}
     stats auth {user}:{password}
 {own_section})",
-      fmt::arg("header_comment", generated_file_header("To change settings, use components.load_balancer in topology.yaml. To "
-                                                "add frontends, use files in an additional folder\n"
-                                                "# for HAProxy: EXTRAOPTS=\"-S /run/haproxy-master.sock -f "
-                                                "/etc/haproxy/conf.d\" in /etc/default/haproxy.")),
+      fmt::arg("header_comment",
+               generated_file_header("To change settings, use components.load_balancer in topology.yaml. To "
+                                     "add frontends, use files in an additional folder\n"
+                                     "# for HAProxy: EXTRAOPTS=\"-S /run/haproxy-master.sock -f "
+                                     "/etc/haproxy/conf.d\" in /etc/default/haproxy.")),
       fmt::arg("backend", kBalancerBackend), fmt::arg("first", topology.app.hosts.front()),
       fmt::arg("socket", kBalancerSocketPath), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
       fmt::arg("balancing", render_haproxy_sections(make_haproxy_config(topology, host))),
@@ -142,20 +144,21 @@ frontend statistics
 
 std::string render_haproxy_drop_in() {
   return generated_file_header("Own settings: systemctl edit haproxy") + fmt::format(
-                                                                      R"([Service]
+                                                                             R"([Service]
 # Two for each of {} connections, and some.
 LimitNOFILE={}
 )",
-                                                                      kMaxBalancerConnections, kBalancerFileLimit);
+                                                                             kMaxBalancerConnections,
+                                                                             kBalancerFileLimit);
 }
 
 std::string render_haproxy_check_script(const LoadBalancerSpec& balancer) {
   return "#!/bin/bash\n" + generated_file_header("This file has no settings.") +
          make_host_script("haproxy_check", "check_haproxy",
-                     {{"exported", std::string(kTextfileCollectorDir)},
-                      {"address", balancer.virtual_ip()},
-                      {"port", std::to_string(balancer.stats_port)},
-                      {"path", std::string(kAlivePath)}});
+                          {{"exported", std::string(kTextfileCollectorDir)},
+                           {"address", balancer.virtual_ip()},
+                           {"port", std::to_string(balancer.stats_port)},
+                           {"path", std::string(kAlivePath)}});
 }
 
 std::string render_keepalived_conf(const Topology& topology, const Secrets& secrets, const Host& host) {
@@ -259,8 +262,9 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
       {.path = "/etc/systemd/system/haproxy.service.d/config-center.conf", .content = render_haproxy_drop_in()}};
   if (topology.security.tls.enabled) {
     const auto host_certificate = secrets.certificates.by_host.find(host.name);
-    files.push_back(
-        render_combined_pem_file(host_certificate == secrets.certificates.by_host.end() ? CertificateAndKey{} : host_certificate->second, kHostCertificatePath));
+    files.push_back(render_combined_pem_file(
+        host_certificate == secrets.certificates.by_host.end() ? CertificateAndKey{} : host_certificate->second,
+        kHostCertificatePath));
     const auto user_certificate = secrets.certificates.user_provided.find(topology.security.tls.certificate_file);
     if (user_certificate != secrets.certificates.user_provided.end())
       files.push_back(render_combined_pem_file(user_certificate->second, kUserCertificatePath));
@@ -284,4 +288,4 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

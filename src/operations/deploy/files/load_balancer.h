@@ -23,4 +23,4 @@ bool uses_proxy_protocol(const Topology& topology);
 std::string balancer_url(const Topology& topology, std::string_view address);
 std::string node_url(const Topology& topology, const Host& host);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -63,7 +63,8 @@ TEST(LoadBalancer, ListensOnTheConfiguredPorts) {
   EXPECT_THAT(text, HasSubstr("    bind :8080\n"));
   EXPECT_THAT(text, HasSubstr("    bind :8443 ssl crt "));
   EXPECT_THAT(text, HasSubstr("    bind :9404 ssl crt "));
-  EXPECT_THAT(balancer_file_content(topology, "lb1", "/usr/libexec/config-center/check_haproxy"), HasSubstr("\nport='9404'\n"));
+  EXPECT_THAT(balancer_file_content(topology, "lb1", "/usr/libexec/config-center/check_haproxy"),
+              HasSubstr("\nport='9404'\n"));
 }
 
 TEST(LoadBalancer, ListensOnIpv4AndIpv6) {
@@ -110,14 +111,16 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = make_full_topology();
   topology.security.tls.certificate_file = "example.pem";
   Secrets secrets = make_test_secrets();
-  secrets.certificates.user_provided["example.pem"] = CertificateAndKey{.certificate_pem = "(example.org)\n", .key_pem = "(keyOfTests)\n"};
+  secrets.certificates.user_provided["example.pem"] =
+      CertificateAndKey{.certificate_pem = "(example.org)\n", .key_pem = "(keyOfTests)\n"};
   const RenderedFiles files = render_load_balancer_files(topology, secrets, topology.host("lb1"));
   EXPECT_EQ(get_file(files, "/etc/haproxy/config-center/clients.pem").content, "(example.org)\n(keyOfTests)\n");
   EXPECT_THAT(get_file(files, kHaproxy).content, HasSubstr("host.pem crt /etc/haproxy/config-center/clients.pem"));
 }
 
 TEST(LoadBalancer, ReportsWhetherItHasTheVirtualAddress) {
-  const std::string text = balancer_file_content(make_full_topology(), "lb1", "/usr/libexec/config-center/check_haproxy");
+  const std::string text =
+      balancer_file_content(make_full_topology(), "lb1", "/usr/libexec/config-center/check_haproxy");
   EXPECT_THAT(text, HasSubstr("\naddress='10.0.0.10'\n"));
 }
 
@@ -140,11 +143,12 @@ TEST(LoadBalancer, SendsVrrpToAllOthersButNotToItself) {
 TEST(LoadBalancer, HidesPasswordsFromOtherUsersAndPlans) {
   for (const RenderedFile& file : balancer_files_on(make_full_topology(), "lb1")) {
     const bool has_secret = file.content.contains(make_test_secrets().haproxy_stats_password) ||
-                         file.content.contains(make_test_secrets().vrrp_password) || file.content.contains("keyOfTests");
+                            file.content.contains(make_test_secrets().vrrp_password) ||
+                            file.content.contains("keyOfTests");
     EXPECT_EQ(file.is_secret, has_secret) << file.path;
     if (has_secret) EXPECT_EQ(file.mode & 0007, 0u) << file.path;
   }
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

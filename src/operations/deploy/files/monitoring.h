@@ -23,7 +23,7 @@ struct TextFile {
 };
 // What the product's rules need to know about an installation.
 struct AlertRuleSettings {
-  std::string base_url;           // at which the nodes serve the runbooks: "https://10.0.0.10:443"
+  std::string base_url;            // at which the nodes serve the runbooks: "https://10.0.0.10:443"
   std::string runbook_mirror_url;  // URL of a page with all runbooks that needs no node; empty: none
   std::chrono::seconds backup_interval = std::chrono::days(1);  // the longest time between two scheduled backups
 };
@@ -34,11 +34,13 @@ std::vector<TextFile> render_alert_rules(const MonitoringSpec& monitoring, const
 std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring);  // "nodes.json": likewise
 // alertmanager.yml. Without receivers in the topology it is a template, which the operator edits.
 std::string render_alertmanager_config(const MonitoringSpec& monitoring);
-// Provisioning of Grafana: the folder of the dashboards, and the data sources. An empty address means no data source.
+// Provisioning of Grafana: the directory of the dashboards, and the data sources. An empty address means no data
+// source.
 std::string render_dashboard_provider(std::string_view directory);
 // `ca_certificate`, `password`: TLS and login for both data sources; empty: without.
-std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url, const std::string& alertmanager_url,
-                         std::string_view ca_certificate = "", std::string_view password = "");
+std::string render_datasources(const MonitoringSpec& monitoring, const std::string& prometheus_url,
+                               const std::string& alertmanager_url, std::string_view ca_certificate = "",
+                               std::string_view password = "");
 
 // The path of the nodes' metrics.
 inline constexpr std::string_view kDefaultMetricsPath = "/metrics";
@@ -51,7 +53,7 @@ inline constexpr std::string_view kNodeExporterUnit = "prometheus-node-exporter.
 inline constexpr std::string_view kPostgresExporterUnit = "prometheus-postgres-exporter.service";
 inline constexpr std::string_view kRedisExporterUnit = "prometheus-redis-exporter.service";
 
-// Files in this folder contain the monitored targets. Prometheus reads them again when they change, so a new host
+// Files in this directory contain the monitored targets. Prometheus reads them again when they change, so a new host
 // requires neither a restart nor a reload.
 inline constexpr std::string_view kPrometheusTargetsDir = "/etc/prometheus/targets/";
 inline constexpr std::string_view kPrometheusRulesDir = "/etc/prometheus/rules/";
@@ -59,4 +61,4 @@ inline constexpr std::string_view kRunbooksPath = "/etc/prometheus/pages/runbook
 inline constexpr std::string_view kPrometheusCustomDir = "/etc/prometheus/custom.d/";  // for the operator's files
 inline constexpr std::string_view kGrafanaDashboardsDir = "/var/lib/grafana/dashboards/config-center";
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

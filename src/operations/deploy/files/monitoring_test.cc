@@ -90,13 +90,15 @@ TEST(MonitoringFiles, ScrapeAllComponents) {
   for (const char* job :
        {"config-center", "haproxy", "node", "postgres", "redis", "sentinel", "prometheus", "alertmanager", "grafana"}) {
     EXPECT_THAT(jobs, HasSubstr(std::string("\n  - job_name: ") + job + "\n"));
-    EXPECT_TRUE(has_file(monitoring_files_on(with_grafana(), "monitor1"), std::string(kPrometheusTargetsDir) + job + ".json"))
+    EXPECT_TRUE(
+        has_file(monitoring_files_on(with_grafana(), "monitor1"), std::string(kPrometheusTargetsDir) + job + ".json"))
         << job;
   }
 }
 
 TEST(MonitoringFiles, ScrapeSentinelsThroughAnExporter) {
-  const auto targets = monitoring_content_on(with_grafana(), "monitor1", std::string(kPrometheusTargetsDir) + "sentinel.json");
+  const auto targets =
+      monitoring_content_on(with_grafana(), "monitor1", std::string(kPrometheusTargetsDir) + "sentinel.json");
   // An exporter runs on the same host if the component has one there, else on another host.
   EXPECT_THAT(targets, HasSubstr(R"({"targets":["10.0.0.42:9121"],"labels":{"host":"cache2",)"
                                  R"("instance":"10.0.0.42:26379","__param_target":"rediss://10.0.0.42:26379"}})"));
@@ -107,7 +109,8 @@ TEST(MonitoringFiles, ScrapeSentinelsThroughAnExporter) {
 TEST(MonitoringFiles, IncludeEveryDashboard) {
   const RenderedFiles files = monitoring_files_on(with_grafana(), "monitor1");
   for (const auto& entry : std::filesystem::directory_iterator(source_path("monitoring/dashboards")))
-    EXPECT_TRUE(has_file(files, fmt::format("{}/{}.json", kGrafanaDashboardsDir, entry.path().stem().string()))) << entry;
+    EXPECT_TRUE(has_file(files, fmt::format("{}/{}.json", kGrafanaDashboardsDir, entry.path().stem().string())))
+        << entry;
 }
 
 TEST(MonitoringFiles, ScrapeOnlyInstalledComponents) {
@@ -186,8 +189,8 @@ TEST(MonitoringFiles, HidePasswordsFromOtherUsers) {
   for (const Host& host : topology.hosts) {
     for (const RenderedFile& file : monitoring_files_on(topology, host.name)) {
       bool secret = file.content.contains("$2b$");  // a password hash
-      for (const std::string& entry :
-           {make_test_secrets().cache_password, make_test_secrets().grafana_admin_password, make_test_secrets().monitoring_password, std::string("keyOfTests")})
+      for (const std::string& entry : {make_test_secrets().cache_password, make_test_secrets().grafana_admin_password,
+                                       make_test_secrets().monitoring_password, std::string("keyOfTests")})
         secret |= file.content.contains(entry);
       EXPECT_EQ(file.is_secret, secret) << file.path;
       EXPECT_EQ(file.is_secret && (file.mode & 0037) != 0, false) << file.path;
@@ -215,4 +218,4 @@ TEST(MonitoringFiles, ConfigureGrafanaForTheInstalledComponents) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

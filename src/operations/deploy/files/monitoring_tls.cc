@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/password_hash.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/tls_files.h"
 
 namespace cc::deploy {
@@ -12,11 +12,11 @@ namespace {
 
 std::string render_web_config(std::string_view hint, std::string_view extra_lines) {
   return generated_file_header(hint) + fmt::format(
-                                    "tls_server_config:\n"
-                                    "  cert_file: {0}.pem\n"
-                                    "  key_file: {0}.key\n"
-                                    "{1}",
-                                    kMonitoringCertificateStem, extra_lines);
+                                           "tls_server_config:\n"
+                                           "  cert_file: {0}.pem\n"
+                                           "  key_file: {0}.key\n"
+                                           "{1}",
+                                           kMonitoringCertificateStem, extra_lines);
 }
 
 }  // namespace
@@ -30,16 +30,17 @@ RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secret
   if (topology.exporters) {
     files.push_back({.path = std::string(kExporterWebConfigPath),
                      .content = render_web_config("This file has no settings.",
-                                         fmt::format("  client_auth_type: RequireAndVerifyClientCert\n"
-                                                     "  client_ca_file: {}\n",
-                                                     kInstalledCaFile))});
+                                                  fmt::format("  client_auth_type: RequireAndVerifyClientCert\n"
+                                                              "  client_ca_file: {}\n",
+                                                              kInstalledCaFile))});
   }
   if (prometheus || alertmanager) {
     files.push_back({.path = std::string(kBasicAuthWebConfigPath),
-                     .content = render_web_config("The password is \"monitoring\" in the secrets of the installation.",
-                                         fmt::format("basic_auth_users:\n"
-                                                     "  {}: {}\n",
-                                                     kMonitoringUser, deterministic_bcrypt_hash(secrets.monitoring_password))),
+                     .content = render_web_config(
+                         "The password is \"monitoring\" in the secrets of the installation.",
+                         fmt::format("basic_auth_users:\n"
+                                     "  {}: {}\n",
+                                     kMonitoringUser, deterministic_bcrypt_hash(secrets.monitoring_password))),
                      .mode = 0640,
                      .owner = "prometheus",
                      .is_secret = true});
@@ -78,4 +79,4 @@ std::string monitoring_url(const Topology& topology, const std::string& host, Po
   return fmt::format("{}://{}", monitoring_scheme(topology), format_host_and_port(topology.host(host).address, port));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

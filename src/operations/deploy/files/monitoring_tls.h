@@ -31,4 +31,4 @@ std::string_view monitoring_scheme(const Topology& topology);
 // The URL of Prometheus or Alertmanager on the host with this name, without a path.
 std::string monitoring_url(const Topology& topology, const std::string& host, Port port);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -70,7 +70,8 @@ NodeSettings filter_absolute_path_settings(const NodeSettings& settings) {
   return found;
 }
 
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files, std::string_view path_prefix) {
+std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
+                                            std::string_view path_prefix) {
   std::vector<NodeFile> files;
   NodeSettings rewritten;
   for (const auto& [name, value] : settings) {
@@ -95,4 +96,4 @@ void override_setting(NodeSettings& settings, const std::string& name, const std
   settings[name] = value;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

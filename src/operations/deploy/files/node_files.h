@@ -19,8 +19,8 @@ using LocalFileContents = std::map<std::string, std::string>;  // contents, by t
 // Whether the value is a secret. Such a setting can also be given as NAME_file.
 bool is_secret_setting(std::string_view name);
 
-// Reads the local files of all nodes. `directory`: that of the topology. invalid_argument, with the setting, if a file is
-// missing, empty or not text.
+// Reads the local files of all nodes. `directory`: that of the topology. invalid_argument, with the setting, if a file
+// is missing, empty or not text.
 Result<LocalFileContents> read_local_files(const AppSpec& app, const Path& directory);
 
 // The settings that name a file with an absolute path.
@@ -31,9 +31,10 @@ struct NodeFile {
 };
 // Moves each secret and each local file of the settings into a file of its own, which only the node may read. The
 // settings then name it as `path_prefix` + NodeFile::name. A file that is not in `local_files` is empty.
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files, std::string_view path_prefix);
+std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files,
+                                            std::string_view path_prefix);
 
 // Sets a setting, and removes the other form of a secret: its file if this is the value, and the reverse.
 void override_setting(NodeSettings& settings, const std::string& name, const std::string& value);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -13,11 +13,11 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_files.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -35,7 +35,7 @@ constexpr std::string_view kDefaultDataDirectory = "/var/lib/config-center";
 
 // Lists, written with one value per line.
 constexpr std::array<std::string_view, 5> kListSettings = {"cache.sentinels", "database.host", "raft.peers",
-                                                    "server.tls.plain_http_from", "server.trusted_proxies"};
+                                                           "server.tls.plain_http_from", "server.trusted_proxies"};
 
 bool is_secret_variable(std::string_view name) {
   constexpr std::array<std::string_view, 5> kMarkers = {"SECRET", "PASSWORD", "KEY", "CREDENTIALS", "TOKEN"};
@@ -202,7 +202,9 @@ NodeSettings effective_node_settings(const Topology& topology, const Secrets& se
 
 // Names, numbers and addresses are written without quotes, other values with them.
 std::string yaml_scalar(std::string_view text) {
-  const auto is_letter = [](char c) { return (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9'); };
+  const auto is_letter = [](char c) {
+    return (to_ascii_lower(c) >= 'a' && to_ascii_lower(c) <= 'z') || (c >= '0' && c <= '9');
+  };
   const bool plain =
       !text.empty() && (is_letter(text.front()) || text.front() == '/') && text.back() != ':' &&
       !equals_ignore_case(text, "null") &&
@@ -223,9 +225,10 @@ std::string yaml_scalar(std::string_view text) {
 }
 
 std::string render_yaml_member(std::string_view indent, std::string_view name, std::string_view setting,
-                        std::string_view value) {
+                               std::string_view value) {
   std::string text = fmt::format("{}{}:", indent, yaml_scalar(name));
-  if (std::ranges::find(kListSettings, setting) == kListSettings.end()) return text + fmt::format(" {}\n", yaml_scalar(value));
+  if (std::ranges::find(kListSettings, setting) == kListSettings.end())
+    return text + fmt::format(" {}\n", yaml_scalar(value));
   text += '\n';
   for (const std::string_view member : split(value, ','))
     text += fmt::format("{}  - {}\n", indent, yaml_scalar(trim(member)));
@@ -264,19 +267,19 @@ std::chrono::seconds compute_stop_timeout(const NodeSettings& settings) {
   return std::max(std::chrono::ceil<std::chrono::seconds>(total), std::chrono::seconds(90));
 }
 
-// Creates the folder before the node starts. "-": the folder may be missing at that time, since systemd also applies
-// ReadWritePaths to this first command.
+// Creates the directory before the node starts. "-": the directory may be missing at that time, since systemd also
+// applies ReadWritePaths to this first command.
 std::string render_writable_dir(const std::string& directory) {
   return fmt::format(
       "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {folder}\nReadWritePaths=-{folder}\n",
       fmt::arg("user", kNodeUser), fmt::arg("folder", directory));
 }
 
-// systemd creates the default data folder.
+// systemd creates the default data directory.
 std::string render_data_dirs(const NodeSettings& settings) {
   const std::string& data = settings.at("data_dir");
-  std::string out =
-      data == kDefaultDataDirectory ? "StateDirectory=config-center\nStateDirectoryMode=0700\n" : render_writable_dir(data);
+  std::string out = data == kDefaultDataDirectory ? "StateDirectory=config-center\nStateDirectoryMode=0700\n"
+                                                  : render_writable_dir(data);
   const auto type = settings.find("backup.storage.type");
   const auto path = settings.find("backup.storage.path");
   const bool in_directory = type == settings.end() || type->second == "local";
@@ -361,7 +364,8 @@ WantedBy=multi-user.target
              fmt::arg("name", topology.name), fmt::arg("folder", directory), fmt::arg("user", kNodeUser),
              fmt::arg("binary", kBinaryPath), fmt::arg("administrator", kAdministratorFile),
              fmt::arg("settings_file", kNodeSettingsPath), fmt::arg("stop", compute_stop_timeout(settings).count()),
-             fmt::arg("data_folder", render_data_dirs(settings)), fmt::arg("capabilities", render_capabilities(topology.app)));
+             fmt::arg("data_folder", render_data_dirs(settings)),
+             fmt::arg("capabilities", render_capabilities(topology.app)));
 }
 
 }  // namespace
@@ -409,17 +413,19 @@ std::string format_voters(const Topology& topology) {
 
 std::string wait_for_other_voters_script(const Topology& topology, const std::string& host) {
   return make_host_script("node", "wait_for_other_voters",
-                     node_shell_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
-                                                       {"this_voter", format_voter(topology, host)},
-                                                       {"all_voters", format_voters(topology)}});
+                          node_shell_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
+                                                                  {"this_voter", format_voter(topology, host)},
+                                                                  {"all_voters", format_voters(topology)}});
 }
 
 RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!is_host_listed(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
   if (topology.security.tls.enabled) files = render_certificate_files(secrets, host, kNodeCertificate, kNodeUser);
-  if (const auto raft_certificate = secrets.certificates.raft_nodes.find(host.name); raft_certificate != secrets.certificates.raft_nodes.end()) {
-    std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kNodeUser), std::back_inserter(files));
+  if (const auto raft_certificate = secrets.certificates.raft_nodes.find(host.name);
+      raft_certificate != secrets.certificates.raft_nodes.end()) {
+    std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kNodeUser),
+                      std::back_inserter(files));
     files.push_back(
         {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_ca_certificate});
   }
@@ -444,8 +450,9 @@ RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets
                    .mode = 0640,
                    .owner = std::string(kNodeUser),
                    .validate_command = fmt::format("{} node settings check {{}}", kBinaryPath)});
-  files.push_back({.path = "/etc/systemd/system/config-center.service", .content = render_node_unit(topology, settings)});
+  files.push_back(
+      {.path = "/etc/systemd/system/config-center.service", .content = render_node_unit(topology, settings)});
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

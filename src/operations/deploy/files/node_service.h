@@ -13,7 +13,8 @@ inline constexpr std::string_view kNodeUnit = "config-center.service";
 inline constexpr std::string_view kNodeUser = "config-center";
 inline constexpr std::string_view kNodeSettingsPath = "/etc/config-center/config.yaml";
 inline constexpr std::string_view kInstallDir = "/opt/config-center";
-inline constexpr std::string_view kCurrentReleaseLink = "/opt/config-center/current";  // a link to a folder in releases/
+inline constexpr std::string_view kCurrentReleaseLink =
+    "/opt/config-center/current";  // a link to a directory in releases/
 inline constexpr std::string_view kBinaryPath = "/opt/config-center/current/bin/config-center";
 
 // All current voters, including those that joined later, in the format of raft.peers:
@@ -34,4 +35,4 @@ std::string wait_for_other_voters_script(const Topology& topology, const std::st
 // containers.
 std::string redact_secrets(std::string text, const Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

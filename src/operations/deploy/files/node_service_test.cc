@@ -93,8 +93,9 @@ TEST(NodeService, StoresSecretsInFilesReadableOnlyByTheNode) {
   const Secrets secrets = make_test_secrets();
   for (const RenderedFile& file : node_files_on(topology, "app1")) {
     bool has_secret = false;
-    for (const std::string& secret : {secrets.raft_secret, secrets.jwt_secret, secrets.encryption_key, secrets.database_password, secrets.cache_password,
-                                      secrets.admin_password, std::string("credentialsOfTests"), std::string("keyOfTests")})
+    for (const std::string& secret :
+         {secrets.raft_secret, secrets.jwt_secret, secrets.encryption_key, secrets.database_password,
+          secrets.cache_password, secrets.admin_password, std::string("credentialsOfTests"), std::string("keyOfTests")})
       has_secret |= file.content.contains(secret);
     EXPECT_EQ(file.is_secret, has_secret) << file.path;
     if (!has_secret) continue;
@@ -121,8 +122,8 @@ TEST(NodeService, CopiesLocalFilesForTheNodeAlone) {
   ASSERT_TRUE(write_file(directory.path() / "sso", "fromTheFile\n"));
   Secrets secrets = make_test_secrets();
   secrets.local_files = read_local_files(topology.app, directory.path()).value();
-  const RenderedFile copy =
-      get_file(render_node_files(topology, secrets, topology.host("app1")), "/etc/config-center/secrets/sso.client_secret");
+  const RenderedFile copy = get_file(render_node_files(topology, secrets, topology.host("app1")),
+                                     "/etc/config-center/secrets/sso.client_secret");
   EXPECT_EQ(copy.content, "fromTheFile\n");
   EXPECT_TRUE(copy.is_secret && copy.mode == 0600 && copy.owner == "config-center");
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  client_secret_file: " + copy.path + "\n"));
@@ -203,4 +204,4 @@ TEST(NodeService, CanUsePortsBelow1024OnlyIfConfigured) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

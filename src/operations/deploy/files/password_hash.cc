@@ -19,4 +19,4 @@ std::string deterministic_bcrypt_hash(std::string_view password) {
   return hash == nullptr ? "" : hash;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -10,4 +10,4 @@ namespace cc::deploy {
 // hash is fast to compute, and equal passwords have equal hashes.
 std::string deterministic_bcrypt_hash(std::string_view password);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

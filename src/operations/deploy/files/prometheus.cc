@@ -10,11 +10,11 @@
 #include "monitoring/runbooks.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/topology/sites.h"
 #include "server/backup/cron.h"
 
@@ -32,7 +32,8 @@ struct ScrapeJob {
 };
 
 std::vector<ScrapeJob> list_scrape_jobs(const Topology& topology) {
-  std::vector<ScrapeJob> jobs{{"config-center", all_node_hosts(topology), topology.app.metrics_port, metrics_path(topology.app)}};
+  std::vector<ScrapeJob> jobs{
+      {"config-center", all_node_hosts(topology), topology.app.metrics_port, metrics_path(topology.app)}};
   // HAProxy exports its own metrics.
   ScrapeJob balancers{"haproxy", {}, 0, std::string(kBalancerMetricsPath)};
   for (const Topology& site : split_topology_by_site(topology)) {
@@ -54,7 +55,8 @@ std::vector<ScrapeJob> list_scrape_jobs(const Topology& topology) {
   if (const auto& prometheus = topology.prometheus)
     jobs.push_back({.name = "prometheus", .hosts = {prometheus->host}, .port = prometheus->port, .basic_auth = true});
   if (const auto& alertmanager = topology.alertmanager)
-    jobs.push_back({.name = "alertmanager", .hosts = {alertmanager->host}, .port = alertmanager->port, .basic_auth = true});
+    jobs.push_back(
+        {.name = "alertmanager", .hosts = {alertmanager->host}, .port = alertmanager->port, .basic_auth = true});
   if (const auto& grafana = topology.grafana) jobs.push_back({"grafana", {grafana->host}, grafana->port});
   return jobs;
 }
@@ -139,19 +141,20 @@ std::string render_custom_rules(const MonitoringSpec& monitoring) {
   return generated_file_header("Generated from monitoring.alerts.rules in topology.yaml.") + YAML::Dump(root) + "\n";
 }
 
-std::string render_scrape_job(std::string_view job, std::string_view path, std::string_view targets, std::string_view tls_settings = "") {
+std::string render_scrape_job(std::string_view job, std::string_view path, std::string_view targets,
+                              std::string_view tls_settings = "") {
   return fmt::format(
       "  - job_name: {}\n"
       "{}{}"
       "    file_sd_configs:\n"
       "      - files: ['{}']\n",
-      job, path == kDefaultMetricsPath || path.empty() ? "" : fmt::format("    metrics_path: '{}'\n", path), tls_settings,
-      targets);
+      job, path == kDefaultMetricsPath || path.empty() ? "" : fmt::format("    metrics_path: '{}'\n", path),
+      tls_settings, targets);
 }
 
 std::string render_prometheus_config(const Topology& topology) {
   std::string text = generated_file_header("To add rules and targets, use monitoring in topology.yaml, or " +
-                                    std::string(kPrometheusCustomDir) + ".");
+                                           std::string(kPrometheusCustomDir) + ".");
   text += fmt::format(
       "global:\n"
       "  scrape_interval: {0}\n"
@@ -166,9 +169,11 @@ std::string render_prometheus_config(const Topology& topology) {
       "\n"
       "# Targets are in files of their own: changes there need no reload.\n"
       "scrape_configs:\n",
-      topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusCustomDir, render_alerting_section(topology));
+      topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusCustomDir,
+      render_alerting_section(topology));
   for (const ScrapeJob& job : list_scrape_jobs(topology))
-    text += render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls(topology, "    ", job.basic_auth));
+    text +=
+        render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls(topology, "    ", job.basic_auth));
   for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     text += render_scrape_job(target.job, target.path, custom_targets_path(target));
   return text + render_scrape_job("custom", "", fmt::format("{}*.targets.json", kPrometheusCustomDir));
@@ -189,7 +194,8 @@ std::string render_prometheus_defaults(const Topology& topology, const Host& hos
   return generated_file_header("To change settings, use monitoring.metrics in topology.yaml.") +
          fmt::format("ARGS=\"--web.listen-address={} --storage.tsdb.retention.time={} --web.user-assets={}{}\"\n",
                      listen_address(host, topology.prometheus->port), topology.monitoring.retention,
-                     kRunbooksPath.substr(0, kRunbooksPath.rfind('/')), web_config_flag(topology, kBasicAuthWebConfigPath));
+                     kRunbooksPath.substr(0, kRunbooksPath.rfind('/')),
+                     web_config_flag(topology, kBasicAuthWebConfigPath));
 }
 
 // --- the product's rules ---
@@ -203,7 +209,7 @@ std::string installation_url(const Topology& topology) {
   return balancer ? balancer_url(topology, front.address) : node_url(topology, front);
 }
 
-// Prometheus serves the folder of --web.user-assets at /user. It is running whenever it sends an alert.
+// Prometheus serves the directory of --web.user-assets at /user. It is running whenever it sends an alert.
 AlertRuleSettings make_rule_settings(const Topology& topology, const Host& host) {
   return {.base_url = installation_url(topology),
           .runbook_mirror_url = monitoring_url(topology, host.name, topology.prometheus->port) + "/user/runbooks.html",
@@ -248,7 +254,8 @@ std::chrono::seconds max_backup_interval(const AppSpec& app) {
   std::chrono::seconds max_interval{0};
   for (const std::string& host : app.hosts) {
     const auto cron = backup::CronSchedule::parse(configured_node_settings(app, host)["backup.schedule.cron"]);
-    max_interval = std::max(max_interval, cron ? std::chrono::seconds(cron->max_interval()) : AlertRuleSettings().backup_interval);
+    max_interval =
+        std::max(max_interval, cron ? std::chrono::seconds(cron->max_interval()) : AlertRuleSettings().backup_interval);
   }
   return max_interval;
 }
@@ -276,7 +283,8 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     files.push_back({.path = targets_path(job), .content = render_targets(topology, job)});
   files.push_back({.path = std::string(kRunbooksPath), .content = monitoring::render_runbooks_page()});
-  files.push_back({.path = fmt::format("{}README", kPrometheusCustomDir), .content = render_custom_readme(), .create_only = true});
+  files.push_back(
+      {.path = fmt::format("{}README", kPrometheusCustomDir), .content = render_custom_readme(), .create_only = true});
   files.push_back({.path = "/etc/prometheus/prometheus.yml",
                    .content = render_prometheus_config(topology),
                    .validate_command = "promtool check config {}"});
@@ -285,4 +293,4 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
   return files;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

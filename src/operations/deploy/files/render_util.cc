@@ -20,4 +20,4 @@ std::string join_endpoints(const Topology& topology, const std::vector<std::stri
   return out;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -15,4 +15,4 @@ std::string generated_file_header(std::string_view customization_hint);
 // "host:port" for each host name, separated by commas.
 std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

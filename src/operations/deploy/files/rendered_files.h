@@ -15,7 +15,7 @@ struct RenderedFile {
   std::string content;
   unsigned mode = 0644;
   std::string owner = "root";  // user and group
-  bool is_secret = false;         // masked in plans
+  bool is_secret = false;      // masked in plans
   // Whether the program itself (Sentinel) or the operator (alert receivers) changes the file later. It is created if it
   // is missing, and never compared or overwritten.
   bool create_only = false;
@@ -26,13 +26,15 @@ struct RenderedFile {
 using RenderedFiles = std::vector<RenderedFile>;
 
 RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets,
-                                  const Host& host);                                          // HAProxy, keepalived
+                                         const Host& host);  // HAProxy, keepalived
 RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host);  // a node
 RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host);
-RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets, const Host& host);       // Redis, Sentinel
-RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets, const Host& host);  // Prometheus, …
+RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets,
+                                 const Host& host);  // Redis, Sentinel
+RenderedFiles render_monitoring_files(const Topology& topology, const Secrets& secrets,
+                                      const Host& host);  // Prometheus, …
 
 // All files of the host. The functions above need the host_topology() the host instead.
 RenderedFiles render_host_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -53,7 +53,8 @@ Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds ov
     return true;
   }
   if (overlap > std::chrono::milliseconds::zero()) {
-    if (current == Phase::switched) TRYV(write_file(path_with_suffix(kUntilSuffix), format_timestamp(now + overlap) + "\n", 0600));
+    if (current == Phase::switched)
+      TRYV(write_file(path_with_suffix(kUntilSuffix), format_timestamp(now + overlap) + "\n", 0600));
     TRY(const Timestamp deadline, read_overlap_deadline());
     if (now < deadline) return false;
   }
@@ -62,4 +63,4 @@ Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds ov
   return true;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -1,6 +1,6 @@
 // Changes a secret that all nodes share, while they run. Each phase is deployed to all nodes before the next begins:
 //
-//   phase      files in the folder of the secrets    the nodes use   and also accept
+//   phase      files in the directory of the secrets    the nodes use   and also accept
 //   announced  NAME, NAME.next                       the old one     the new one
 //   switched   NAME, NAME.previous                   the new one     the old one
 //   waiting    NAME, NAME.previous, NAME.until       the same, until the tokens of the old one have expired
@@ -29,13 +29,14 @@ class SecretRotation {
 
   Phase phase() const;
   Result<std::string> read_secondary_secret() const;  // empty in the phase `none`
-  Result<Timestamp> read_overlap_deadline() const;           // only in the phase `overlapping`
+  Result<Timestamp> read_overlap_deadline() const;    // only in the phase `overlapping`
 
   // Generates the new secret. Does nothing unless the phase is `none`.
   Result<> start() const;
 
   // Call it only when all nodes run with the current phase. Returns whether their settings have changed, and must be
-  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase `overlapping`.
+  // deployed. `overlap`: how long the old secret is accepted after its last use; zero also ends the phase
+  // `overlapping`.
   Result<bool> advance(Timestamp now, std::chrono::milliseconds overlap) const;
 
  private:
@@ -44,4 +45,4 @@ class SecretRotation {
   Path file_;
 };
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -73,4 +73,4 @@ TEST_F(SecretRotationTest, GivesTheNodesTheOtherSecretsInFilesOfTheirOwn) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

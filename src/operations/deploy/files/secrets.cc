@@ -19,17 +19,17 @@ struct SecretSpec {
   std::size_t size = kDefaultSecretLength;
 };
 constexpr std::array<SecretSpec, 12> kSecretSpecs{{{"raft", &Secrets::raft_secret},
-                                     {"jwt", &Secrets::jwt_secret},
-                                     {"encryption", &Secrets::encryption_key},
-                                     {"database", &Secrets::database_password},
-                                     {"replication", &Secrets::replication_password},
-                                     {"rewind", &Secrets::rewind_password},
-                                     {"cache", &Secrets::cache_password},
-                                     {"vrrp", &Secrets::vrrp_password, kVrrpPasswordLength},
-                                     {"statistics", &Secrets::haproxy_stats_password},
-                                     {"grafana-admin", &Secrets::grafana_admin_password},
-                                     {"admin", &Secrets::admin_password},
-                                     {"monitoring", &Secrets::monitoring_password}}};
+                                                   {"jwt", &Secrets::jwt_secret},
+                                                   {"encryption", &Secrets::encryption_key},
+                                                   {"database", &Secrets::database_password},
+                                                   {"replication", &Secrets::replication_password},
+                                                   {"rewind", &Secrets::rewind_password},
+                                                   {"cache", &Secrets::cache_password},
+                                                   {"vrrp", &Secrets::vrrp_password, kVrrpPasswordLength},
+                                                   {"statistics", &Secrets::haproxy_stats_password},
+                                                   {"grafana-admin", &Secrets::grafana_admin_password},
+                                                   {"admin", &Secrets::admin_password},
+                                                   {"monitoring", &Secrets::monitoring_password}}};
 
 bool is_secret_char(char c) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -86,4 +86,4 @@ Result<Secrets> load_or_create_secrets(const Path& directory) {
   return secrets;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -15,18 +15,19 @@ namespace cc::deploy {
 // Each one consists of letters and digits, so no file needs quotes for it.
 struct Secrets {
   std::string raft_secret, jwt_secret, encryption_key;  // for the nodes
-  std::string database_password;               // the nodes' user in PostgreSQL
+  std::string database_password;                        // the nodes' user in PostgreSQL
   std::string replication_password, rewind_password;    // PostgreSQL's users for replication and pg_rewind
-  std::string cache_password;                  // Redis and the Sentinels
-  std::string vrrp_password;                   // eight characters, the maximum of VRRP
-  std::string haproxy_stats_password;             // HAProxy's statistics page
+  std::string cache_password;                           // Redis and the Sentinels
+  std::string vrrp_password;                            // eight characters, the maximum of VRRP
+  std::string haproxy_stats_password;                   // HAProxy's statistics page
   std::string grafana_admin_password;
   std::string admin_password;       // initial password of the administrator
   std::string monitoring_password;  // Prometheus and Alertmanager
-  // What the nodes accept besides `raft_secret` and `jwt_secret` during a rotation (secret_rotation.h); otherwise empty.
+  // What the nodes accept besides `raft_secret` and `jwt_secret` during a rotation (secret_rotation.h); otherwise
+  // empty.
   std::string secondary_raft_secret = {}, secondary_jwt_secret = {};
-  Certificates certificates = {};  // from ensure_certificates(), which needs the topology
-  LocalFileContents local_files = {};     // the operator's own, from read_local_files()
+  Certificates certificates = {};      // from ensure_certificates(), which needs the topology
+  LocalFileContents local_files = {};  // the operator's own, from read_local_files()
 };
 
 std::vector<std::string> secret_values(const Secrets& secrets);
@@ -34,8 +35,8 @@ std::vector<std::string> secret_values(const Secrets& secrets);
 // A random value for any of them but `vrrp_password`.
 std::string generate_secret();
 
-// Reads the secrets, one file for each in the folder (mode 0600 in 0700), and generates missing ones. The operator may
-// write a file: invalid_argument if it contains other characters, or too few.
+// Reads the secrets, one file for each in the directory (mode 0600 in 0700), and generates missing ones. The operator
+// may write a file: invalid_argument if it contains other characters, or too few.
 Result<Secrets> load_or_create_secrets(const Path& directory);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/system/file.h"
 #include "base/error_matchers.h"
+#include "base/system/file.h"
 
 namespace cc::deploy {
 namespace {
@@ -20,7 +20,8 @@ unsigned file_mode(const Path& path) {
 TEST(Secrets, AreCreatedOnceAndKept) {
   const TempDirectory directory;
   const Path secrets_dir = directory.path() / "secrets";
-  const Secrets first = load_or_create_secrets(secrets_dir).value(), again = load_or_create_secrets(secrets_dir).value();
+  const Secrets first = load_or_create_secrets(secrets_dir).value(),
+                again = load_or_create_secrets(secrets_dir).value();
   EXPECT_EQ(first.raft_secret, again.raft_secret);
   EXPECT_EQ(first.raft_secret.size(), 40u);
   EXPECT_EQ(first.vrrp_password.size(), 8u);
@@ -46,8 +47,9 @@ TEST(Secrets, RejectShortOnesAndThoseThatDoNotFitInAFile) {
   EXPECT_THAT(load_or_create_secrets(directory.path()).error(), HasReason("deploy_secret_characters"));
   ASSERT_TRUE(write_file(directory.path() / "database", std::string(40, 'x'), 0600));
   ASSERT_TRUE(write_file(directory.path() / "vrrp", std::string(9, 'x'), 0600));
-  EXPECT_THAT(load_or_create_secrets(directory.path()).error(), HasReason("deploy_secret_wrong_length", {{"needed", 8}}));
+  EXPECT_THAT(load_or_create_secrets(directory.path()).error(),
+              HasReason("deploy_secret_wrong_length", {{"needed", 8}}));
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -5,12 +5,14 @@
 namespace cc::deploy {
 
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
-                                std::string_view owner) {
+                                       std::string_view owner) {
   const auto found = secrets.certificates.by_host.find(host.name);
-  return render_certificate_files(found == secrets.certificates.by_host.end() ? CertificateAndKey{} : found->second, path, owner);
+  return render_certificate_files(found == secrets.certificates.by_host.end() ? CertificateAndKey{} : found->second,
+                                  path, owner);
 }
 
-RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path, std::string_view owner) {
+RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
+                                       std::string_view owner) {
   return {
       {.path = fmt::format("{}.key", path),
        .content = key_pair.key_pem,
@@ -23,7 +25,10 @@ RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::s
 
 RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path) {
   const std::string separator = key_pair.certificate_pem.ends_with('\n') ? "" : "\n";
-  return {.path = std::string(path), .content = key_pair.certificate_pem + separator + key_pair.key_pem, .mode = 0600, .is_secret = true};
+  return {.path = std::string(path),
+          .content = key_pair.certificate_pem + separator + key_pair.key_pem,
+          .mode = 0600,
+          .is_secret = true};
 }
 
 RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host&) {
@@ -31,4 +36,4 @@ RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, 
   return {{.path = kInstalledCaFile, .content = secrets.certificates.ca_certificate}};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

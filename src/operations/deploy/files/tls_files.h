@@ -11,8 +11,9 @@ namespace cc::deploy {
 
 // PATH.pem and PATH.key.
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
-                                std::string_view owner);
-RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path, std::string_view owner);
+                                       std::string_view owner);
+RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path,
+                                       std::string_view owner);
 
 // In one file, as HAProxy requires.
 RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path);
@@ -20,4 +21,4 @@ RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::st
 // The CA certificate, at kInstalledCaFile.
 RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host& host);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

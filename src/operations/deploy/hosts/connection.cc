@@ -17,7 +17,7 @@ namespace {
 
 constexpr int kSshErrorStatus = 255;  // for errors of ssh itself, not of the command
 
-// The bytes of a file, or a .tar with the content of a folder.
+// The bytes of a file, or a .tar with the content of a directory.
 Result<std::string> read_or_pack(const Path& from, const Deadline& deadline) {
   std::error_code error;
   if (!std::filesystem::is_directory(from, error)) return read_file(from);
@@ -26,7 +26,8 @@ Result<std::string> read_or_pack(const Path& from, const Deadline& deadline) {
   return fail(errors::UploadNotPacked{.path = from.string(), .cause = trim(packed.stderr_text)});
 }
 
-Result<> upload_via(std::vector<std::string> program, const Path& from, const std::string& to, const Deadline& deadline) {
+Result<> upload_via(std::vector<std::string> program, const Path& from, const std::string& to,
+                    const Deadline& deadline) {
   TRY(const std::string content, read_or_pack(from, deadline));
   program.push_back(fmt::format("umask 077 && cat >{0}.part && mv {0}.part {0}", shell_quote(to)));
   TRY(const ProcessResult result, run_process(program, content, deadline));
@@ -36,7 +37,7 @@ Result<> upload_via(std::vector<std::string> program, const Path& from, const st
 
 // A shell writes the output to the file, because it may be larger than memory.
 Result<> download_via(const std::vector<std::string>& program, const std::string& from, const Path& to,
-                  const Deadline& deadline) {
+                      const Deadline& deadline) {
   std::vector<std::string> arguments{
       "sh", "-c", "umask 077; to=$1; shift; \"$@\" >\"$to.part\" && mv \"$to.part\" \"$to\"", "sh", to.string()};
   arguments.insert(arguments.end(), program.begin(), program.end());
@@ -101,15 +102,15 @@ class SshConnection final : public HostConnection {
   std::vector<std::string> arguments_;
 };
 
-// A folder for connection sockets. Only this user may write there: other users could otherwise connect to the hosts.
-// Empty: no such folder, so connections are not shared.
+// A directory for connection sockets. Only this user may write there: other users could otherwise connect to the hosts.
+// Empty: no such directory, so connections are not shared.
 Path ssh_control_dir() {
   std::error_code error;
   const Path directory = std::filesystem::temp_directory_path(error) / fmt::format("config-center-ssh-{}", ::getuid());
   struct stat found{};
   if (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST) return {};
-  const bool is_private = ::lstat(directory.c_str(), &found) == 0 && S_ISDIR(found.st_mode) && found.st_uid == ::getuid() &&
-                    (found.st_mode & 0077) == 0;
+  const bool is_private = ::lstat(directory.c_str(), &found) == 0 && S_ISDIR(found.st_mode) &&
+                          found.st_uid == ::getuid() && (found.st_mode & 0077) == 0;
   return is_private ? directory : Path();
 }
 
@@ -151,4 +152,4 @@ std::unique_ptr<HostConnection> connect_to_host(const Topology& topology, const 
   return std::make_unique<SshConnection>(host.name, ssh_arguments(topology, host));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

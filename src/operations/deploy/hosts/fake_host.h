@@ -1,4 +1,4 @@
-// For tests: a local folder that acts as a host. Scripts run in it, as the user who runs the test. It has no
+// For tests: a local directory that acts as a host. Scripts run in it, as the user who runs the test. It has no
 // systemd, also if this machine has.
 #pragma once
 
@@ -41,4 +41,4 @@ class FakeHost final : public HostConnection {
   bool reachable_;
 };
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -34,7 +34,7 @@ std::optional<double> kib_to_gb(std::string_view kibibytes) {
 void add_package(std::map<std::string, std::string>& packages, std::string_view name_and_version) {
   const auto space = name_and_version.find(' ');
   packages.emplace(name_and_version.substr(0, space),
-               trim(name_and_version.substr(std::min(space, name_and_version.size()))));
+                   trim(name_and_version.substr(std::min(space, name_and_version.size()))));
 }
 
 void apply_fact(HostFacts& facts, std::string_view name, std::string_view value) {
@@ -87,10 +87,11 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
 }
 
 // Not as root: one of the facts is whether that is possible.
-Result<HostFacts> run_facts_script(HostConnection& connection, std::string_view function, const std::vector<std::string>& packages,
-                       const ShellVariables& variables, const Deadline& deadline) {
-  const std::string script =
-      make_host_script("facts", function, variables + ShellVariables{{"packages", fmt::format("{}", fmt::join(packages, " "))}});
+Result<HostFacts> run_facts_script(HostConnection& connection, std::string_view function,
+                                   const std::vector<std::string>& packages, const ShellVariables& variables,
+                                   const Deadline& deadline) {
+  const std::string script = make_host_script(
+      "facts", function, variables + ShellVariables{{"packages", fmt::format("{}", fmt::join(packages, " "))}});
   TRY(const ProcessResult result, connection.run("bash" + make_heredoc(script), deadline));
   return parse_host_facts(result.stdout_text);
 }
@@ -111,19 +112,21 @@ Result<HostFacts> parse_host_facts(std::string_view script_output) {
   return facts;
 }
 
-Result<HostFacts> gather_system_facts(HostConnection& connection, const Topology& topology, const Host& host, const Deadline& deadline) {
+Result<HostFacts> gather_system_facts(HostConnection& connection, const Topology& topology, const Host& host,
+                                      const Deadline& deadline) {
   return run_facts_script(connection, "describe_system", required_packages(topology, host), {}, deadline);
 }
 
-Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& topology, const Host& host, const Clock& clock,
-                        const Deadline& deadline) {
+Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& topology, const Host& host,
+                                    const Clock& clock, const Deadline& deadline) {
   std::vector<std::string> packages = required_packages(topology, host);
   for (const auto& dependency : topology.requirements.software.dependencies)
     packages.push_back(dependency.name);
   std::string others;
   for (const Host& other : topology.hosts)
     if (other.name != host.name) others += " " + other.address;
-  const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)}, {"data_dir", topology.app.data_dir}, {"peer_addresses", others}};
+  const ShellVariables variables{
+      {"state_dir", std::string(kDeployStateDir)}, {"data_dir", topology.app.data_dir}, {"peer_addresses", others}};
   TRY(HostFacts facts, run_facts_script(connection, "describe_host", packages, variables, deadline));
   const Timestamp before = clock.wall_time();
   TRY(const ProcessResult result, connection.run("date +%s%3N\n", deadline));
@@ -136,4 +139,4 @@ Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& 
   return facts;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -61,12 +61,14 @@ std::optional<std::uint64_t> find_revision(const json::object& output) {
 }
 
 // Parses the output of `backup show` or `backup verify`. nullopt if it is invalid.
-std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std::string& host, const std::string& file) {
+std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std::string& host,
+                                              const std::string& file) {
   const json::object info = parse_object_or_empty(output);
   const auto revision = find_revision(info);
   const json::value* name = info.if_contains("name");
   if (!revision || name == nullptr || !name->is_string()) return std::nullopt;
-  return RemoteBackup{.host = host, .remote_path = file, .name = std::string(name->get_string()), .revision = *revision};
+  return RemoteBackup{
+      .host = host, .remote_path = file, .name = std::string(name->get_string()), .revision = *revision};
 }
 
 // Downloads to a new file, which appears only when it is complete.
@@ -88,7 +90,8 @@ void append_host_error(Error& error, const std::string& host, const ErrorValue& 
 
 }  // namespace
 
-Stage make_backup_stage(const Topology& topology, const DeploymentRun& run, const std::vector<std::uint64_t>& retained_runs) {
+Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
+                        const std::vector<std::uint64_t>& retained_runs) {
   Stage stage{.name = "backup"};
   const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
                                    ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_runs, " "))}};
@@ -126,12 +129,13 @@ Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number
   std::optional<RemoteBackup> best;
   Error error = errors::DeploymentBackupNotFound{.number = run_number};
   for (const std::string& host : hosts.topology.app.hosts) {
-    const std::string script =
-        make_host_script("backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run_number)));
+    const std::string script = make_host_script(
+        "backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run_number)));
     const auto result = run_backup_script(hosts, host, script);
     if (!result || !result->succeeded()) {
       const std::string_view output = result ? trim(result->stderr_text) : "";
-      append_host_error(error, host, result ? ErrorValue(output.substr(0, output.find('\n'))) : ErrorValue(result.error()));
+      append_host_error(error, host,
+                        result ? ErrorValue(output.substr(0, output.find('\n'))) : ErrorValue(result.error()));
       continue;
     }
     auto found = parse_backup_info(result->stdout_text, host, backup_file(hosts.topology, run_number));
@@ -148,12 +152,13 @@ Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std:
   const std::string uploaded = uploaded_file(hosts.topology, run_number);
   const std::string remote_path = fmt::format("{}/given-{}.ccbackup", backups_directory(hosts.topology), run_number);
   TRYV(connection->upload(file, uploaded, deadline));
-  const ShellVariables variables = backup_variables(hosts.topology, remote_path) + ShellVariables{{"upload_file", uploaded}};
+  const ShellVariables variables =
+      backup_variables(hosts.topology, remote_path) + ShellVariables{{"upload_file", uploaded}};
   TRY(const ProcessResult result,
       connection->run(wrap_as_root(make_host_script("backups", "receive_and_verify_backup", variables)), deadline));
   if (!result.succeeded())
-    return fail(
-        errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = parse_script_output(result.stderr_text)});
+    return fail(errors::BackupRefusedByHost{
+        .file = file.string(), .host = host, .output = parse_script_output(result.stderr_text)});
   if (auto found = parse_backup_info(result.stdout_text, host, remote_path)) return *std::move(found);
   return fail(errors::UnexpectedBackupOutput{.host = host, .output = result.stdout_text});
 }
@@ -190,14 +195,15 @@ Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path&
 }
 
 Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup) {
-  const std::string script = make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.remote_path));
+  const std::string script =
+      make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.remote_path));
   TRY(const ProcessResult result, run_backup_script(hosts, backup.host, script));
   if (result.succeeded()) return result.stdout_text;
   return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = parse_script_output(result.stderr_text)});
 }
 
 RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target,
-                                const DeploymentRun& run, const Path& work_dir) {
+                                  const DeploymentRun& run, const Path& work_dir) {
   RestoreStages out;
   const Path fetched = work_dir / "backup.ccbackup", since = work_dir / "since.json";
   const std::string uploaded = uploaded_file(topology, run.number);
@@ -205,52 +211,56 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
   const std::string remote_changes_path = fmt::format("{}/restore-{}.json", backups_directory(topology), run.number);
   const std::string changes = run.state_dir() + "/since.json";
   const ShellVariables variables =
-      backup_variables(topology, remote_path) + ShellVariables{{"run_dir", run.state_dir()},
-                                                         {"upload_file", uploaded},
-                                                         {"changes", changes},
-                                                         {"since_file", backup.from_other_installation ? "" : remote_changes_path},
-                                                         {"target_binary", target.install_dir() + "/bin/config-center"},
-                                                         {"members", format_voters(topology)},
-                                                         {"data_dir", topology.app.data_dir}};
+      backup_variables(topology, remote_path) +
+      ShellVariables{{"run_dir", run.state_dir()},
+                     {"upload_file", uploaded},
+                     {"changes", changes},
+                     {"since_file", backup.from_other_installation ? "" : remote_changes_path},
+                     {"target_binary", target.install_dir() + "/bin/config-center"},
+                     {"members", format_voters(topology)},
+                     {"data_dir", topology.app.data_dir}};
   const ShellVariables download{{"marker", run.state_dir() + "/fetched"},
                                 {"phrase", std::string(errors::WillBeDownloaded::kReason)}};
 
-  out.before_configure.push_back({.name = "download the backup",
-                        .steps = {{.host = backup.host,
-                                   .name = errors::StepCopyBackup{.backup = backup.name},
-                                   .check_script = make_host_script("common", "check_marker", download),
-                                   .apply_script = make_host_script("common", "set_marker", download),
-                                   .undo_script = "",
-                                   .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
-                                   .timeout = kBackupTimeout}}});
+  out.before_configure.push_back(
+      {.name = "download the backup",
+       .steps = {{.host = backup.host,
+                  .name = errors::StepCopyBackup{.backup = backup.name},
+                  .check_script = make_host_script("common", "check_marker", download),
+                  .apply_script = make_host_script("common", "set_marker", download),
+                  .undo_script = "",
+                  .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
+                  .timeout = kBackupTimeout}}});
   Stage upload{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
       compare{.name = "find the changes that will be lost"};
   Stage restore{.name = std::string(kRestoreStageName)};
   for (const std::string& host : topology.app.hosts) {
     upload.steps.push_back({.host = host,
-                         .name = errors::StepCopyBackup{.backup = backup.name},
-                         .check_script = make_host_script("backups", "check_received", variables),
-                         .apply_script = make_host_script("backups", "receive_backup", variables),
-                         .undo_script = make_host_script("backups", "delete_backup", variables),
-                         .upload = FileUpload{.local_path = fetched, .remote_path = uploaded},
-                         .timeout = kBackupTimeout});
+                            .name = errors::StepCopyBackup{.backup = backup.name},
+                            .check_script = make_host_script("backups", "check_received", variables),
+                            .apply_script = make_host_script("backups", "receive_backup", variables),
+                            .undo_script = make_host_script("backups", "delete_backup", variables),
+                            .upload = FileUpload{.local_path = fetched, .remote_path = uploaded},
+                            .timeout = kBackupTimeout});
     stop.steps.push_back(
         make_stop_step({.component = "app", .host = host, .unit = std::string(kNodeUnit), .readiness_script = ""}));
-    compare.steps.push_back({.host = host,
-                             .name = errors::StepChangesSinceBackup{},
-                             .check_script = make_host_script("backups", "check_changes_recorded", variables),
-                             .apply_script = make_host_script("backups", "record_changes", variables),
-                             .undo_script = make_host_script("backups", "delete_recorded_changes", variables),
-                             .download = FileDownload{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
-                             .timeout = kBackupTimeout});
-    restore.steps.push_back(
+    compare.steps.push_back(
         {.host = host,
-         .name = errors::StepRestoreBackup{.backup = backup.name},
-         .check_script = make_host_script("backups", "check_restored", variables),
-         .apply_script = make_host_script("backups", "restore_data", variables),
-         .undo_script = make_host_script("backups", "undo_restore", variables),
-         .upload = backup.from_other_installation ? std::nullopt : std::optional(FileUpload{.local_path = since, .remote_path = uploaded}),
+         .name = errors::StepChangesSinceBackup{},
+         .check_script = make_host_script("backups", "check_changes_recorded", variables),
+         .apply_script = make_host_script("backups", "record_changes", variables),
+         .undo_script = make_host_script("backups", "delete_recorded_changes", variables),
+         .download = FileDownload{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
          .timeout = kBackupTimeout});
+    restore.steps.push_back({.host = host,
+                             .name = errors::StepRestoreBackup{.backup = backup.name},
+                             .check_script = make_host_script("backups", "check_restored", variables),
+                             .apply_script = make_host_script("backups", "restore_data", variables),
+                             .undo_script = make_host_script("backups", "undo_restore", variables),
+                             .upload = backup.from_other_installation
+                                           ? std::nullopt
+                                           : std::optional(FileUpload{.local_path = since, .remote_path = uploaded}),
+                             .timeout = kBackupTimeout});
   }
   // All nodes restore the same backup. The report of the node with the highest revision is used, because that node has
   // all acknowledged changes.
@@ -274,7 +284,8 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
   return out;
 }
 
-Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run, const DeploymentRun& run) {
+Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run,
+                                const DeploymentRun& run) {
   Stage stage{.name = "data of " + site.name};
   const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)},
                                  {"run_dir", run.state_dir()},
@@ -293,4 +304,4 @@ Stage make_observer_reset_stage(const Topology& topology, const Site& site, std:
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

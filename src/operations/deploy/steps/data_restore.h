@@ -15,8 +15,9 @@
 namespace cc::deploy {
 
 // Creates an encrypted and verified backup of each running node's state on its own host, with the current release.
-// Deletes older backups, except the two newest and those of the runs in `retained_runs`.
-Stage make_backup_stage(const Topology& topology, const DeploymentRun& run, const std::vector<std::uint64_t>& retained_runs);
+// Deletes older backups, except the two latest and those of the runs in `retained_runs`.
+Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
+                        const std::vector<std::uint64_t>& retained_runs);
 
 // Fails if `target` is older than the release of a node, and cannot read the backup that this run has made there.
 Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target, const DeploymentRun& run);
@@ -29,14 +30,14 @@ struct RemoteBackup {
   std::uint64_t revision = 0;
   bool from_other_installation = false;  // then its revisions do not continue those of this installation
 };
-// Finds the backup of a run on the host with the newest one. not_found if no host has one.
+// Finds the backup of a run on the host with the latest one. not_found if no host has one.
 Result<RemoteBackup> find_backup(const HostPool& hosts, std::uint64_t run_number);
 
 // Uploads a backup of the operator to a node's host for this run. Verifies every row there with the node's key.
 Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std::uint64_t run_number);
 
 // Creates and verifies a backup of the current data on a running node: on the leader, which has all data, or on another
-// node if that fails. Downloads the encrypted file into the operator's folder under its name; already_exists if it
+// node if that fails. Downloads the encrypted file into the operator's directory under its name; already_exists if it
 // exists.
 struct FetchedBackup {
   RemoteBackup backup;
@@ -47,21 +48,22 @@ Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path&
 // A text with the changes since the backup, from the host that has the backup.
 Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup);
 
-// Stops all nodes, records the changes since the backup on the node with the newest data, and restores every node. If
-// the backup is from another installation, clients receive all configs again. `before_configure` runs before the configuration is
-// restored, `after_configure` before the nodes start. The nodes form a new cluster with all of them as members. `work_dir`: a
-// temporary folder on the operator's machine that must exist until the end.
+// Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. If
+// the backup is from another installation, clients receive all configs again. `before_configure` runs before the
+// configuration is restored, `after_configure` before the nodes start. The nodes form a new cluster with all of them as
+// members. `work_dir`: a temporary directory on the operator's machine that must exist until the end.
 struct RestoreStages {
   Stages before_configure, after_configure;
 };
 RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup, const ProgramRelease& target,
-                                const DeploymentRun& run, const Path& work_dir);
+                                  const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.
 inline constexpr std::string_view kRestoreStageName = "restore the data";
 
 // Stops the observers of the site that have data from before the run `restore_run`, and sets that data aside. So a site
 // that a restore has left out follows with the next deployment.
-Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run, const DeploymentRun& run);
+Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run,
+                                const DeploymentRun& run);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

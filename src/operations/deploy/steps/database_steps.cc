@@ -25,7 +25,8 @@ std::string database_setup_sql(const Topology& topology, const Secrets& secrets)
   if (topology.exporters)
     sql += create_role_sql(kExporterRole, "LOGIN") + fmt::format("GRANT pg_monitor TO {};\n", kExporterRole);
   if (!database.replicas.empty()) {
-    sql += create_role_sql(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication_password));
+    sql +=
+        create_role_sql(kReplicationRole, fmt::format("LOGIN REPLICATION PASSWORD '{}'", secrets.replication_password));
     sql += create_role_sql(kRewindRole, fmt::format("LOGIN PASSWORD '{}'", secrets.rewind_password));
     for (const char* function : {"pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)",
                                  "pg_read_binary_file(text)", "pg_read_binary_file(text, bigint, bigint, boolean)"})
@@ -68,10 +69,10 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets) 
 }
 
 Step make_replica_clone_step(const Topology& topology, const Host& replica) {
-  const ShellVariables variables =
-      database_shell_variables(*topology.database) + ShellVariables{{"replication_conninfo", replication_conninfo(topology, replica)},
-                                                              {"rewind_conninfo", rewind_conninfo(topology, replica)},
-                                                              {"slot", replication_slot_name(replica.name)}};
+  const ShellVariables variables = database_shell_variables(*topology.database) +
+                                   ShellVariables{{"replication_conninfo", replication_conninfo(topology, replica)},
+                                                  {"rewind_conninfo", rewind_conninfo(topology, replica)},
+                                                  {"slot", replication_slot_name(replica.name)}};
   return {.host = replica.name,
           .name = errors::StepDatabaseCopy{},
           .check_script = make_host_script("database", "check_replica", variables),
@@ -80,4 +81,4 @@ Step make_replica_clone_step(const Topology& topology, const Host& replica) {
           .timeout = std::chrono::hours(6)};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -62,7 +62,8 @@ ErrorValue decode_phrase(const json::object& step, const std::string& name) {
   const std::string english = string_or_empty(step, name);
   const auto* phrase = step.if_contains(name + "_phrase");
   if (phrase == nullptr) return english;
-  const ErrorValue restored = error_from_problem_json(json::object{{"message", english}, {"localized_message", *phrase}});
+  const ErrorValue restored =
+      error_from_problem_json(json::object{{"message", english}, {"localized_message", *phrase}});
   return to_english(restored) == english ? restored : ErrorValue(english);
 }
 
@@ -75,13 +76,15 @@ Result<DeploymentRecord> parse_record(const Path& file, std::string_view text) {
   if (error || !value.is_object()) return corrupt_error(errors::DeploymentRecordNotJson{});
   const json::object& object = value.get_object();
   DeploymentRecord record{.operation = string_or_empty(object, "operation"),
-                .user = string_or_empty(object, "who"),
-                .release_name = string_or_empty(object, "release"),
-                .fingerprint = string_or_empty(object, "state"),
-                .outcome = string_or_empty(object, "result")};
+                          .user = string_or_empty(object, "who"),
+                          .release_name = string_or_empty(object, "release"),
+                          .fingerprint = string_or_empty(object, "state"),
+                          .outcome = string_or_empty(object, "result")};
   const auto* number = object.if_contains("number");
-  const auto started_at = parse_timestamp(string_or_empty(object, "began")), finished_at = parse_timestamp(string_or_empty(object, "ended"));
-  if (number == nullptr || !number->is_number() || !started_at || !finished_at) return corrupt_error(errors::DeploymentRecordHead{});
+  const auto started_at = parse_timestamp(string_or_empty(object, "began")),
+             finished_at = parse_timestamp(string_or_empty(object, "ended"));
+  if (number == nullptr || !number->is_number() || !started_at || !finished_at)
+    return corrupt_error(errors::DeploymentRecordHead{});
   record.run_number = number->to_number<std::uint64_t>();
   record.started_at = *started_at;
   record.finished_at = *finished_at;
@@ -96,11 +99,11 @@ Result<DeploymentRecord> parse_record(const Path& file, std::string_view text) {
     const auto* elapsed = step.if_contains("took_ms");
     if (!state || elapsed == nullptr || !elapsed->is_int64()) return corrupt_error("steps");
     record.step_results.push_back({.stage_name = string_or_empty(step, "stage"),
-                               .host = string_or_empty(step, "host"),
-                               .step_name = decode_phrase(step, "step"),
-                               .state = *state,
-                               .message = decode_phrase(step, "message"),
-                               .elapsed = std::chrono::milliseconds(elapsed->get_int64())});
+                                   .host = string_or_empty(step, "host"),
+                                   .step_name = decode_phrase(step, "step"),
+                                   .state = *state,
+                                   .message = decode_phrase(step, "message"),
+                                   .elapsed = std::chrono::milliseconds(elapsed->get_int64())});
   }
   return record;
 }
@@ -118,10 +121,12 @@ bool has_started_nodes(const DeploymentRecord& record) {
   return std::ranges::any_of(nodes, [](const auto& node) { return node.second != StepResult::State::undone; });
 }
 
-std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records, const DeploymentRecord& target) {
+std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records,
+                                                const DeploymentRecord& target) {
   std::vector<std::uint64_t> runs;
   for (const DeploymentRecord& record : records) {
-    const bool is_later = record.run_number > target.run_number && !record.release_name.empty() && record.release_name != target.release_name;
+    const bool is_later = record.run_number > target.run_number && !record.release_name.empty() &&
+                          record.release_name != target.release_name;
     if (!is_later || !has_started_nodes(record)) continue;
     runs.push_back(record.run_number);
     if (record.outcome != "begun") break;
@@ -134,7 +139,8 @@ std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentReco
   std::set<std::string_view> releases;
   std::set<std::uint64_t> runs;
   for (const DeploymentRecord& record : std::views::reverse(records)) {
-    if (record.outcome != "good" || record.fingerprint.empty() || !releases.insert(record.release_name).second) continue;
+    if (record.outcome != "good" || record.fingerprint.empty() || !releases.insert(record.release_name).second)
+      continue;
     if (releases.size() > kRetainedReleases) break;
     for (const std::uint64_t run : rollback_backup_runs(records, record))
       runs.insert(run);
@@ -217,7 +223,8 @@ Result<DeploymentRecord> DeploymentHistory::get(std::uint64_t run_number) const 
 Result<DeploymentRecord> DeploymentHistory::last_successful(std::string_view excluded_fingerprint) const {
   TRY(std::vector<DeploymentRecord> records, list());
   for (DeploymentRecord& record : std::views::reverse(records)) {
-    if (record.outcome == "good" && !record.fingerprint.empty() && record.fingerprint != excluded_fingerprint) return std::move(record);
+    if (record.outcome == "good" && !record.fingerprint.empty() && record.fingerprint != excluded_fingerprint)
+      return std::move(record);
   }
   return fail(errors::NoGoodDeployment{});
 }
@@ -233,4 +240,4 @@ Result<> DeploymentHistory::save_topology(std::uint64_t run_number, std::string_
   return write_file(topology_path(run_number), text, 0600);
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

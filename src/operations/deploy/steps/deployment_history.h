@@ -1,5 +1,5 @@
-// The history of operations on an installation, stored beside its topology: one folder for each run, with the topology
-// of that time.
+// The history of operations on an installation, stored beside its topology: one directory for each run, with the
+// topology of that time.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +21,8 @@ struct DeploymentRecord {
   // Identifies the release and topology of the installation after a successful run. Empty: both are unchanged.
   std::string fingerprint;
   Timestamp started_at{}, finished_at{};  // ended equals began while the operation runs, or if it was interrupted
-  std::string outcome;     // "begun", "good", "failed", "rolled back"
-  bool tls_enabled = false;       // clients use TLS since this operation
+  std::string outcome;                    // "begun", "good", "failed", "rolled back"
+  bool tls_enabled = false;               // clients use TLS since this operation
   std::vector<StepResult> step_results;
 };
 
@@ -32,8 +32,9 @@ bool has_started_nodes(const DeploymentRecord& record);
 
 // The runs that may have the backup with the data that the release of `target` has left: the first later deployment of
 // another release that has changed the nodes. An interrupted one may have ended before its backup, so the next follows.
-// Empty if no other release was deployed. `records`: all, the newest last.
-std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records, const DeploymentRecord& target);
+// Empty if no other release was deployed. `records`: all, the latest last.
+std::vector<std::uint64_t> rollback_backup_runs(const std::vector<DeploymentRecord>& records,
+                                                const DeploymentRecord& target);
 
 // The runs with the backups for a rollback to the current release and to the three releases before it.
 std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentRecord>& records);
@@ -42,7 +43,7 @@ std::vector<std::uint64_t> retained_backup_runs(const std::vector<DeploymentReco
 std::uint64_t last_restore_run(const std::vector<DeploymentRecord>& records);
 
 // Returns conflict if the installation runs another major version than `version`. Their nodes cannot connect, so a
-// rolling upgrade would stop at the first one. `records`: all, the newest last.
+// rolling upgrade would stop at the first one. `records`: all, the latest last.
 Result<> check_same_major_version(const std::vector<DeploymentRecord>& records, std::string_view version);
 
 class DeploymentHistory {
@@ -50,7 +51,7 @@ class DeploymentHistory {
   // `directory`: "deployments/<installation>" beside the topology.
   explicit DeploymentHistory(Path directory) : directory_(std::move(directory)) {}
 
-  // Sorted, the newest last. Returns corruption with the name of the file.
+  // Sorted, the latest last. Returns corruption with the name of the file.
   Result<std::vector<DeploymentRecord>> list() const;
   Result<DeploymentRecord> get(std::uint64_t run_number) const;  // not_found lists the existing records
   // The last successful record with another state than `excluded_fingerprint`. Returns not_found if there is none.
@@ -69,4 +70,4 @@ class DeploymentHistory {
   Path directory_;
 };
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -13,11 +13,15 @@ using testing::HasSubstr;
 class DeploymentHistoryTest : public testing::Test {
  protected:
   void keep(std::uint64_t number, std::string state, std::string result = "good") {
-    DeploymentRecord record{.run_number = number, .operation = "deploy", .user = "me", .release_name = "r" + std::to_string(number)};
+    DeploymentRecord record{
+        .run_number = number, .operation = "deploy", .user = "me", .release_name = "r" + std::to_string(number)};
     record.fingerprint = std::move(state);
     record.outcome = std::move(result);
-    record.step_results = {
-        {.stage_name = "s", .host = "a", .step_name = "x", .state = StepResult::State::failed, .message = "no \"room\""}};
+    record.step_results = {{.stage_name = "s",
+                            .host = "a",
+                            .step_name = "x",
+                            .state = StepResult::State::failed,
+                            .message = "no \"room\""}};
     ASSERT_TRUE(records.save(record));
   }
   TempDirectory directory;
@@ -50,7 +54,8 @@ std::vector<DeploymentRecord> make_records(const std::vector<std::string>& relea
   for (const std::string& entry : releases) {
     const std::string result = entry.starts_with('!') ? "failed" : entry.starts_with('?') ? "begun" : "good";
     const std::string release = result == "good" ? entry : entry.substr(1);
-    records.push_back({.run_number = records.size() + 1, .release_name = release, .fingerprint = release, .outcome = result});
+    records.push_back(
+        {.run_number = records.size() + 1, .release_name = release, .fingerprint = release, .outcome = result});
   }
   return records;
 }
@@ -98,15 +103,16 @@ TEST_F(DeploymentHistoryTest, ListExistingOnesIfOneIsMissing) {
 TEST(NodesOfARecord, KeepTheReleaseBeforeIfTheOperationWasUndoneOrDidNotStartThem) {
   const auto node = [](std::string host, StepResult::State state, int ms) {
     return StepResult{.host = std::move(host),
-                   .step_name = "service config-center.service",
-                   .state = state,
-                   .elapsed = std::chrono::milliseconds(ms)};
+                      .step_name = "service config-center.service",
+                      .state = state,
+                      .elapsed = std::chrono::milliseconds(ms)};
   };
   using State = StepResult::State;
   EXPECT_TRUE(has_started_nodes({.outcome = "good"}));
   EXPECT_TRUE(has_started_nodes({.outcome = "begun"})) << "it was interrupted";
   EXPECT_FALSE(has_started_nodes({.outcome = "failed"})) << "a host was unreachable";
-  DeploymentRecord record{.outcome = "failed", .step_results = {node("a", State::done, 5), node("b", State::failed, 5)}};
+  DeploymentRecord record{.outcome = "failed",
+                          .step_results = {node("a", State::done, 5), node("b", State::failed, 5)}};
   EXPECT_TRUE(has_started_nodes(record));
   record.step_results.push_back(node("b", State::undone, 5));
   record.step_results.push_back(node("a", State::undone, 5));
@@ -117,12 +123,14 @@ TEST(NodesOfARecord, KeepTheReleaseBeforeIfTheOperationWasUndoneOrDidNotStartThe
 
 TEST(FailoverRecords, NameThePromotedHostUntilTheFailoverIsCompleted) {
   const auto record = [](std::string operation, std::string state, std::string result) {
-    return DeploymentRecord{.operation = std::move(operation), .fingerprint = std::move(state), .outcome = std::move(result)};
+    return DeploymentRecord{
+        .operation = std::move(operation), .fingerprint = std::move(state), .outcome = std::move(result)};
   };
   DeploymentRecord failover = record("failover database", "two", "failed");
   std::vector<DeploymentRecord> records{record("deploy", "one", "good"), failover};
   EXPECT_EQ(find_unrecorded_primary(records), "") << "it failed before the promotion";
-  failover.step_results = {{.host = "db2", .step_name = "promote to primary of PostgreSQL", .state = StepResult::State::done}};
+  failover.step_results = {
+      {.host = "db2", .step_name = "promote to primary of PostgreSQL", .state = StepResult::State::done}};
   records.back() = failover;
   records.push_back(record("failover database", "two", "failed"));  // the second attempt has nothing to promote
   records.push_back(record("restart", "", "good"));
@@ -140,4 +148,4 @@ TEST_F(DeploymentHistoryTest, NameDamagedFiles) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -54,10 +54,13 @@ ErrorValue describe_lock_holder(std::string_view holder) {
                                       .since = holder.substr(since + kSince.size())};
 }
 
-Result<DeploymentLock> DeploymentLock::acquire(HostConnection& connection, const std::string& operation, const Clock& clock) {
-  const std::string holder = fmt::format("{}, {}, since {}", operation, process_identity(), format_timestamp(clock.wall_time()));
+Result<DeploymentLock> DeploymentLock::acquire(HostConnection& connection, const std::string& operation,
+                                               const Clock& clock) {
+  const std::string holder =
+      fmt::format("{}, {}, since {}", operation, process_identity(), format_timestamp(clock.wall_time()));
   TRY(const std::string other_holder,
-      run_lock_script(connection, make_host_script("lock", "acquire_lock", lock_variables(holder)), {clock, clock.now() + kLockTimeout}));
+      run_lock_script(connection, make_host_script("lock", "acquire_lock", lock_variables(holder)),
+                      {clock, clock.now() + kLockTimeout}));
   if (other_holder.empty()) return DeploymentLock(connection, clock, holder);
   return fail(errors::DeploymentLocked{.holder = describe_lock_holder(other_holder)});
 }
@@ -78,4 +81,4 @@ Result<> force_unlock(HostConnection& connection, const Deadline& deadline) {
   return {};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

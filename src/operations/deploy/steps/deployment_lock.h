@@ -1,5 +1,5 @@
-// The lock of an installation, which allows one operation at a time. It is a folder on the first host of the main site,
-// and contains the holder, the time and the operation.
+// The lock of an installation, which allows one operation at a time. It is a directory on the first host of the main
+// site, and contains the holder, the time and the operation.
 #pragma once
 
 #include <string>
@@ -18,7 +18,9 @@ class DeploymentLock {
   static Result<DeploymentLock> acquire(HostConnection& connection, const std::string& operation, const Clock& clock);
   ~DeploymentLock();
   DeploymentLock(DeploymentLock&& other) noexcept
-      : connection_(std::exchange(other.connection_, nullptr)), clock_(other.clock_), holder_(std::move(other.holder_)) {}
+      : connection_(std::exchange(other.connection_, nullptr)),
+        clock_(other.clock_),
+        holder_(std::move(other.holder_)) {}
   DeploymentLock& operator=(DeploymentLock&&) = delete;
 
  private:
@@ -29,8 +31,8 @@ class DeploymentLock {
   std::string holder_;  // description of the holder
 };
 
-// The host on which the lock is stored: the same before and after nodes are added or removed. `lost_host`: a host that is
-// permanently lost, so no other operation can use its lock; empty if there is none.
+// The host on which the lock is stored: the same before and after nodes are added or removed. `lost_host`: a host that
+// is permanently lost, so no other operation can use its lock; empty if there is none.
 const Host& select_lock_host(const Topology& topology, std::string_view lost_host = {});
 
 // The holder of the lock; empty: it is not held.
@@ -39,4 +41,4 @@ Result<std::string> read_lock_holder(HostConnection& connection, const Deadline&
 ErrorValue describe_lock_holder(std::string_view holder);
 Result<> force_unlock(HostConnection& connection, const Deadline& deadline);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
+#include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_service.h"
-#include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/file_step.h"
@@ -29,7 +29,8 @@ Stage configure_stage(const DesiredState& desired) {
       // The new release validates the file, because it will read it.
       if (const auto pos = file.validate_command.find(kCurrentReleaseLink); pos != std::string::npos)
         file.validate_command.replace(pos, kCurrentReleaseLink.size(), desired.release.install_dir());
-      stage.steps.push_back(make_file_step(host.name, file, desired.secrets, desired.run, desired.overwrite_manual_changes));
+      stage.steps.push_back(
+          make_file_step(host.name, file, desired.secrets, desired.run, desired.overwrite_manual_changes));
     }
   }
   return stage;
@@ -49,14 +50,15 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
                                    {"node_only", to_yes_no(nodes)},
                                    {"node_unit", std::string(kNodeUnit)},
                                    {"data_dir", desired.topology.app.data_dir}};
-    stage.steps.push_back({.host = host.name,
-                           .name = nodes ? LocalizedMessage(errors::StepRemovedNodes{}) : LocalizedMessage(errors::StepRemovedServices{}),
-                           .check_script = make_host_script("removed_services", "check_removed_services", variables),
-                           .apply_script = nodes ? make_host_script("removed_services", "stop_removed_node", variables)
-                                           : make_host_script("removed_services", "stop_removed_services", variables),
-                           .undo_script = "",
-                           // Not for a node: it has already left the cluster.
-                           .post_undo_script = nodes ? "" : make_host_script("removed_services", "start_removed_services", variables)});
+    stage.steps.push_back(
+        {.host = host.name,
+         .name = nodes ? LocalizedMessage(errors::StepRemovedNodes{}) : LocalizedMessage(errors::StepRemovedServices{}),
+         .check_script = make_host_script("removed_services", "check_removed_services", variables),
+         .apply_script = nodes ? make_host_script("removed_services", "stop_removed_node", variables)
+                               : make_host_script("removed_services", "stop_removed_services", variables),
+         .undo_script = "",
+         // Not for a node: it has already left the cluster.
+         .post_undo_script = nodes ? "" : make_host_script("removed_services", "start_removed_services", variables)});
   }
   return stage;
 }
@@ -72,7 +74,8 @@ Step only_if_inactive(Step step, std::string_view unit) {
 }
 
 Step only_if_active(Step step, std::string_view unit) {
-  step.check_script = make_host_script("services", "skip_if_inactive", {{"unit", std::string(unit)}}) + step.check_script;
+  step.check_script =
+      make_host_script("services", "skip_if_inactive", {{"unit", std::string(unit)}}) + step.check_script;
   return step;
 }
 
@@ -80,19 +83,23 @@ Step only_if_active(Step step, std::string_view unit) {
 // read it. Then the node runs the new release again: otherwise the cluster could lose its majority. `start_previous`:
 // the script that starts the previous release.
 std::string start_previous_or_new_script(const std::string& start_previous, const DesiredState& desired,
-                                 const SystemdService& service) {
-  return make_host_script(
-             "services", "try_previous_release",
-             {{"start_previous", start_previous}, {"run_dir", desired.run.state_dir()}, {"release", desired.release.name}}) +
+                                         const SystemdService& service) {
+  return make_host_script("services", "try_previous_release",
+                          {{"start_previous", start_previous},
+                           {"run_dir", desired.run.state_dir()},
+                           {"release", desired.release.name}}) +
          release_activation_script(desired.release, desired.run) +
          make_host_script("services", "restart_with_new_release",
-                     {{"unit", service.unit}, {"readiness_check", service.readiness_script}, {"state_dir", std::string(kDeployStateDir)}});
+                          {{"unit", service.unit},
+                           {"readiness_check", service.readiness_script},
+                           {"state_dir", std::string(kDeployStateDir)}});
 }
 
 Step deploy_service_step(const DesiredState& desired, const SystemdService& service) {
   const bool node = service.component == "app";
-  Step step = make_ensure_running_step(service, render_host_files(desired.topology, desired.secrets, desired.topology.host(service.host)),
-                           node ? desired.release.name : "", desired.run);
+  Step step = make_ensure_running_step(
+      service, render_host_files(desired.topology, desired.secrets, desired.topology.host(service.host)),
+      node ? desired.release.name : "", desired.run);
   if (!node) return step;
   step.apply_script = release_activation_script(desired.release, desired.run) + step.apply_script;
   const std::vector<std::string>& voters = desired.topology.app.hosts;
@@ -102,7 +109,8 @@ Step deploy_service_step(const DesiredState& desired, const SystemdService& serv
   }
   step.undo_script += release_rollback_script(desired.run);
   // The undo of a restore also restores the data of the previous release.
-  if (!desired.restore_from) step.post_undo_script = start_previous_or_new_script(step.post_undo_script, desired, service);
+  if (!desired.restore_from)
+    step.post_undo_script = start_previous_or_new_script(step.post_undo_script, desired, service);
   // An added node votes. It must leave the cluster before it stops, because the others may have no majority without it.
   // A restore adds no nodes.
   if (!desired.restore_from && is_host_listed(service.host, desired.topology.app.joined_hosts))
@@ -122,7 +130,8 @@ void append_stages(Stages& stages, Stages extra) {
 
 // Groups consecutive services of the same stage, and makes a step for each.
 template <class StepFactory>
-Stages group_into_stages(const Topology& topology, const std::vector<SystemdService>& services, const StepFactory& make_step) {
+Stages group_into_stages(const Topology& topology, const std::vector<SystemdService>& services,
+                         const StepFactory& make_step) {
   Stages stages;
   for (const SystemdService& service : services) {
     const std::string name = stage_name(topology, service);
@@ -160,8 +169,9 @@ Stages membership_stages(const DesiredState& desired, const Site& site) {
 Step start_without_deploy_step(const DesiredState& desired, const SystemdService& service) {
   Step step = deploy_service_step(desired, service);
   if (service.component == "app") {
-    step.apply_script += make_host_script("services", "invalidate_changed_fingerprint",
-                               {{"unit", service.unit}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
+    step.apply_script += make_host_script(
+        "services", "invalidate_changed_fingerprint",
+        {{"unit", service.unit}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
   }
   return step;
 }
@@ -220,16 +230,18 @@ Stages make_deployment_stages(const DesiredState& desired) {
   Stages restore;  // run after the configuration and before the nodes start
   if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_runs));
   if (desired.restore_from) {
-    RestoreStages parts = make_restore_stages(topology, *desired.restore_from, desired.release, desired.run, desired.work_dir);
+    RestoreStages parts =
+        make_restore_stages(topology, *desired.restore_from, desired.release, desired.run, desired.work_dir);
     append_stages(stages, std::move(parts.before_configure));
     restore = std::move(parts.after_configure);
   }
   append_stages(stages, {make_install_stage(topology), make_release_install_stage(topology, desired.release)});
-  stages.push_back(
-      make_external_servers_stage(topology, desired.secrets.local_files, desired.release.install_dir() + "/bin/config-center"));
+  stages.push_back(make_external_servers_stage(topology, desired.secrets.local_files,
+                                               desired.release.install_dir() + "/bin/config-center"));
   stages.push_back(configure_stage(desired));
   // After the files are written, because an older release may not know the settings of a newer one.
-  if (desired.take_backup && !desired.restore_from) stages.push_back(make_downgrade_check_stage(topology, desired.release, desired.run));
+  if (desired.take_backup && !desired.restore_from)
+    stages.push_back(make_downgrade_check_stage(topology, desired.release, desired.run));
   // A replica must be stopped before its slot can be deleted. Nodes are stopped last, after they were removed from the
   // cluster.
   stages.push_back(removed_services_stage(desired, false));
@@ -242,11 +254,12 @@ Stages make_deployment_stages(const DesiredState& desired) {
       stages.push_back(std::move(copies));
     }
     if (stage.name == "cache")
-      append_stages(stages, {make_cache_initial_roles_stage(topology, desired.secrets), make_cache_tls_stage(topology, desired.run)});
+      append_stages(stages, {make_cache_initial_roles_stage(topology, desired.secrets),
+                             make_cache_tls_stage(topology, desired.run)});
     const bool nodes = stage.name == "app", primary = stage.name == "database";
     if (nodes && topology.cache)
       append_stages(stages, {make_cache_limits_stage(topology, desired.secrets, desired.run),
-                      make_cache_priority_stage(topology, desired.secrets)});
+                             make_cache_priority_stage(topology, desired.secrets)});
     if (nodes && desired.restore_from) {
       append_stages(stages, std::exchange(restore, {}));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {
@@ -261,11 +274,12 @@ Stages make_deployment_stages(const DesiredState& desired) {
     }
     stages.push_back(std::move(stage));
     if (primary)
-      stages.push_back({.name = std::string(kDatabaseRolesStageName), .steps = {make_database_roles_step(topology, desired.secrets)}});
+      stages.push_back({.name = std::string(kDatabaseRolesStageName),
+                        .steps = {make_database_roles_step(topology, desired.secrets)}});
   }
   stages.push_back(make_leave_stage(topology));
   stages.push_back(removed_services_stage(desired, true));
   return stages;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -19,15 +19,15 @@ struct DesiredState {
   const Secrets& secrets;
   ProgramRelease release;
   DeploymentRun run;
-  bool overwrite_manual_changes = false;                          // also files with manual changes
-  bool take_backup = false;                             // back up the nodes' data first
+  bool overwrite_manual_changes = false;                 // also files with manual changes
+  bool take_backup = false;                              // back up the nodes' data first
   std::vector<std::uint64_t> retained_backup_runs = {};  // the runs whose backups must not be deleted
-  // Restore the nodes' data from this backup before they start. `work_dir`: a temporary folder on the operator's machine
-  // that must exist until the end.
+  // Restore the nodes' data from this backup before they start. `work_dir`: a temporary directory on the operator's
+  // machine that must exist until the end.
   std::optional<RemoteBackup> restore_from = {};
   Path work_dir = {};
   std::uint64_t last_restore_run = 0;  // of the earlier runs: see deployment_history.h
-  bool wait_for_voters = true;    // restart a voter that works only while all others do
+  bool wait_for_voters = true;         // restart a voter that works only while all others do
 };
 
 // Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of
@@ -48,4 +48,4 @@ Stages make_stop_stages(const std::vector<SystemdService>& services);
 Stages make_restart_stages(const DesiredState& desired, const std::vector<SystemdService>& services);
 Stages make_reload_stages(const DesiredState& desired, const std::vector<SystemdService>& services);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

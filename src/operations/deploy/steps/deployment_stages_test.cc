@@ -47,7 +47,7 @@ TEST(HostOfTheLock, IsNoLostHostAndStaysWhenNodesAreRemoved) {
   EXPECT_EQ(select_lock_host(topology).name, "one");
 }
 
-// A host with a temporary folder instead of kKept.
+// A host with a temporary directory instead of kKept.
 class LockTest : public testing::Test, protected HostConnection {
  protected:
   Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {
@@ -88,7 +88,8 @@ TEST_F(LockTest, CanBeRemovedWithoutAHolder) {
 
 TEST_F(LockTest, ReportsWhyItCannotBeStored) {
   ASSERT_TRUE(make_directories(state_dir()));
-  std::filesystem::create_symlink("nowhere", state_dir() / "lock");  // no folder can be created there, as on a full disk
+  std::filesystem::create_symlink("nowhere",
+                                  state_dir() / "lock");  // no directory can be created there, as on a full disk
   const auto refused = take();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
@@ -130,8 +131,8 @@ TEST(BackupBeforeAnUpgrade, DeletesOldOnesUnlessARollbackNeedsThem) {
 TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  const Stages stages =
-      make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+  const Stages stages = make_deployment_stages(
+      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const auto again = [&](std::string_view name) {
     const auto stage = std::ranges::find(stages, name, &Stage::name);
     return stage == stages.end() ? "there is no such stage" : stage->steps.front().post_undo_script;
@@ -145,10 +146,11 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   topology.app.node_ids = {{"app1", 1}, {"app2", 2}, {"app3", 3}};
   topology.app.joined_hosts = {"app2", "app3"};
   const Secrets secrets = make_test_secrets();
-  const Stages stages =
-      make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+  const Stages stages = make_deployment_stages(
+      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const std::vector<Step>& joining = std::ranges::find(stages, "joining", &Stage::name)->steps;
-  EXPECT_THAT(joining.front().undo_script, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
+  EXPECT_THAT(joining.front().undo_script,
+              testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
   const std::vector<Step>& nodes = std::ranges::find(stages, "app", &Stage::name)->steps;
   ASSERT_EQ(nodes.size(), 3U);
   EXPECT_THAT(nodes[0].undo_script, Calls("stop_if_previously_inactive"));
@@ -159,8 +161,8 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
 TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
   const Topology topology = make_full_topology();
   const Secrets secrets = make_test_secrets();
-  const Stages stages =
-      make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
+  const Stages stages = make_deployment_stages(
+      {.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const Step& step = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
   const std::string script = wait_for_other_voters_script(topology, step.host);
   EXPECT_THAT(step.apply_script, testing::StartsWith(script));
@@ -197,8 +199,7 @@ class FailedUpgrade : public testing::Test {
         "}\n"
         "journalctl() { echo 'the state was written by a newer version'; }\n";
     const std::string root = directory.path().string();
-    for (auto at = script.find(kInstallDir); at != std::string::npos;
-         at = script.find(kInstallDir, at + root.size()))
+    for (auto at = script.find(kInstallDir); at != std::string::npos; at = script.find(kInstallDir, at + root.size()))
       script.replace(at, kInstallDir.size(), root);
     script = std::string(kSystemd) + replace_state_dir(std::move(script), directory.path() / "kept");
     return FakeHost(directory.path(), true).run(wrap_as_root(script), {clock, clock.now() + std::chrono::minutes(1)});
@@ -241,8 +242,10 @@ TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
   const Secrets secrets = make_test_secrets();
   DesiredState desired{.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}};
   EXPECT_LT(stage_index(stage_names(desired), "joining"), stage_index(stage_names(desired), "app"));
-  desired.restore_from = RemoteBackup{
-      .host = "app1", .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup", .name = "x", .revision = 7};
+  desired.restore_from = RemoteBackup{.host = "app1",
+                                      .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup",
+                                      .name = "x",
+                                      .revision = 7};
   const auto names = stage_names(desired);
   EXPECT_LT(stage_index(names, "stop"), stage_index(names, "find the changes that will be lost"));
   EXPECT_LT(stage_index(names, "find the changes that will be lost"), stage_index(names, "configure"));
@@ -252,4 +255,4 @@ TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

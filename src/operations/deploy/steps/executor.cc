@@ -41,21 +41,25 @@ StepResult make_step_result(const StepRef& planned, State state, ErrorValue mess
 std::string checks_script(const std::vector<StepRef>& steps, const std::string& marker) {
   std::string script;
   for (const StepRef& ref : steps)
-    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_marker", marker}});
+    script +=
+        make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_marker", marker}});
   return script;
 }
 
 // Ends the script on a host without systemd; "" if no check needs systemd.
 std::string require_systemd_script(const std::vector<StepRef>& steps) {
   const bool needs = std::ranges::any_of(steps, [](const StepRef& ref) { return ref.step->needs_systemd; });
-  return needs ? make_host_script("steps", "require_systemd", {{"no_systemd_status", std::to_string(kExitNoSystemd)}}) : "";
+  return needs ? make_host_script("steps", "require_systemd", {{"no_systemd_status", std::to_string(kExitNoSystemd)}})
+               : "";
 }
 
-Result<std::vector<StepResult>> check_steps(HostConnection& connection, const std::vector<StepRef>& steps, const Clock& clock) {
+Result<std::vector<StepResult>> check_steps(HostConnection& connection, const std::vector<StepRef>& steps,
+                                            const Clock& clock) {
   const std::string marker = "end-of-check-" + random_id();
   const std::string& host = steps.front().step->host;
   TRY(const ProcessResult result,
-      connection.run(wrap_as_root(require_systemd_script(steps) + checks_script(steps, marker)), {clock, clock.now() + kCheckTimeout}));
+      connection.run(wrap_as_root(require_systemd_script(steps) + checks_script(steps, marker)),
+                     {clock, clock.now() + kCheckTimeout}));
   if (result.exit_code == kExitNoSystemd) {
     return fail(errors::HostWithoutSystemd{.host = host});
   }
@@ -71,10 +75,10 @@ Result<std::vector<StepResult>> check_steps(HostConnection& connection, const st
     const std::string_view status = trim(rest.substr(0, rest.find('\n')));
     rest.remove_prefix(std::min(rest.find('\n') + 1, rest.size()));
     outcomes.push_back(make_step_result(ref,
-                                  status == "0"                              ? State::unchanged
-                                  : status == std::to_string(kExitManuallyModified) ? State::manually_modified
-                                                                             : State::planned,
-                                  parse_script_output(status == "0" ? "" : output)));
+                                        status == "0"                                     ? State::unchanged
+                                        : status == std::to_string(kExitManuallyModified) ? State::manually_modified
+                                                                                          : State::planned,
+                                        parse_script_output(status == "0" ? "" : output)));
   }
   return outcomes;
 }
@@ -136,7 +140,8 @@ class StageExecutor {
   }
 
   void undo() {
-    for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) { run_undo_script(host, ref, ref.step->undo_script, false); });
+    for_each_executed_reversed(
+        [this](HostConnection& host, const StepRef& ref) { run_undo_script(host, ref, ref.step->undo_script, false); });
     for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) {
       run_undo_script(host, ref, ref.step->post_undo_script, !ref.step->undo_script.empty());
     });
@@ -162,8 +167,8 @@ class StageExecutor {
     if (outcome.state != State::started) outcomes_.push_back(std::move(outcome));
   }
 
-  // Calls `function` for the finished steps in reverse order: the last stage first, and the last step of a host first. In a
-  // stage the hosts run in parallel or one after the other, as before.
+  // Calls `function` for the finished steps in reverse order: the last stage first, and the last step of a host first.
+  // In a stage the hosts run in parallel or one after the other, as before.
   template <class Function>
   void for_each_executed_reversed(const Function& function) {
     MutexLock lock(mutex_);
@@ -171,7 +176,8 @@ class StageExecutor {
     lock.unlock();
     for (auto it = executed.rbegin(); it != executed.rend();) {
       const Stage& stage = *it->stage;
-      const auto end = std::find_if(it, executed.rend(), [&](const StepRef& planned) { return planned.stage != &stage; });
+      const auto end =
+          std::find_if(it, executed.rend(), [&](const StepRef& planned) { return planned.stage != &stage; });
       const std::vector<HostSteps> hosts = group_by_host({it, end});
       const auto run = [&](const HostSteps& host) {
         const auto connection = hosts_.connect(hosts_.topology.host(host.host));
@@ -229,8 +235,8 @@ class StageExecutor {
   Result<ErrorValue> run_action(HostConnection& connection, const Step& step) const {
     const Deadline deadline(hosts_.clock, hosts_.clock.now() + step.timeout);
     if (step.upload) TRYV(connection.upload(step.upload->local_path, step.upload->remote_path, deadline));
-    const std::string script =
-        make_host_script("steps", "run_action", {{"step_action", step.apply_script}, {"step_check", step.check_script}});
+    const std::string script = make_host_script(
+        "steps", "run_action", {{"step_action", step.apply_script}, {"step_check", step.check_script}});
     TRY(const std::string output, run_script(connection, script, deadline));
     if (step.download) TRYV(connection.download(step.download->remote_path, step.download->local_path, deadline));
     return extract_script_messages(output);
@@ -251,7 +257,8 @@ class StageExecutor {
     const auto undone = run_script(host, script, {hosts_.clock, started_at + planned.step->timeout});
     const auto elapsed = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - started_at);
     if (undone)
-      return record(make_step_result(planned, State::undone, is_restart ? ErrorValue(errors::StepStartedAgain{}) : "", elapsed));
+      return record(
+          make_step_result(planned, State::undone, is_restart ? ErrorValue(errors::StepStartedAgain{}) : "", elapsed));
     Error error = undone.error();
     if (is_restart) error = std::move(error).with_context(errors::NotStartedAgain{});
     record(make_step_result(planned, State::undo_failed, error, elapsed));
@@ -318,7 +325,7 @@ Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages&
 }
 
 Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
-                                  const std::function<bool()>& should_stop, const StepCallback& on_step) {
+                                       const std::function<bool()>& should_stop, const StepCallback& on_step) {
   TRY(const std::vector<StepResult> found, plan_stages(hosts, stages));
   Result<> no_conflicts;
   for (const StepResult& outcome : found) {
@@ -338,4 +345,4 @@ Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stag
   return ExecutionResult{.step_results = executor.take_results(), .succeeded = succeeded};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -15,10 +15,10 @@ namespace cc::deploy {
 
 struct StepResult {
   enum class State {
-    unchanged,        // nothing to do
-    planned,          // only in a plan
+    unchanged,          // nothing to do
+    planned,            // only in a plan
     manually_modified,  // pending, but a manual change would be overwritten
-    started,          // only for StepCallback, not in results
+    started,            // only for StepCallback, not in results
     done,
     failed,
     undone,
@@ -50,12 +50,12 @@ Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages&
 
 struct ExecutionResult {
   std::vector<StepResult> step_results;  // in the order of time, without unchanged steps
-  bool succeeded = true;               // no step failed
+  bool succeeded = true;                 // no step failed
 };
-// Stops at the first stage in which a step fails, after the other hosts have finished their current step. With `undo_on_failure`,
-// all steps of this run are then undone, the last one of each host first. conflict, before anything is changed, when a
-// file was changed by hand. `should_stop` is called between steps; true counts as a failure.
+// Stops at the first stage in which a step fails, after the other hosts have finished their current step. With
+// `undo_on_failure`, all steps of this run are then undone, the last one of each host first. conflict, before anything
+// is changed, when a file was changed by hand. `should_stop` is called between steps; true counts as a failure.
 Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stages, bool undo_on_failure,
-                                  const std::function<bool()>& should_stop, const StepCallback& on_step);
+                                       const std::function<bool()>& should_stop, const StepCallback& on_step);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

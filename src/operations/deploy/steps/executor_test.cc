@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/system/file.h"
 #include "base/error_matchers.h"
+#include "base/system/file.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
@@ -33,11 +33,10 @@ class ExecutorTest : public testing::Test {
   }
 
   HostPool hosts() {
-    return {
-        .topology = topology,
-        .connect =
-            [this](const Host& host) { return std::make_unique<FakeHost>(host_dir(host.name), host.name != away); },
-        .clock = clock};
+    return {.topology = topology,
+            .connect =
+                [this](const Host& host) { return std::make_unique<FakeHost>(host_dir(host.name), host.name != away); },
+            .clock = clock};
   }
 
   // Creates a file. Undo deletes it.
@@ -49,15 +48,19 @@ class ExecutorTest : public testing::Test {
             .undo_script = "rm " + file + "\n"};
   }
   static Step parse_error(const std::string& host) {
-    return {
-        .host = host, .name = make_test_message("broken"), .check_script = "exit 1", .apply_script = "echo 'no room' >&2; exit 1\n", .undo_script = ""};
+    return {.host = host,
+            .name = make_test_message("broken"),
+            .check_script = "exit 1",
+            .apply_script = "echo 'no room' >&2; exit 1\n",
+            .undo_script = ""};
   }
 
   ExecutionResult carry(const Stages& stages, bool undo = true) {
     auto carried = execute_stages(
         hosts(), stages, undo, [this] { return stop; },
         [this](const StepResult& entry) {
-          reported.push_back(entry.host + " " + to_english(entry.step_name) + " " + std::string(to_string(entry.state)));
+          reported.push_back(entry.host + " " + to_english(entry.step_name) + " " +
+                             std::string(to_string(entry.state)));
         });
     EXPECT_TRUE(carried) << carried.error().message;
     return carried ? *std::move(carried) : ExecutionResult{.step_results = {}, .succeeded = false};
@@ -73,10 +76,9 @@ class ExecutorTest : public testing::Test {
 
 TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
   HostPool some = hosts();
-  some.connect = [this](const Host& host) {
-    return std::make_unique<FakeHost>(host_dir(host.name), host.name == "b");
-  };
-  const auto found = plan_stages(some, {{.name = "files", .steps = {make("a", "new"), make("b", "new"), make("c", "new")}}});
+  some.connect = [this](const Host& host) { return std::make_unique<FakeHost>(host_dir(host.name), host.name == "b"); };
+  const auto found =
+      plan_stages(some, {{.name = "files", .steps = {make("a", "new"), make("b", "new"), make("c", "new")}}});
   ASSERT_FALSE(found);
   EXPECT_THAT(found.error().message,
               HasSubstr(english_message(errors::HostsNotChecked{.count = 2, .total = 3}) + "\n  a cannot"));
@@ -85,19 +87,29 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
 
 TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
   const auto counted = [](const std::string& host) {
-    return Step{.host = host, .name = make_test_message("counted"), .check_script = "printf x >>checks", .apply_script = "", .undo_script = ""};
+    return Step{.host = host,
+                .name = make_test_message("counted"),
+                .check_script = "printf x >>checks",
+                .apply_script = "",
+                .undo_script = ""};
   };
-  EXPECT_TRUE(carry({{.name = "first", .steps = {make("a", "one")}},
-                     {.name = "second", .steps = {counted("a"), counted("b"), make("c", "two")}, .has_host_local_checks = true}})
-                  .succeeded);
+  EXPECT_TRUE(
+      carry(
+          {{.name = "first", .steps = {make("a", "one")}},
+           {.name = "second", .steps = {counted("a"), counted("b"), make("c", "two")}, .has_host_local_checks = true}})
+          .succeeded);
   EXPECT_EQ(read_file(host_dir("a") / "checks").value(), "xx");
   EXPECT_EQ(read_file(host_dir("b") / "checks").value(), "x");
   EXPECT_TRUE(has("c", "two"));
 }
 
 TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
-  const Step service{
-      .host = "a", .name = make_test_message("service x"), .check_script = "true", .apply_script = "", .undo_script = "", .needs_systemd = true};
+  const Step service{.host = "a",
+                     .name = make_test_message("service x"),
+                     .check_script = "true",
+                     .apply_script = "",
+                     .undo_script = "",
+                     .needs_systemd = true};
   const auto found = plan_stages(hosts(), {{.name = "services", .steps = {service, service}}});
   ASSERT_FALSE(found);
   EXPECT_EQ(found.error().message, english_message(errors::HostWithoutSystemd{.host = "a"}));
@@ -139,9 +151,9 @@ TEST_F(ExecutorTest, FailureStopsLaterStagesAndRollsBackInReverseOrder) {
 }
 
 TEST_F(ExecutorTest, RollsBackARollingStageHostByHost) {
-  const ExecutionResult carried = carry(
-      {{.name = "one", .steps = {make("a", "x"), make("b", "x"), make("c", "x")}},
-       {.name = "rolling", .steps = {make("a", "y"), make("b", "y"), parse_error("c")}, .is_serial = true}});
+  const ExecutionResult carried =
+      carry({{.name = "one", .steps = {make("a", "x"), make("b", "x"), make("c", "x")}},
+             {.name = "rolling", .steps = {make("a", "y"), make("b", "y"), parse_error("c")}, .is_serial = true}});
   EXPECT_FALSE(carried.succeeded);
   ASSERT_EQ(reported.size(), 17U);
   EXPECT_THAT(std::vector(reported.begin() + 12, reported.begin() + 14), ElementsAre("b y undone", "a y undone"));
@@ -185,7 +197,8 @@ TEST_F(ExecutorTest, StartsNothingIfAManualChangeWouldBeLost) {
   Step other_step = make("b", "theirs");
   other_step.check_script = "exit 3\n";
   const auto carried = execute_stages(
-      hosts(), {{.name = "one", .steps = {make("a", "x"), other_step}}}, true, [] { return false; }, [](const StepResult&) {});
+      hosts(), {{.name = "one", .steps = {make("a", "x"), other_step}}}, true, [] { return false; },
+      [](const StepResult&) {});
   ASSERT_FALSE(carried);
   EXPECT_EQ(carried.error().code, Code::conflict);
   EXPECT_THAT(carried.error().message, HasSubstr("b: theirs"));
@@ -240,8 +253,8 @@ TEST_F(ExecutorTest, CopiesFilesFromHostsToOthers) {
     TRY(const std::string text, read_file(local_path));
     return write_file(directory.path() / "changed", "changed " + text);
   };
-  EXPECT_TRUE(
-      carry({{.name = "fetch", .steps = {make_it}, .on_complete = change}, {.name = "put", .steps = {take_it}}}).succeeded);
+  EXPECT_TRUE(carry({{.name = "fetch", .steps = {make_it}, .on_complete = change}, {.name = "put", .steps = {take_it}}})
+                  .succeeded);
   EXPECT_EQ(read_file(host_dir("b") / "taken").value(), "changed content\n");
 }
 
@@ -255,4 +268,4 @@ TEST_F(ExecutorTest, FailureOnTheOperatorsMachineRollsBackEarlierSteps) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -38,11 +38,12 @@ Step promote_step(const Topology& target) {
 Stage no_replicas_stage(const DatabaseSpec& database) {
   Stage stage{.name = "new hosts of the database"};
   for (const std::string& host : server_hosts(database)) {
-    stage.steps.push_back({.host = host,
-                           .name = errors::StepNoReplica{},
-                           .check_script = make_host_script("database_migration", "check_no_replica", database_shell_variables(database)),
-                           .apply_script = make_host_script("database_migration", "reject_replica", database_shell_variables(database)),
-                           .undo_script = ""});
+    stage.steps.push_back(
+        {.host = host,
+         .name = errors::StepNoReplica{},
+         .check_script = make_host_script("database_migration", "check_no_replica", database_shell_variables(database)),
+         .apply_script = make_host_script("database_migration", "reject_replica", database_shell_variables(database)),
+         .undo_script = ""});
   }
   return stage;
 }
@@ -62,16 +63,16 @@ Step dump_step(const DesiredState& target, const Topology& current, const Host& 
   const DatabaseSpec& database = *target.topology.database;
   const ShellVariables variables =
       database_shell_variables(database) + ShellVariables{{"name", database.database},
-                                                    {"owner", database.username},
-                                                    {"password", target.secrets.database_password},
-                                                    {"source", database_conninfo(current, successor)},
-                                                    {"marker", target.run.state_dir() + "/database-moved"},
-                                                    {"phrase", std::string(errors::WillBeCreated::kReason)}};
+                                                          {"owner", database.username},
+                                                          {"password", target.secrets.database_password},
+                                                          {"source", database_conninfo(current, successor)},
+                                                          {"marker", target.run.state_dir() + "/database-moved"},
+                                                          {"phrase", std::string(errors::WillBeCreated::kReason)}};
   return {.host = successor.name,
           .name = errors::StepDatabaseCopy{},
           .check_script = make_host_script("common", "check_marker", variables),
-          .apply_script =
-              make_host_script("database_migration", "copy_database", variables) + make_host_script("common", "set_marker", variables),
+          .apply_script = make_host_script("database_migration", "copy_database", variables) +
+                          make_host_script("common", "set_marker", variables),
           .undo_script = "",
           .timeout = 6h};
 }
@@ -140,7 +141,8 @@ std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records
     const bool is_completed = !record.fingerprint.empty() || record.operation == "destroy";
     if (is_completed && record.outcome == "good") break;
     const auto promoted = std::ranges::find_if(record.step_results, [](const StepResult& outcome) {
-      return to_english(outcome.step_name) == to_english(errors::StepPromoteDatabase{}) && outcome.state == StepResult::State::done;
+      return to_english(outcome.step_name) == to_english(errors::StepPromoteDatabase{}) &&
+             outcome.state == StepResult::State::done;
     });
     if (promoted != record.step_results.end()) return promoted->host;
   }
@@ -152,13 +154,13 @@ Stages make_cache_failover_stages(const Topology& topology, const Secrets& secre
   const ShellVariables variables = cache_role_shell_variables(topology, secrets, host) +
                                    ShellVariables{{"marker", run.state_dir() + "/cache-failover"},
                                                   {"phrase", std::string(errors::WillBeSelected::kReason)}};
-  Step step{
-      .host = host.name,
-      .name = errors::StepPromoteCache{},
-      .check_script = make_host_script("common", "check_marker", variables),
-      .apply_script = make_host_script("cache_roles", "fail_over", variables) + make_host_script("common", "set_marker", variables),
-      .undo_script = ""};
+  Step step{.host = host.name,
+            .name = errors::StepPromoteCache{},
+            .check_script = make_host_script("common", "check_marker", variables),
+            .apply_script = make_host_script("cache_roles", "fail_over", variables) +
+                            make_host_script("common", "set_marker", variables),
+            .undo_script = ""};
   return {{.name = "failover", .steps = {std::move(step)}}};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "operations/deploy/steps/deployment_stages.h"
 #include "operations/deploy/steps/deployment_history.h"
+#include "operations/deploy/steps/deployment_stages.h"
 #include "operations/deploy/steps/executor.h"
 #include "operations/deploy/topology/topology.h"
 
@@ -20,7 +20,7 @@ Result<std::string> find_most_advanced_replica(const HostPool& hosts, const Data
 Stages make_database_failover_stages(const DesiredState& target, const std::string& old_primary, bool primary_lost);
 
 // The host that a failover has promoted to the primary of PostgreSQL before it failed: the topology still has the old
-// primary. Empty if there is none. `records`: of the installation, the newest last.
+// primary. Empty if there is none. `records`: of the installation, the latest last.
 std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records);
 
 // Moves the database to hosts that cannot be replicas, because they have another major version, in two operations.
@@ -33,4 +33,4 @@ Stages make_database_cutover_stages(const DesiredState& desired);
 // Refuses while a replica has an older major version than another server.
 Stages make_cache_failover_stages(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -39,12 +39,13 @@ std::string secret_masking_script(const RenderedFile& file, const Secrets& secre
 }
 
 Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
-               bool overwrite_manual_changes) {
+                    bool overwrite_manual_changes) {
   const std::string content = file.content.ends_with('\n') ? file.content : file.content + "\n";
   const std::string temp_path = file.path + ".config-center-new";
   std::string validator = file.validate_command;
   if (const auto pos = validator.find("{}"); pos != std::string::npos) validator.replace(pos, 2, temp_path);
-  const ShellVariables paths{{"file", file.path}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", run.state_dir()}};
+  const ShellVariables paths{
+      {"file", file.path}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", run.state_dir()}};
   const ShellVariables variables =
       paths + ShellVariables{{"content", content},
                              {"mode", fmt::format("{:o}", file.mode)},
@@ -56,9 +57,10 @@ Step make_file_step(const std::string& host, const RenderedFile& file, const Sec
                              {"writer", file.create_only ? find_owning_unit(file.path) : ""}};
   return {.host = host,
           .name = errors::StepFile{.path = file.path},
-          .check_script = file.create_only ? make_host_script("files", "check_created", paths) : make_host_script("files", "check_file", variables),
+          .check_script = file.create_only ? make_host_script("files", "check_created", paths)
+                                           : make_host_script("files", "check_file", variables),
           .apply_script = make_host_script("files", "write_file", variables),
           .undo_script = make_host_script("files", "restore_file", paths)};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

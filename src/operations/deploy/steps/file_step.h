@@ -8,11 +8,12 @@
 
 namespace cc::deploy {
 
-// `masked`: the check does not print the content. `overwrite_manual_changes`: replaces the file even if it was changed manually.
+// `masked`: the check does not print the content. `overwrite_manual_changes`: replaces the file even if it was changed
+// manually.
 Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
-               bool overwrite_manual_changes);
+                    bool overwrite_manual_changes);
 
 // A script for sed that masks the secrets in a diff, including old secrets that are not known any more.
 std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

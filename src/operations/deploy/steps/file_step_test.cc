@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/error_matchers.h"
 #include "base/system/file.h"
 #include "base/system/process.h"
-#include "base/error_matchers.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/test_util.h"
@@ -18,7 +18,8 @@ using testing::Not;
 
 TEST(FileStep, HidesOldAndNewSecrets) {
   const Secrets secrets = make_test_secrets();
-  const RenderedFile file{.path = "/etc/x", .content = "port 1\nrequirepass " + secrets.cache_password + "\n", .is_secret = true};
+  const RenderedFile file{
+      .path = "/etc/x", .content = "port 1\nrequirepass " + secrets.cache_password + "\n", .is_secret = true};
   // The whole value is masked, because an old secret is not known.
   EXPECT_EQ(secret_masking_script(file, secrets), R"(s/^\(requirepass \).*/\1••••/)");
   EXPECT_EQ(secret_masking_script({.path = "/etc/x", .content = "x\n"}, secrets), "");
@@ -26,12 +27,13 @@ TEST(FileStep, HidesOldAndNewSecrets) {
       << "of a secret that is not ours nothing at all";
 }
 
-// Runs the scripts of steps on this machine, with a temporary folder instead of kKept.
+// Runs the scripts of steps on this machine, with a temporary directory instead of kKept.
 class StepScripts : public testing::Test {
  protected:
   // The owner of the files is the user of the test, who may not be root.
   ProcessResult run(const std::string& script) const {
-    return run_process({"bash", "-eu"}, "chown() { :; }\n" + replace_state_dir(script, state_dir()), Deadline()).value();
+    return run_process({"bash", "-eu"}, "chown() { :; }\n" + replace_state_dir(script, state_dir()), Deadline())
+        .value();
   }
   bool succeeds(const std::string& script) const { return run(script).succeeded(); }
   Path state_dir() const { return directory.path() / "kept"; }
@@ -46,9 +48,9 @@ class StepScripts : public testing::Test {
 
 TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
   ASSERT_TRUE(write_file(settings(), "old\n"));
-  EXPECT_THAT(
-      to_english(parse_script_output(run(step_for({.content = "bad\n", .validate_command = "grep good {}"}).apply_script).stderr_text)),
-      HasReason("file_validation_failed"));
+  EXPECT_THAT(to_english(parse_script_output(
+                  run(step_for({.content = "bad\n", .validate_command = "grep good {}"}).apply_script).stderr_text)),
+              HasReason("file_validation_failed"));
   EXPECT_EQ(read_file(settings()).value(), "old\n");
   const Step step = step_for({.content = "it's good\n", .validate_command = "grep good {}"});
   EXPECT_TRUE(succeeds(step.apply_script));
@@ -80,15 +82,17 @@ TEST_F(StepScripts, CreateAFileOnceThatItsProgramChangesItself) {
   ASSERT_TRUE(succeeds(step.apply_script));
   ASSERT_TRUE(write_file(settings(), "changed by its program\n"));
   EXPECT_TRUE(succeeds(step.check_script));
-  EXPECT_THAT(make_file_step("a", {.path = "/etc/redis/sentinel.conf", .create_only = true}, make_test_secrets(), {}, false).apply_script,
-              HasSubstr("\nwriter='redis-sentinel.service'\n"))
+  EXPECT_THAT(
+      make_file_step("a", {.path = "/etc/redis/sentinel.conf", .create_only = true}, make_test_secrets(), {}, false)
+          .apply_script,
+      HasSubstr("\nwriter='redis-sentinel.service'\n"))
       << "is stopped first";
 }
 
 TEST_F(StepScripts, KeepAFileThatTheFailedStepHasNotChanged) {
   const Path file = directory.path() / "haproxy.cfg";
   ASSERT_TRUE(write_file(file, "old\n"));
-  ASSERT_TRUE(write_file(state_dir(), ""));  // no folder can be created there, as on a full disk
+  ASSERT_TRUE(write_file(state_dir(), ""));  // no directory can be created there, as on a full disk
   const Step step = make_file_step("a", {.path = file.string(), .content = "new\n"}, make_test_secrets(), {}, false);
   EXPECT_FALSE(succeeds(step.apply_script));
   EXPECT_TRUE(succeeds(step.undo_script));
@@ -100,9 +104,10 @@ TEST_F(StepScripts, DoNotStopAServiceThatTheFailedStepHasNotChanged) {
   ASSERT_TRUE(make_directories(bin));
   ASSERT_TRUE(write_file(bin / "systemctl", "#!/bin/sh\necho \"$@\" >>" + calls.string() + "\n", 0755));
   const std::string path = "PATH=" + bin.string() + ":$PATH\n";
-  const SystemdService service{.component = "load_balancer", .host = "a", .unit = "haproxy.service", .readiness_script = "true"};
+  const SystemdService service{
+      .component = "load_balancer", .host = "a", .unit = "haproxy.service", .readiness_script = "true"};
   const Step step = make_ensure_running_step(service, {}, "", {});
-  ASSERT_TRUE(write_file(state_dir(), ""));  // no folder can be created there, as on a full disk
+  ASSERT_TRUE(write_file(state_dir(), ""));  // no directory can be created there, as on a full disk
   EXPECT_FALSE(succeeds(path + step.apply_script));
   EXPECT_TRUE(succeeds(path + step.undo_script) && succeeds(path + step.post_undo_script));
   EXPECT_FALSE(read_file(calls)) << "systemctl was called";
@@ -124,4 +129,4 @@ TEST(Service, DependsOnItsFiles) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

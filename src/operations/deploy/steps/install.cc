@@ -39,7 +39,8 @@ Step create_user_step(const Topology& topology, const Host& host) {
 }  // namespace
 
 std::vector<std::string> required_packages(const Topology& topology, const Host& host) {
-  if (const Site* site = find_site_by_host(topology, host.name)) return required_packages(site_topology(topology, *site), host);
+  if (const Site* site = find_site_by_host(topology, host.name))
+    return required_packages(site_topology(topology, *site), host);
   std::vector<std::string> packages;
   const auto add_if = [&](bool is_needed, std::string_view package) {
     if (is_needed) packages.emplace_back(package);
@@ -78,4 +79,4 @@ Stage make_install_stage(const Topology& topology) {
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -1,4 +1,4 @@
-// Installs packages of the system, and creates users and folders.
+// Installs packages of the system, and creates users and directories.
 #pragma once
 
 #include <string>
@@ -14,4 +14,4 @@ std::vector<std::string> required_packages(const Topology& topology, const Host&
 
 Stage make_install_stage(const Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -14,8 +14,8 @@ constexpr std::string_view kUploadedGrafana = "/var/tmp/config-center-grafana.de
 
 ShellVariables grafana_variables(const Topology& topology) {
   return apt_shell_variables(topology) + ShellVariables{{"repository", topology.grafana->repository},
-                                                  {"fingerprint", topology.grafana->key_fingerprint},
-                                                  {"file", std::string(kUploadedGrafana)}};
+                                                        {"fingerprint", topology.grafana->key_fingerprint},
+                                                        {"file", std::string(kUploadedGrafana)}};
 }
 
 // The variables of probe_grafana_file: why the operator's files have no Grafana, if they have none.
@@ -37,16 +37,17 @@ ShellVariables grafana_file_variables(const Topology& topology) {
 
 Step make_grafana_install_step(const Topology& topology) {
   const GrafanaSpec& grafana = *topology.grafana;
-  const std::string_view install = !grafana.package.empty()     ? "install_grafana_from_file"
+  const std::string_view install = !grafana.package.empty()         ? "install_grafana_from_file"
                                    : !topology.packages_dir.empty() ? "install_grafana_from_package_files"
-                                                                : "install_grafana_from_repository";
+                                                                    : "install_grafana_from_repository";
   Step step{.host = grafana.host,
             .name = errors::StepGrafanaPackage{},
             .check_script = make_host_script("grafana", "check_grafana"),
             .apply_script = make_host_script("grafana", install, grafana_variables(topology)),
             .undo_script = "",
             .timeout = std::chrono::minutes(15)};
-  if (!grafana.package.empty()) step.upload = FileUpload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};
+  if (!grafana.package.empty())
+    step.upload = FileUpload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};
   return step;
 }
 
@@ -56,4 +57,4 @@ std::string grafana_source_check_script(const Topology& topology) {
   return make_host_script("grafana", "probe_grafana_file", grafana_file_variables(topology));
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -1,4 +1,4 @@
-// Installs Grafana from the first of these that the topology has: its file, the folder of package files, its
+// Installs Grafana from the first of these that the topology has: its file, the directory of package files, its
 // repository.
 #pragma once
 
@@ -14,4 +14,4 @@ Step make_grafana_install_step(const Topology& topology);
 // A script for Grafana's host that changes nothing. It fails with advice if the step could not get the package.
 std::string grafana_source_check_script(const Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

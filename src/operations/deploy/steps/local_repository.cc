@@ -22,7 +22,8 @@ std::string packages_fingerprint(const Path& directory) {
   std::error_code error;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory, error)) {
     if (entry.path().extension() == ".deb")
-      files.push_back(fmt::format("{} {}", entry.path().lexically_relative(directory).string(), entry.file_size(error)));
+      files.push_back(
+          fmt::format("{} {}", entry.path().lexically_relative(directory).string(), entry.file_size(error)));
   }
   std::ranges::sort(files);
   return sha256_hex(fmt::format("{}", fmt::join(files, "\n")));
@@ -33,8 +34,8 @@ std::string packages_fingerprint(const Path& directory) {
 Step make_local_repository_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
       apt_shell_variables(topology) + ShellVariables{{"directory", std::string(kLocalRepositoryDir)},
-                                               {"fingerprint", packages_fingerprint(topology.packages_dir)},
-                                               {"upload_file", std::string(kPackagesUploadPath)}};
+                                                     {"fingerprint", packages_fingerprint(topology.packages_dir)},
+                                                     {"upload_file", std::string(kPackagesUploadPath)}};
   return {.host = host.name,
           .name = errors::StepPackageFiles{},
           .check_script = make_host_script("install", "check_package_files", variables),
@@ -48,4 +49,4 @@ ShellVariables apt_shell_variables(const Topology& topology) {
   return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalRepositoryDir)}};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -1,6 +1,6 @@
 // Installs packages from files of the operator, for hosts without access to a package repository. Each host gets a
 // local repository with these files, from which APT installs packages and their dependencies. Files in a
-// folder with the name of a release of Debian, such as "13", are only for hosts of that release.
+// directory with the name of a release of Debian, such as "13", are only for hosts of that release.
 #pragma once
 
 #include <string>
@@ -19,4 +19,4 @@ Step make_local_repository_step(const Topology& topology, const Host& host);
 // The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
 ShellVariables apt_shell_variables(const Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

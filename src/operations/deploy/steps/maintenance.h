@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/checks/verify.h"
+#include "operations/deploy/files/secrets.h"
 #include "operations/deploy/steps/step.h"
 #include "operations/deploy/topology/topology.h"
 
@@ -15,9 +15,9 @@ namespace cc::deploy {
 // Checks that all nodes have the same state. Reads the complete state of each node.
 HostProbe make_state_consistency_probe(const Topology& topology);
 
-// What each node does for its own folder (server/node/maintenance.h). In the archive: statistics, also of tables that
-// are parts, which PostgreSQL never looks at by itself; room of what was deleted; indexes that are mostly empty, made
-// anew beside the old ones; the part for the next month.
+// What each node does for its own directory (server/node/maintenance.h). In the archive: statistics, also of tables
+// that are parts, which PostgreSQL never looks at by itself; room of what was deleted; indexes that are mostly empty,
+// made anew beside the old ones; the part for the next month.
 Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run);
 
 // Deletes old releases, which can be installed again from their packages; data that deployments keep for a rollback;
@@ -31,9 +31,10 @@ Stage make_apt_update_stage(const Topology& topology);
 Stage make_pending_updates_stage(const Topology& topology, const Secrets& secrets);
 // Installs the updates on these hosts, one after the other. Before the next host, its services must be ready and the
 // health checks must succeed. Replicas are updated before primaries, and the leader is the last node.
-Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets, const std::vector<std::string>& hosts);
+Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets,
+                                  const std::vector<std::string>& hosts);
 
 // Writes metrics about the maintenance for Prometheus, which the node exporter of each host reads.
 Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentRun& run);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -7,8 +7,9 @@ namespace cc::deploy {
 
 Stage make_cleanup_stage(const Topology& topology) {
   Stage stage{.name = "cleaning"};
-  const ShellVariables variables{
-      {"program_dir", std::string(kInstallDir)}, {"state_dir", std::string(kDeployStateDir)}, {"data_dir", topology.app.data_dir}};
+  const ShellVariables variables{{"program_dir", std::string(kInstallDir)},
+                                 {"state_dir", std::string(kDeployStateDir)},
+                                 {"data_dir", topology.app.data_dir}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepLeftovers{},
@@ -34,4 +35,4 @@ Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentR
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

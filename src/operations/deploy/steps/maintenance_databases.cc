@@ -35,9 +35,10 @@ HostProbe make_state_consistency_probe(const Topology& topology) {
     servers += (servers.empty() ? "" : ",") + node_url(topology, topology.host(host));
   return {.host = topology.app.hosts.front(),
           .name = errors::CheckSameState{},
-          .script =
-              make_host_script("maintenance_databases", "compare_states",
-                          node_shell_variables() + ShellVariables{{"servers", servers}, {"warning_status", fmt::to_string(kExitWarning)}})};
+          .script = make_host_script(
+              "maintenance_databases", "compare_states",
+              node_shell_variables() +
+                  ShellVariables{{"servers", servers}, {"warning_status", fmt::to_string(kExitWarning)}})};
 }
 
 Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run) {
@@ -55,4 +56,4 @@ Stage make_database_maintenance_stage(const Topology& topology, const Deployment
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

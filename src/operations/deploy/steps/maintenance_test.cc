@@ -5,9 +5,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/error_matchers.h"
 #include "base/system/file.h"
 #include "base/system/process.h"
-#include "base/error_matchers.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/steps/executor.h"
@@ -29,7 +29,8 @@ std::vector<std::string> stage_names(const Stages& stages) {
 
 TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
   const Topology topology = make_full_topology();
-  const Stages stages = make_rolling_update_stages(topology, make_test_secrets(), {"db1", "db2", "app1", "app2", "lb1", "monitor1"});
+  const Stages stages =
+      make_rolling_update_stages(topology, make_test_secrets(), {"db1", "db2", "app1", "app2", "lb1", "monitor1"});
   EXPECT_THAT(stage_names(stages),
               ElementsAre("updates of lb1", "after lb1", "updates of monitor1", "after monitor1", "updates of db2",
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
@@ -81,9 +82,9 @@ class HostUpdates : public testing::Test {
     step.check_script = "PATH=" + (directory.path() / "bin").string() + ":$PATH\n" + step.check_script;
     const auto planned =
         plan_stages({.topology = topology,
-              .connect = [&](const Host&) { return std::make_unique<FakeHost>(directory.path(), true); },
-              .clock = clock},
-             {{.name = "updates", .steps = {step}}});
+                     .connect = [&](const Host&) { return std::make_unique<FakeHost>(directory.path(), true); },
+                     .clock = clock},
+                    {{.name = "updates", .steps = {step}}});
     EXPECT_TRUE(planned && planned->size() == 1);
     return to_english(planned->front().message);
   }
@@ -116,4 +117,4 @@ TEST_F(HostUpdates, AreEmptyWithoutNewerPackages) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

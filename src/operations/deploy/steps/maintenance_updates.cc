@@ -6,8 +6,8 @@
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install.h"
-#include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/local_repository.h"
+#include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/topology/sites.h"
@@ -25,7 +25,8 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
   std::string action = make_host_script("updates", "install_updates", variables);
   for (const SystemdService& service : list_services(topology, secrets)) {
     if (service.host == host.name)
-      action += make_host_script("updates", "restart_after_updates", {{"unit", service.unit}}) + readiness_wait_script(service);
+      action += make_host_script("updates", "restart_after_updates", {{"unit", service.unit}}) +
+                readiness_wait_script(service);
   }
   return {.host = host.name,
           .name = errors::StepSecurityUpdates{},
@@ -55,7 +56,8 @@ UpdatePhase update_phase(const Topology& topology, const std::string& host) {
   const auto& cache = topology.cache;
   if ((database && database->primary == host) || (cache && cache->primary == host)) return UpdatePhase::primary;
   if (is_host_listed(host, topology.app.hosts)) return UpdatePhase::node;
-  if ((database && is_host_listed(host, server_hosts(*database))) || (cache && is_host_listed(host, server_hosts(*cache))))
+  if ((database && is_host_listed(host, server_hosts(*database))) ||
+      (cache && is_host_listed(host, server_hosts(*cache))))
     return UpdatePhase::replica;
   if (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) return UpdatePhase::balancer;
   return UpdatePhase::other;
@@ -70,12 +72,13 @@ Stage make_apt_update_stage(const Topology& topology) {
       stage.steps.push_back(make_local_repository_step(topology, host));
       continue;
     }
-    stage.steps.push_back({.host = host.name,
-                           .name = errors::StepPackageLists{},
-                           .check_script = make_host_script("updates", "check_package_lists"),
-                           .apply_script = make_host_script("updates", "update_package_lists", apt_shell_variables(topology)),
-                           .undo_script = "",
-                           .timeout = 10min});
+    stage.steps.push_back(
+        {.host = host.name,
+         .name = errors::StepPackageLists{},
+         .check_script = make_host_script("updates", "check_package_lists"),
+         .apply_script = make_host_script("updates", "update_package_lists", apt_shell_variables(topology)),
+         .undo_script = "",
+         .timeout = 10min});
   }
   return stage;
 }
@@ -89,11 +92,12 @@ Stage make_pending_updates_stage(const Topology& topology, const Secrets& secret
   return stage;
 }
 
-Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets, const std::vector<std::string>& hosts) {
+Stages make_rolling_update_stages(const Topology& topology, const Secrets& secrets,
+                                  const std::vector<std::string>& hosts) {
   Stages stages;
-  for (const UpdatePhase phase : {UpdatePhase::balancer, UpdatePhase::other, UpdatePhase::replica, UpdatePhase::node, UpdatePhase::primary}) {
-    Stage nodes{
-        .name = "updates of nodes", .is_serial = true, .run_last_condition = leader_check_script(topology.app)};
+  for (const UpdatePhase phase :
+       {UpdatePhase::balancer, UpdatePhase::other, UpdatePhase::replica, UpdatePhase::node, UpdatePhase::primary}) {
+    Stage nodes{.name = "updates of nodes", .is_serial = true, .run_last_condition = leader_check_script(topology.app)};
     for (const std::string& host : hosts) {
       if (update_phase(topology, host) != phase) continue;
       Step step = update_step(topology, secrets, topology.host(host));
@@ -111,4 +115,4 @@ Stages make_rolling_update_stages(const Topology& topology, const Secrets& secre
   return stages;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -63,13 +63,14 @@ Stage make_leave_stage(const Topology& topology) {
   const AppSpec& app = topology.app;
   Stage stage{.name = "leaving"};
   for (const auto& [host, id] : app.removed_nodes) {
-    stage.steps.push_back({.host = contact_node(app),
-                           .name = errors::StepRemoveNode{.node = id, .host = host},
-                           .check_script = make_host_script("membership", "check_removed", member_variables(topology, id)),
-                           .apply_script = make_host_script("membership", "remove_node", member_variables(topology, id)),
-                           .undo_script = ""});
+    stage.steps.push_back(
+        {.host = contact_node(app),
+         .name = errors::StepRemoveNode{.node = id, .host = host},
+         .check_script = make_host_script("membership", "check_removed", member_variables(topology, id)),
+         .apply_script = make_host_script("membership", "remove_node", member_variables(topology, id)),
+         .undo_script = ""});
   }
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

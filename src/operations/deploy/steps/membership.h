@@ -12,4 +12,4 @@ Stage make_join_stage(const Topology& topology, const Site& site);
 // Removes nodes from the cluster after the load balancers have stopped using them.
 Stage make_leave_stage(const Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

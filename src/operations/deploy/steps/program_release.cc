@@ -51,7 +51,8 @@ Result<PackageManifest> read_archive_manifest(const Path& package, const Deadlin
        {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
         std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
     const boost::json::value* value = error || !root.is_object() ? nullptr : root.get_object().if_contains(key);
-    if (value == nullptr || !value->is_string()) return invalid_package_error(package, errors::PackageManifestLacks{.key = key});
+    if (value == nullptr || !value->is_string())
+      return invalid_package_error(package, errors::PackageManifestLacks{.key = key});
     *out = value->get_string();
   }
   return manifest;
@@ -78,8 +79,9 @@ std::string ProgramRelease::min_libc_version() const {
 Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline) {
   TRY(const std::string bytes, read_file(package));
   ProgramRelease release{.package_path = package};
-  TRY(const PackageManifest manifest,
-      release.package_suffix() == kPackageSuffixes[1] ? read_archive_manifest(package, deadline) : read_deb_manifest(package, deadline));
+  TRY(const PackageManifest manifest, release.package_suffix() == kPackageSuffixes[1]
+                                          ? read_archive_manifest(package, deadline)
+                                          : read_deb_manifest(package, deadline));
   if (manifest.name != "config-center")
     return invalid_package_error(package, errors::PackageOfOtherProgram{.name = manifest.name});
   release.version = manifest.version;
@@ -98,10 +100,10 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
   const std::string remote_path = fmt::format("/var/tmp/config-center-{}{}", release.name, release.package_suffix());
   const ShellVariables variables =
       apt_shell_variables(topology) + ShellVariables{{"service_dir", std::string(kInstallDir)},
-                                               {"release", release.name},
-                                               {"current_link", std::string(kCurrentReleaseLink)},
-                                               {"upload_file", remote_path},
-                                               {"depends", release.dependencies}};
+                                                     {"release", release.name},
+                                                     {"current_link", std::string(kCurrentReleaseLink)},
+                                                     {"upload_file", remote_path},
+                                                     {"depends", release.dependencies}};
   for (const std::string& host : all_node_hosts(topology)) {
     Step step{.host = host,
               .name = errors::StepRelease{.release = release.name},
@@ -119,13 +121,14 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
 }
 
 std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run) {
-  return make_host_script("release", "activate_release",
-                     {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}, {"release", release.name}});
+  return make_host_script(
+      "release", "activate_release",
+      {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}, {"release", release.name}});
 }
 
 std::string release_rollback_script(const DeploymentRun& run) {
   return make_host_script("release", "activate_previous_release",
-                     {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}});
+                          {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}});
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -16,11 +16,11 @@ namespace cc::deploy {
 inline constexpr std::array<std::string_view, 2> kPackageSuffixes{".deb", ".tar.gz"};
 
 struct ProgramRelease {
-  std::string name;               // "0.1.0-3f2a91bc04de": the version, and what the package's bytes are
-  std::string version;            // "0.1.0"
-  std::string dependencies;       // the Depends field of the Debian package
-  std::string architecture;       // "amd64"; empty if unknown
-  Path package_path;                   // a .deb or .tar.gz of script/package; empty: the release is already on the hosts
+  std::string name;          // "0.1.0-3f2a91bc04de": the version, and what the package's bytes are
+  std::string version;       // "0.1.0"
+  std::string dependencies;  // the Depends field of the Debian package
+  std::string architecture;  // "amd64"; empty if unknown
+  Path package_path;         // a .deb or .tar.gz of script/package; empty: the release is already on the hosts
   std::string_view package_suffix() const;  // the suffix of the package, one of kPackageSuffixes
   std::string install_dir() const;
   std::string min_libc_version() const;  // "2.36"; empty if unknown
@@ -37,4 +37,4 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
 std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run);
 std::string release_rollback_script(const DeploymentRun& run);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -117,7 +117,8 @@ ErrorValue extract_script_messages(std::string_view output) {
 
 std::string wrap_as_root(std::string_view script) {
   const bool has_version = script.contains("postgresql/VERSION") || script.contains("postgresql@VERSION");
-  return load_script_library("root") + (has_version ? "run_as_root_with_version" : "run_as_root") + make_heredoc(script);
+  return load_script_library("root") + (has_version ? "run_as_root_with_version" : "run_as_root") +
+         make_heredoc(script);
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

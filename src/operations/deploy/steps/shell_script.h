@@ -43,4 +43,4 @@ ErrorValue extract_script_messages(std::string_view output);
 // PostgreSQL cluster "main", if it has one.
 std::string wrap_as_root(std::string_view script);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

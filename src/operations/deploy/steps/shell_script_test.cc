@@ -27,7 +27,7 @@ TEST_F(HostScript, PassesAnyTextAsAValue) {
 TEST_F(HostScript, SaysPhrasesBetweenTheOutputOfPrograms) {
   const ErrorValue message = parse_script_output(
       run(make_host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
-                      {{"text", "a=b\n%s"}}))
+                           {{"text", "a=b\n%s"}}))
           .stdout_text);
   EXPECT_EQ(format_message(message, ErrorLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
   EXPECT_EQ(format_message(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
@@ -40,7 +40,8 @@ TEST_F(HostScript, KeepsOutputThatOnlyLooksLikeAPhrase) {
 TEST_F(HostScript, FailsWithoutItsFileItsFunctionOrAVariable) {
   EXPECT_THAT(run(make_host_script("none", "true")).stderr_text, testing::HasSubstr("there is no script none.sh"));
   EXPECT_FALSE(run(make_host_script("common", "none")).succeeded());
-  EXPECT_THAT(run(make_host_script("common", "set_marker")).stderr_text, testing::HasSubstr("marker: parameter not set"));
+  EXPECT_THAT(run(make_host_script("common", "set_marker")).stderr_text,
+              testing::HasSubstr("marker: parameter not set"));
 }
 
 TEST_F(HostScript, EndsAnActionAtTheFirstCommandThatFails) {
@@ -54,7 +55,7 @@ TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefuse
   // The function replaces the command that reads the file with the password.
   const ProcessResult result =
       run(make_host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
-                      {{"servers", "http://a"}, {"binary", "false"}, {"warning_status", "7"}}));
+                           {{"servers", "http://a"}, {"binary", "false"}, {"warning_status", "7"}}));
   EXPECT_EQ(result.exit_code, 7);
   EXPECT_THAT(format_message(parse_script_output(result.stdout_text), ErrorLanguage::english),
               testing::HasSubstr("security.local_passwords"));
@@ -63,14 +64,14 @@ TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefuse
 TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
   const auto is_removed = [&](std::string login, std::string response) {
     return run(make_host_script("membership",
-                           "log_in_as_administrator() { $login; }; http_get() { echo \"$response\"; };"
-                           "run_on_local_node() { http_get; false; }; check_removed",
-                           {{"login", login},
-                            {"response", response},
-                            {"node", "4"},
-                            {"members", "3"},
-                            {"metrics_port", "1"},
-                            {"metrics_path", "/"}}))
+                                "log_in_as_administrator() { $login; }; http_get() { echo \"$response\"; };"
+                                "run_on_local_node() { http_get; false; }; check_removed",
+                                {{"login", login},
+                                 {"response", response},
+                                 {"node", "4"},
+                                 {"members", "3"},
+                                 {"metrics_port", "1"},
+                                 {"metrics_path", "/"}}))
         .succeeded();
   };
   EXPECT_TRUE(is_removed("true", "\"members\": [{\n\"node\": 1,"));
@@ -123,4 +124,4 @@ TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

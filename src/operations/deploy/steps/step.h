@@ -19,10 +19,10 @@ inline std::string to_english(const ErrorValue& text) {
   return format_message(text, ErrorLanguage::english);
 }
 
-// A local file that the step needs on the host. A folder is uploaded as a .tar.
+// A local file that the step needs on the host. A directory is uploaded as a .tar.
 struct FileUpload {
   Path local_path;
-  std::string remote_path;  // in a folder that all users may write to
+  std::string remote_path;  // in a directory that all users may write to
 };
 
 // A file on the host that is needed locally.
@@ -32,10 +32,10 @@ struct FileDownload {
 };
 
 struct Step {
-  std::string host;  // name of the host
-  LocalizedMessage name;       // "file /etc/haproxy/haproxy.cfg"
-  // Status 0: nothing to do. kExitManuallyModified: the file was changed manually. Otherwise the step is pending, and the
-  // output shows the changes. It changes nothing, and also works on a new host.
+  std::string host;       // name of the host
+  LocalizedMessage name;  // "file /etc/haproxy/haproxy.cfg"
+  // Status 0: nothing to do. kExitManuallyModified: the file was changed manually. Otherwise the step is pending, and
+  // the output shows the changes. It changes nothing, and also works on a new host.
   std::string check_script;
   std::string apply_script;  // succeeds, after which the check returns 0; or prints the error
   // If a step of the same run fails, the undo scripts of all steps run in reverse order, and then all scripts of
@@ -46,8 +46,8 @@ struct Step {
   std::string post_undo_script = {};
   std::optional<FileUpload> upload = {};      // before the action
   std::optional<FileDownload> download = {};  // after the action
-  std::chrono::seconds timeout{120};      // for the action
-  bool needs_systemd = false;             // then a host without systemd is refused before any step runs
+  std::chrono::seconds timeout{120};          // for the action
+  bool needs_systemd = false;                 // then a host without systemd is refused before any step runs
 };
 
 inline constexpr int kExitManuallyModified = 3;
@@ -68,7 +68,7 @@ struct Stage {
 };
 using Stages = std::vector<Stage>;
 
-// A folder on each host with checksums of written files and copies of replaced ones. Only for root.
+// A directory on each host with checksums of written files and copies of replaced ones. Only for root.
 inline constexpr std::string_view kDeployStateDir = "/var/lib/config-center-deployment";
 
 // A run of a deployment. Replaced files are stored under its number.
@@ -77,4 +77,4 @@ struct DeploymentRun {
   std::string state_dir() const { return std::string(kDeployStateDir) + "/runs/" + std::to_string(number); }
 };
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

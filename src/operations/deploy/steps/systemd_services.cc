@@ -46,13 +46,14 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kUnitByP
 }};
 
 std::string http_ready_script(std::string_view address, Port port, std::string_view path) {
-  return make_host_script("readiness", "answers_http",
-                     {{"address", std::string(address)}, {"port", std::to_string(port)}, {"path", std::string(path)}});
+  return make_host_script(
+      "readiness", "answers_http",
+      {{"address", std::string(address)}, {"port", std::to_string(port)}, {"path", std::string(path)}});
 }
 
 // `login`: "USER:PASSWORD", only used with TLS.
 std::string endpoint_ready_script(const Topology& topology, const Host& host, Port port, std::string_view path,
-                    const std::string& login = "") {
+                                  const std::string& login = "") {
   if (!topology.security.tls.enabled) return http_ready_script(local_address(host), port, path);
   return make_host_script(
       "readiness", "answers_https",
@@ -60,8 +61,9 @@ std::string endpoint_ready_script(const Topology& topology, const Host& host, Po
 }
 
 std::string redis_ready_script(const Topology& topology, const Host& host, Port port, const Secrets& secrets) {
-  return make_host_script("readiness", "redis_is_ready",
-                     redis_shell_variables(topology, secrets, port) + ShellVariables{{"address", local_address(host)}});
+  return make_host_script(
+      "readiness", "redis_is_ready",
+      redis_shell_variables(topology, secrets, port) + ShellVariables{{"address", local_address(host)}});
 }
 
 // A hash of the configuration of a service. The part after '-' covers only what the service reads at start: its unit,
@@ -79,7 +81,9 @@ std::string service_fingerprint(const SystemdService& service, const RenderedFil
 }
 
 ShellVariables service_variables(const SystemdService& service) {
-  return {{"unit", service.unit}, {"readiness_check", service.readiness_script}, {"state_dir", std::string(kDeployStateDir)}};
+  return {{"unit", service.unit},
+          {"readiness_check", service.readiness_script},
+          {"state_dir", std::string(kDeployStateDir)}};
 }
 
 }  // namespace
@@ -98,7 +102,8 @@ std::string find_owning_unit(std::string_view path) {
 std::vector<SystemdService> list_services(const Topology& topology, const Secrets& secrets) {
   using enum SystemdService::ReloadSupport;
   std::vector<SystemdService> services;
-  const auto add = [&](std::string_view component, const std::string& host, std::string_view unit, std::string readiness_script,
+  const auto add = [&](std::string_view component, const std::string& host, std::string_view unit,
+                       std::string readiness_script,
                        SystemdService::ReloadSupport reload_support = SystemdService::ReloadSupport::none) {
     const Site* site = find_site_by_host(topology, host);
     services.push_back({.component = std::string(component),
@@ -117,15 +122,16 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
     for (const std::string& host : server_hosts(*cache))
       add("cache", host, kCacheUnit, redis_ready_script(topology, topology.host(host), cache->port, secrets));
     for (const std::string& host : cache->sentinels)
-      add("sentinel", host, kSentinelUnit, redis_ready_script(topology, topology.host(host), cache->sentinel_port, secrets));
+      add("sentinel", host, kSentinelUnit,
+          redis_ready_script(topology, topology.host(host), cache->sentinel_port, secrets));
   }
   for (const Topology& site : split_topology_by_site(topology)) {
     for (const std::string& host : site.app.hosts) {
       add("app", host, kNodeUnit,
           make_host_script("readiness", "node_is_ready",
-                      {{"unit", std::string(kNodeUnit)},
-                       {"binary", std::string(kBinaryPath)},
-                       {"port", std::to_string(topology.app.port)}}),
+                           {{"unit", std::string(kNodeUnit)},
+                            {"binary", std::string(kBinaryPath)},
+                            {"port", std::to_string(topology.app.port)}}),
           partial);
     }
     if (const auto& balancer = site.load_balancer) {
@@ -139,7 +145,8 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
   }
   if (const auto& exporters = topology.exporters) {
     for (const Host& host : topology.hosts) {
-      add("exporters", host.name, kNodeExporterUnit, endpoint_ready_script(topology, host, exporters->node_port, kDefaultMetricsPath));
+      add("exporters", host.name, kNodeExporterUnit,
+          endpoint_ready_script(topology, host, exporters->node_port, kDefaultMetricsPath));
       if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
         add("exporters", host.name, kPostgresExporterUnit,
             endpoint_ready_script(topology, host, exporters->postgres_port, kDefaultMetricsPath));
@@ -151,7 +158,8 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
   const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring_password);
   if (const auto& alertmanager = topology.alertmanager)
     add("alertmanager", alertmanager->host, kAlertmanagerUnit,
-        endpoint_ready_script(topology, topology.host(alertmanager->host), alertmanager->port, "/-/ready", login), partial);
+        endpoint_ready_script(topology, topology.host(alertmanager->host), alertmanager->port, "/-/ready", login),
+        partial);
   if (const auto& prometheus = topology.prometheus)
     add("prometheus", prometheus->host, kPrometheusUnit,
         endpoint_ready_script(topology, topology.host(prometheus->host), prometheus->port, "/-/ready", login), full);
@@ -165,11 +173,13 @@ std::string readiness_wait_script(const SystemdService& service) {
   return make_host_script("services", "wait_until_ready", service_variables(service));
 }
 
-Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release, const DeploymentRun& run) {
+Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release,
+                              const DeploymentRun& run) {
   const ShellVariables variables =
-      service_variables(service) + ShellVariables{{"run_dir", run.state_dir()},
-                                                  {"desired_fingerprint", service_fingerprint(service, files, release)},
-                                                  {"can_reload", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
+      service_variables(service) +
+      ShellVariables{{"run_dir", run.state_dir()},
+                     {"desired_fingerprint", service_fingerprint(service, files, release)},
+                     {"can_reload", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
           .check_script = make_host_script("services", "check_running", variables),
@@ -200,4 +210,4 @@ Step make_stop_step(const SystemdService& service) {
           .needs_systemd = true};
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

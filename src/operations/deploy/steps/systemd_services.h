@@ -15,7 +15,7 @@ namespace cc::deploy {
 struct SystemdService {
   std::string component;  // "app"
   std::string host;
-  std::string unit;   // "haproxy.service"
+  std::string unit;              // "haproxy.service"
   std::string readiness_script;  // a script for root that succeeds when the service is ready
   // What the service reads again on reload. all: a deployment only restarts it if the unit or its arguments have
   // changed. some: certificates or the log level, for `deploy reload` by an operator. Not every unit with a reload
@@ -36,7 +36,8 @@ std::string readiness_wait_script(const SystemdService& service);
 // Starts or restarts the service if it does not run with the current files, and waits until it is ready. `release`: for
 // a node, the release that it runs. Undo stops a service that was not active before, and restarts others with their
 // previous files.
-Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release, const DeploymentRun& run);
+Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release,
+                              const DeploymentRun& run);
 
 // Reloads the settings of a running service without interruption. Does nothing if the service does not run. nullopt if
 // it cannot reload.
@@ -45,4 +46,4 @@ std::optional<Step> make_reload_step(const SystemdService& service, const Deploy
 // Undo starts the service, and waits until it is ready.
 Step make_stop_step(const SystemdService& service);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -22,7 +22,8 @@ std::string delete_data_script(const Topology& topology, const Host& host) {
     script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
   if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) clear_directory("/var/lib/redis");
   if (topology.prometheus && topology.prometheus->host == host.name) clear_directory("/var/lib/prometheus/metrics2");
-  if (topology.alertmanager && topology.alertmanager->host == host.name) clear_directory("/var/lib/prometheus/alertmanager");
+  if (topology.alertmanager && topology.alertmanager->host == host.name)
+    clear_directory("/var/lib/prometheus/alertmanager");
   return script;
 }
 
@@ -34,22 +35,21 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
   for (const Host& host : topology.hosts) {
     std::string action;
     if (is_host_listed(host.name, all_node_hosts(topology)))
-      action +=
-          make_host_script("removal", "remove_program",
-                      {{"node_unit", std::string(kNodeUnit)}, {"program_dir", std::string(kInstallDir)}});
+      action += make_host_script("removal", "remove_program",
+                                 {{"node_unit", std::string(kNodeUnit)}, {"program_dir", std::string(kInstallDir)}});
     if (!topology.packages_dir.empty())
       action += make_host_script("removal", "remove_directory", {{"directory", std::string(kLocalRepositoryDir)}});
     action += make_host_script("removal", "restore_original_files", variables);
     if (!keep_data) action += delete_data_script(topology, host);
     action += make_host_script("removal", "purge_deployment_state", variables);
-    stage.steps.push_back(
-        {.host = host.name,
-         .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{}) : LocalizedMessage(errors::StepRemoveFilesAndData{}),
-         .check_script = make_host_script("removal", "check_installation_removed", variables),
-         .apply_script = std::move(action),
-         .undo_script = ""});
+    stage.steps.push_back({.host = host.name,
+                           .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{})
+                                             : LocalizedMessage(errors::StepRemoveFilesAndData{}),
+                           .check_script = make_host_script("removal", "check_installation_removed", variables),
+                           .apply_script = std::move(action),
+                           .undo_script = ""});
   }
   return stage;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -10,4 +10,4 @@ namespace cc::deploy {
 // data unless `keep_data`.
 Stage make_uninstall_stage(const Topology& topology, bool keep_data);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -12,4 +12,4 @@ struct DebianRelease {
 };
 inline constexpr std::array<DebianRelease, 2> kDebianReleases{{{"12", "15", "7.0"}, {"13", "17", "8.0"}}};
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

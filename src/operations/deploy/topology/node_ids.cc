@@ -40,10 +40,10 @@ Result<NodeIdRegistry> NodeIdRegistry::load(const Path& file) {
       return corrupt_error();
     const auto* observer = fields.if_contains("observer");
     registry.nodes_by_host_[member.key()] = {.id = static_cast<std::uint64_t>(number->get_int64()),
-                                    .is_initial_member = founder->get_bool(),
-                                    .address = std::string(address->get_string()),
-                                    .is_removed = left->get_bool(),
-                                    .is_observer = observer != nullptr && *observer == true};
+                                             .is_initial_member = founder->get_bool(),
+                                             .address = std::string(address->get_string()),
+                                             .is_removed = left->get_bool(),
+                                             .is_observer = observer != nullptr && *observer == true};
   }
   return registry;
 }
@@ -52,10 +52,10 @@ Result<> NodeIdRegistry::save(const Path& file) const {
   json::object root;
   for (const auto& [host, node] : nodes_by_host_)
     root[host] = {{"number", node.id},
-                 {"founder", node.is_initial_member},
-                 {"address", node.address},
-                 {"left", node.is_removed},
-                 {"observer", node.is_observer}};
+                  {"founder", node.is_initial_member},
+                  {"address", node.address},
+                  {"left", node.is_removed},
+                  {"observer", node.is_observer}};
   TRYV(make_directories(file.parent_path(), 0700));
   return write_file(file, json::serialize(root) + "\n", 0600);
 }
@@ -106,4 +106,4 @@ void NodeIdRegistry::assign_ids(AppSpec& app, const Topology& topology) {
   }
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

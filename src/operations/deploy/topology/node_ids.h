@@ -40,4 +40,4 @@ class NodeIdRegistry {
   std::map<std::string, Node> nodes_by_host_;  // by host
 };
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

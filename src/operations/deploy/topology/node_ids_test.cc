@@ -64,4 +64,4 @@ TEST_F(NodeIdsTest, AreKept) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

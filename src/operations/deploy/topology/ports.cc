@@ -52,16 +52,19 @@ std::vector<FrontendPort> frontend_ports(const Topology& topology) {
   for (const ProtocolPort& backend : protocol_ports(topology.app)) {
     if (backend.is_grpc) {
       if (tls.enabled)
-        ports.push_back(
-            {.backend = backend, .port = nacos_grpc_port(balancer.tls_port), .uses_tls = true, .yaml_path = "load_balancer.tls_port"});
+        ports.push_back({.backend = backend,
+                         .port = nacos_grpc_port(balancer.tls_port),
+                         .uses_tls = true,
+                         .yaml_path = "load_balancer.tls_port"});
       if (tls.serves_plain_http())
-        ports.push_back({.backend = backend, .port = nacos_grpc_port(balancer.port), .yaml_path = "load_balancer.port"});
+        ports.push_back(
+            {.backend = backend, .port = nacos_grpc_port(balancer.port), .yaml_path = "load_balancer.port"});
     } else {
       const Port configured = backend.name == "apollo" ? balancer.apollo_port : balancer.spring_port;
       ports.push_back({.backend = backend,
-                     .port = configured != 0 ? configured : backend.port,
-                     .uses_tls = !tls.serves_plain_http(),
-                     .yaml_path = fmt::format("load_balancer.{}_port", backend.name)});
+                       .port = configured != 0 ? configured : backend.port,
+                       .uses_tls = !tls.serves_plain_http(),
+                       .yaml_path = fmt::format("load_balancer.{}_port", backend.name)});
     }
   }
   return ports;
@@ -70,12 +73,14 @@ std::vector<FrontendPort> frontend_ports(const Topology& topology) {
 std::vector<PortAssignment> host_ports(const Topology& topology, std::string_view host) {
   if (const Site* site = find_site_by_host(topology, host)) return host_ports(site_topology(topology, *site), host);
   std::vector<PortAssignment> ports;
-  const auto add = [&](Port port, const ErrorValue& service, std::string_view yaml_path, bool is_client_facing = false) {
+  const auto add = [&](Port port, const ErrorValue& service, std::string_view yaml_path,
+                       bool is_client_facing = false) {
     const bool is_site_setting = !topology.app.site.empty() && yaml_path.starts_with("load_balancer.");
-    ports.push_back({.port = port,
-                   .service_name = service,
-                   .yaml_path = fmt::format("{}.{}", is_site_setting ? "sites." + topology.app.site : "components", yaml_path),
-                   .is_client_facing = is_client_facing});
+    ports.push_back(
+        {.port = port,
+         .service_name = service,
+         .yaml_path = fmt::format("{}.{}", is_site_setting ? "sites." + topology.app.site : "components", yaml_path),
+         .is_client_facing = is_client_facing});
   };
   // Before the load balancers, so that a conflict names their setting.
   if (const AppSpec& app = topology.app; is_host_listed(host, app.hosts)) {
@@ -114,4 +119,4 @@ std::vector<PortAssignment> host_ports(const Topology& topology, std::string_vie
   return ports;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -39,10 +39,10 @@ std::vector<FrontendPort> frontend_ports(const Topology& topology);
 
 struct PortAssignment {
   Port port = 0;
-  ErrorValue service_name;   // "the node's Raft"
-  std::string yaml_path;  // in the topology: "components.app.raft_port"
+  ErrorValue service_name;  // "the node's Raft"
+  std::string yaml_path;    // in the topology: "components.app.raft_port"
   bool is_client_facing = false;
 };
 std::vector<PortAssignment> host_ports(const Topology& topology, std::string_view host);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

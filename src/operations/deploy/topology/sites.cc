@@ -66,12 +66,12 @@ std::vector<std::string> all_node_hosts(const Topology& topology) {
 
 Topology site_topology(const Topology& topology, const Site& site) {
   Topology result{.name = topology.name,
-               .load_balancer = site.load_balancer,
-               .app = make_observer_spec(topology, site),
-               .exporters = topology.exporters,
-               .packages_dir = topology.packages_dir,
-               .requirements = topology.requirements,
-               .security = topology.security};
+                  .load_balancer = site.load_balancer,
+                  .app = make_observer_spec(topology, site),
+                  .exporters = topology.exporters,
+                  .packages_dir = topology.packages_dir,
+                  .requirements = topology.requirements,
+                  .security = topology.security};
   const std::vector<std::string> hosts = site_hosts(site);
   for (const Host& host : topology.hosts)
     if (is_host_listed(host.name, hosts)) result.hosts.push_back(host);
@@ -99,4 +99,4 @@ bool is_host_skipped(const Topology& topology, std::string_view host) {
   return site != nullptr && site->skipped;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -32,4 +32,4 @@ std::vector<Topology> split_topology_by_site(const Topology& topology);
 // Whether the host belongs to a site with Site::left_out.
 bool is_host_skipped(const Topology& topology, std::string_view host);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -8,9 +8,9 @@
 
 #include "base/error_matchers.h"
 #include "operations/deploy/checks/network_check.h"
+#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/deployment_lock.h"
 #include "operations/deploy/steps/deployment_stages.h"
-#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/test_util.h"
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/topology_templates.h"
@@ -40,11 +40,11 @@ class Sites : public testing::Test {
   }
   Stages stages(std::uint64_t last_restore = 0) const {
     return filter_skipped_sites(topology, make_deployment_stages({.topology = topology,
-                                                       .secrets = secrets,
-                                                       .release = installed_release("1.0.0-1"),
-                                                       .run = {},
-                                                       .take_backup = true,
-                                                       .last_restore_run = last_restore}));
+                                                                  .secrets = secrets,
+                                                                  .release = installed_release("1.0.0-1"),
+                                                                  .run = {},
+                                                                  .take_backup = true,
+                                                                  .last_restore_run = last_restore}));
   }
   static std::vector<std::string> stage_names(const Stages& all) {
     std::vector<std::string> names;
@@ -79,7 +79,8 @@ TEST_F(Sites, GetNothingThatLogsUsersIn) {
   topology.app.settings["sso.client_secret"] = "secretAtTheProvider";
   topology.app.settings["ldap.bind_password"] = "secretAtTheProviderOfLdap";
   for (const auto& file : render_host_files(topology, secrets, topology.host("sg1"))) {
-    for (const std::string& secret : {secrets.jwt_secret, secrets.secondary_jwt_secret, std::string("secretAtTheProvider")})
+    for (const std::string& secret :
+         {secrets.jwt_secret, secrets.secondary_jwt_secret, std::string("secretAtTheProvider")})
       EXPECT_FALSE(file.content.contains(secret)) << file.path;
   }
 }
@@ -114,8 +115,9 @@ TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
       text += file.content;
     return text;
   };
-  for (const std::string& secret : {secrets.database_password, secrets.cache_password, secrets.admin_password, std::string("keyOfTheBucket"),
-                                    std::string("ofMail"), std::string("keyOfTheMainSite")}) {
+  for (const std::string& secret :
+       {secrets.database_password, secrets.cache_password, secrets.admin_password, std::string("keyOfTheBucket"),
+        std::string("ofMail"), std::string("keyOfTheMainSite")}) {
     EXPECT_THAT(all_text("app1") + all_text("lb1"), HasSubstr(secret));
     EXPECT_THAT(all_text("sg1"), Not(HasSubstr(secret)));
   }
@@ -127,7 +129,9 @@ TEST_F(Sites, NeedOnlyRaftAndScrapesThroughTheFirewall) {
   topology.cache = CacheSpec{.primary = "monitor1"};
   std::size_t between_nodes = 0;
   for (const RequiredConnection& way : required_connections(topology)) {
-    if (find_site_by_host(topology, way.source_host) == find_site_by_host(topology, way.target_host) || way.source_host == "monitor1") continue;
+    if (find_site_by_host(topology, way.source_host) == find_site_by_host(topology, way.target_host) ||
+        way.source_host == "monitor1")
+      continue;
     EXPECT_EQ(way.port, topology.app.raft_port) << way.source_host << " to " << way.target_host;
     ++between_nodes;
   }
@@ -194,4 +198,4 @@ TEST_F(Sites, FollowARestoreThatWasNotUndone) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

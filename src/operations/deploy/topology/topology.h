@@ -62,10 +62,10 @@ struct AppSpec {
   std::map<std::string, std::map<std::string, std::string>> host_settings;
 
   // Not of topology.yaml: node_ids.h fills them. Without, the nodes are numbered in the order of the hosts.
-  std::map<std::string, std::uint64_t> node_ids;   // raft.node_id, by host
-  std::vector<std::string> joined_hosts;                // hosts that joined an existing cluster
+  std::map<std::string, std::uint64_t> node_ids;         // raft.node_id, by host
+  std::vector<std::string> joined_hosts;                 // hosts that joined an existing cluster
   std::map<std::uint64_t, std::string> initial_members;  // host:port of the initial members, including removed ones
-  std::map<std::string, std::uint64_t> removed_nodes;      // numbers of removed nodes, by host
+  std::map<std::string, std::uint64_t> removed_nodes;    // numbers of removed nodes, by host
 
   std::string site;  // only in a site_topology(), whose nodes are observers
 };
@@ -148,7 +148,7 @@ struct HostRequirements {
     } disk;
     struct {
       double bandwidth_mbps = 0;  // Mbps
-      double latency_ms = 0;    // ms, maximum
+      double latency_ms = 0;      // ms, maximum
     } network;
   } hardware;
 
@@ -224,8 +224,8 @@ struct TlsSpec {
 };
 
 struct SecuritySpec {
-  // A local folder with mode 0700 for generated secrets (passwords, the secrets of the nodes). Relative to the
-  // topology's folder.
+  // A local directory with mode 0700 for generated secrets (passwords, the secrets of the nodes). Relative to the
+  // topology's directory.
   std::string secrets_dir = "secrets";
   TlsSpec tls;
   // Whether each node proves its name to the others with a certificate, so that an observer cannot act as a voter.
@@ -272,7 +272,8 @@ struct Topology {
   std::optional<ExportersSpec> exporters;
   std::vector<Site> sites;
 
-  // A local folder with .deb files, from which all packages are installed. Empty: the hosts use their own APT sources.
+  // A local directory with .deb files, from which all packages are installed. Empty: the hosts use their own APT
+  // sources.
   std::string packages_dir;
 
   HostRequirements requirements;
@@ -294,8 +295,8 @@ bool has_external_database(const Topology& topology);
 bool has_external_cache(const Topology& topology);
 
 // Parses topology.yaml. invalid_argument with all errors, one on each line with its line number: invalid YAML, unknown
-// keys (with a suggestion), invalid values, unknown hosts, ports or folders that are used twice, invalid numbers of
+// keys (with a suggestion), invalid values, unknown hosts, ports or directories that are used twice, invalid numbers of
 // hosts. `file`: its name for the messages.
 Result<Topology> parse_topology(std::string_view text, std::string_view file);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

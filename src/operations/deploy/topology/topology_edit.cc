@@ -67,7 +67,8 @@ std::string erase_list_item(std::string yaml, const YAML::Node& list, std::size_
 
 }  // namespace
 
-Result<std::string> set_database_primary(std::string_view yaml, const Topology& topology, const std::string& new_primary) {
+Result<std::string> set_database_primary(std::string_view yaml, const Topology& topology,
+                                         const std::string& new_primary) {
   const DatabaseSpec& database = *topology.database;
   if (!is_host_listed(new_primary, database.replicas)) {
     return fail(errors::NotADatabaseReplica{.host = new_primary, .replicas = database.replicas});
@@ -82,7 +83,7 @@ Result<std::string> set_database_primary(std::string_view yaml, const Topology& 
       const bool primary_first = primary.Mark().pos < replica.Mark().pos;
       const auto swap = [&](const YAML::Node& scalar) {
         return scalar.Mark().pos == primary.Mark().pos ? replace_scalar(changed, scalar, database.primary, new_primary)
-                                                      : replace_scalar(changed, scalar, new_primary, database.primary);
+                                                       : replace_scalar(changed, scalar, new_primary, database.primary);
       };
       if (swap(primary_first ? replica : primary) && swap(primary_first ? primary : replica)) return changed;
     }
@@ -93,7 +94,7 @@ Result<std::string> set_database_primary(std::string_view yaml, const Topology& 
 }
 
 Result<std::string> set_database_hosts(std::string_view yaml, const Topology& topology,
-                                     const std::vector<std::string>& hosts) {
+                                       const std::vector<std::string>& hosts) {
   const DatabaseSpec& database = *topology.database;
   auto changed = remove_hosts_from_list(yaml, "database.replicas", database.replicas);
   if (changed) changed = add_hosts_to_list(*changed, "database.replicas", {hosts.begin() + 1, hosts.end()});
@@ -107,7 +108,8 @@ Result<std::string> set_database_hosts(std::string_view yaml, const Topology& to
   return fail(errors::TopologyDatabaseNotEditable{});
 }
 
-Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view list_path, const std::vector<std::string>& hosts) {
+Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view list_path,
+                                      const std::vector<std::string>& hosts) {
   std::string changed(yaml);
   try {
     for (const std::string& host : hosts) {
@@ -124,7 +126,8 @@ Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view li
   return changed;
 }
 
-Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_view list_path, const std::vector<std::string>& hosts) {
+Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_view list_path,
+                                           const std::vector<std::string>& hosts) {
   std::string changed(yaml);
   try {
     for (const std::string& host : hosts) {
@@ -142,4 +145,4 @@ Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_vi
   return changed;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -21,7 +21,8 @@ std::string make_topology_yaml(std::string_view database) {
 }
 
 TEST(TopologyEdit, SwapsPrimaryAndReplicaAndKeepsEverythingElse) {
-  const std::string text = make_topology_yaml("  database:\n    primary: a  # the fast one\n    replicas: [b, \"c\"]\n");
+  const std::string text =
+      make_topology_yaml("  database:\n    primary: a  # the fast one\n    replicas: [b, \"c\"]\n");
   EXPECT_EQ(set_database_primary(text, parse_test_topology(text), "b").value(),
             make_topology_yaml("  database:\n    primary: b  # the fast one\n    replicas: [a, \"c\"]\n"));
   EXPECT_EQ(set_database_primary(text, parse_test_topology(text), "c").value(),
@@ -65,11 +66,13 @@ TEST(TopologyEdit, AddsAndRemovesHostsInBothKindsOfLists) {
 
 TEST(TopologyEdit, RemovesTheLastHostOfAListAndAddsTheFirst) {
   for (const char* replicas : {" [b]", " [ b, ]", "\n      - b  # slow", "\n    - b"}) {
-    const std::string text = make_topology_yaml(std::string("  database:\n    primary: a\n    replicas:") + replicas + "\n");
+    const std::string text =
+        make_topology_yaml(std::string("  database:\n    primary: a\n    replicas:") + replicas + "\n");
     const std::string none = remove_hosts_from_list(text, "database.replicas", {"b"}).value();
     EXPECT_THAT(parse_test_topology(none).database->replicas, testing::IsEmpty()) << none;
-    EXPECT_THAT(parse_test_topology(add_hosts_to_list(none, "database.replicas", {"c", "b"}).value()).database->replicas,
-                testing::ElementsAre("c", "b"));
+    EXPECT_THAT(
+        parse_test_topology(add_hosts_to_list(none, "database.replicas", {"c", "b"}).value()).database->replicas,
+        testing::ElementsAre("c", "b"));
   }
 }
 
@@ -83,10 +86,12 @@ TEST(TopologyEdit, MovesTheDatabaseToOtherHosts) {
 
 TEST(TopologyEdit, ReportsHostsThatExistAlreadyOrAreMissing) {
   const std::string text = make_topology_yaml("");
-  EXPECT_THAT(add_hosts_to_list(text, "app.hosts", {"a"}).error(), HasReason("topology_list_has_host", {{"host", "a"}}));
-  EXPECT_THAT(remove_hosts_from_list(text, "app.hosts", {"x"}).error(), HasReason("topology_list_lacks_host", {{"host", "x"}}));
+  EXPECT_THAT(add_hosts_to_list(text, "app.hosts", {"a"}).error(),
+              HasReason("topology_list_has_host", {{"host", "a"}}));
+  EXPECT_THAT(remove_hosts_from_list(text, "app.hosts", {"x"}).error(),
+              HasReason("topology_list_lacks_host", {{"host", "x"}}));
   EXPECT_FALSE(add_hosts_to_list(text, "cache.replicas", {"a"})) << "there is no cache";
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

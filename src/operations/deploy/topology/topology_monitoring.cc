@@ -16,10 +16,13 @@ namespace {
 using ReceiverType = MonitoringSpec::Receiver::Type;
 
 constexpr std::array<std::pair<std::string_view, ReceiverType>, 4> kReceiverTypes{
-    {{"email", ReceiverType::email}, {"slack", ReceiverType::slack}, {"webhook", ReceiverType::webhook}, {"pagerduty", ReceiverType::pagerduty}}};
+    {{"email", ReceiverType::email},
+     {"slack", ReceiverType::slack},
+     {"webhook", ReceiverType::webhook},
+     {"pagerduty", ReceiverType::pagerduty}}};
 // Settings of receivers that must not be in a topology, because topologies are shared and stored in Git.
 constexpr std::array<std::string_view, 5> kReceiverSecretKeys{"auth_password", "auth_secret", "api_url", "routing_key",
-                                                   "service_key"};
+                                                              "service_key"};
 
 Result<ReceiverType> parse_receiver_type(std::string_view text) {
   const auto found = std::ranges::find(kReceiverTypes, text, &std::pair<std::string_view, ReceiverType>::first);
@@ -62,7 +65,8 @@ std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFieldReade
 }
 
 // rate() and increment() need two samples in their range. With fewer, an alert never fires and a panel is empty.
-void check_ranges(YamlFieldReader& fields, std::string_view name, std::string_view query, const MonitoringSpec& monitoring) {
+void check_ranges(YamlFieldReader& fields, std::string_view name, std::string_view query,
+                  const MonitoringSpec& monitoring) {
   const auto interval = parse_prometheus_duration(monitoring.scrape_interval);
   for (std::size_t pos = query.find('['); interval && pos != std::string_view::npos; pos = query.find('[', pos + 1)) {
     const std::string_view text = trim(query.substr(pos + 1, query.find(']', pos) - pos - 1));
@@ -136,12 +140,14 @@ void read_alerts(YamlFieldReader& fields, MonitoringSpec& monitoring) {
     item.read("annotations", rule.annotations);
   });
   fields.read_list("receivers", [&](YamlFieldReader& item) { read_receiver(item, monitoring); });
-  fields.read_list("routes", [&](YamlFieldReader& item) { read_route(item, monitoring, monitoring.routes.emplace_back()); });
+  fields.read_list("routes",
+                   [&](YamlFieldReader& item) { read_route(item, monitoring, monitoring.routes.emplace_back()); });
 }
 
 void read_dashboards(YamlFieldReader& fields, MonitoringSpec& monitoring) {
   monitoring::Dashboard defaults;
-  fields.read_with_parser<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitoring::parse_refresh_interval);
+  fields.read_with_parser<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval,
+                                                     monitoring::parse_refresh_interval);
   fields.read_list("templates", [&](YamlFieldReader& item) {
     monitoring::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
     monitoring::read_dashboard(item, dashboard);
@@ -159,4 +165,4 @@ void read_monitoring_section(YamlFieldReader& fields, MonitoringSpec& monitoring
   fields.read_section("dashboards", [&](YamlFieldReader& item) { read_dashboards(item, monitoring); });
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

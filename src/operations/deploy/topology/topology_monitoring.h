@@ -8,4 +8,4 @@ namespace cc::deploy {
 
 void read_monitoring_section(YamlFieldReader& fields, MonitoringSpec& monitoring);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

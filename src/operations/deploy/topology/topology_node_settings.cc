@@ -85,8 +85,9 @@ void read_backup_section(YamlFieldReader& fields, AppSpec& app) {
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
     fields.add_error("archive", errors::TopologyNotArchiveMode{});
   const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> keys) {
-    fields.read_section(
-        section, [&](YamlFieldReader& nested) { read_as_settings(nested, fmt::format("backup.{}", section), keys, app.settings); });
+    fields.read_section(section, [&](YamlFieldReader& nested) {
+      read_as_settings(nested, fmt::format("backup.{}", section), keys, app.settings);
+    });
   };
   read_section("schedule", {"cron", "enabled"});
   read_section("retention", {"max_backups", "max_age"});
@@ -97,10 +98,12 @@ void read_backup_section(YamlFieldReader& fields, AppSpec& app) {
 
 void read_external_section(YamlFieldReader& fields, Topology& topology) {
   SettingsMap& settings = topology.app.settings;
-  if (fields.read_section("database", [&](YamlFieldReader& nested) { read_external_database(nested, settings); }) && topology.database)
+  if (fields.read_section("database", [&](YamlFieldReader& nested) { read_external_database(nested, settings); }) &&
+      topology.database)
     fields.add_error("database", errors::TopologyTwoDatabases{});
-  if (fields.read_section("cache", [&](YamlFieldReader& nested) { read_external_cache(nested, settings); }) && topology.cache)
+  if (fields.read_section("cache", [&](YamlFieldReader& nested) { read_external_cache(nested, settings); }) &&
+      topology.cache)
     fields.add_error("cache", errors::TopologyTwoCaches{});
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

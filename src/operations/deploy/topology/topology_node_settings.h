@@ -17,4 +17,4 @@ void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map
 void read_backup_section(YamlFieldReader& fields, AppSpec& app);
 void read_external_section(YamlFieldReader& fields, Topology& topology);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

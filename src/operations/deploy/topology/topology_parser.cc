@@ -6,9 +6,9 @@
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology.h"
-#include "operations/deploy/topology/topology_validator.h"
 #include "operations/deploy/topology/topology_monitoring.h"
 #include "operations/deploy/topology/topology_node_settings.h"
+#include "operations/deploy/topology/topology_validator.h"
 
 namespace cc::deploy {
 namespace {
@@ -105,30 +105,32 @@ void read_components(YamlFieldReader& components, Topology& topology) {
   read_component<DatabaseSpec>(components, "database", topology.database, read_database);
   read_component<CacheSpec>(components, "cache", topology.cache, read_cache);
   read_component<PrometheusSpec>(components, "prometheus", topology.prometheus,
-                             [](YamlFieldReader& fields, PrometheusSpec& prometheus) {
-                               fields.require("host", "monitor1");
-                               fields.read("host", prometheus.host);
-                               fields.read("port", prometheus.port);
-                             });
+                                 [](YamlFieldReader& fields, PrometheusSpec& prometheus) {
+                                   fields.require("host", "monitor1");
+                                   fields.read("host", prometheus.host);
+                                   fields.read("port", prometheus.port);
+                                 });
   read_component<AlertmanagerSpec>(components, "alertmanager", topology.alertmanager,
-                               [](YamlFieldReader& fields, AlertmanagerSpec& alertmanager) {
-                                 fields.require("host", "monitor1");
-                                 fields.read("host", alertmanager.host);
-                                 fields.read("port", alertmanager.port);
-                               });
-  read_component<GrafanaSpec>(components, "grafana", topology.grafana, [](YamlFieldReader& fields, GrafanaSpec& grafana) {
-    fields.require("host", "monitor1");
-    fields.read("host", grafana.host);
-    fields.read("port", grafana.port);
-    fields.read("package", grafana.package);
-    fields.read("repository", grafana.repository);
-    fields.read("key_fingerprint", grafana.key_fingerprint);
-  });
-  read_component<ExportersSpec>(components, "exporters", topology.exporters, [](YamlFieldReader& fields, ExportersSpec& exporters) {
-    fields.read("node_port", exporters.node_port);
-    fields.read("postgres_port", exporters.postgres_port);
-    fields.read("redis_port", exporters.redis_port);
-  });
+                                   [](YamlFieldReader& fields, AlertmanagerSpec& alertmanager) {
+                                     fields.require("host", "monitor1");
+                                     fields.read("host", alertmanager.host);
+                                     fields.read("port", alertmanager.port);
+                                   });
+  read_component<GrafanaSpec>(components, "grafana", topology.grafana,
+                              [](YamlFieldReader& fields, GrafanaSpec& grafana) {
+                                fields.require("host", "monitor1");
+                                fields.read("host", grafana.host);
+                                fields.read("port", grafana.port);
+                                fields.read("package", grafana.package);
+                                fields.read("repository", grafana.repository);
+                                fields.read("key_fingerprint", grafana.key_fingerprint);
+                              });
+  read_component<ExportersSpec>(components, "exporters", topology.exporters,
+                                [](YamlFieldReader& fields, ExportersSpec& exporters) {
+                                  fields.read("node_port", exporters.node_port);
+                                  fields.read("postgres_port", exporters.postgres_port);
+                                  fields.read("redis_port", exporters.redis_port);
+                                });
 }
 
 Result<HostRequirements::Dependency::Type> parse_dependency_type(std::string_view text) {
@@ -241,8 +243,9 @@ void read_site(YamlFieldReader& fields, Site& site) {
   fields.read("environments", site.environments);
   read_component<LoadBalancerSpec>(fields, "load_balancer", site.load_balancer, read_load_balancer);
   read_node_settings(fields, "settings", site.settings);
-  fields.read_section("tls",
-                 [&](YamlFieldReader& nested) { read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file); });
+  fields.read_section("tls", [&](YamlFieldReader& nested) {
+    read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file);
+  });
 }
 
 void read_security(YamlFieldReader& fields, SecuritySpec& security) {
@@ -267,7 +270,8 @@ void read_all_sections(YamlFieldReader& root, Topology& topology) {
   root.read_section("external", [&](YamlFieldReader& fields) { read_external_section(fields, topology); });
   root.read("packages", topology.packages_dir);
   root.read_section("requirements", [&](YamlFieldReader& fields) { read_requirements(fields, topology.requirements); });
-  root.read_section("monitoring", [&](YamlFieldReader& fields) { read_monitoring_section(fields, topology.monitoring); });
+  root.read_section("monitoring",
+                    [&](YamlFieldReader& fields) { read_monitoring_section(fields, topology.monitoring); });
   topology.security.node_certificates = !topology.sites.empty();
   root.read_section("security", [&](YamlFieldReader& fields) { read_security(fields, topology.security); });
   root.read_section("backup", [&](YamlFieldReader& fields) { read_backup_section(fields, topology.app); });
@@ -276,8 +280,8 @@ void read_all_sections(YamlFieldReader& root, Topology& topology) {
 
 // Whether any node has a value for the setting.
 bool is_configured(const AppSpec& app, const std::string& setting) {
-  return std::ranges::any_of(app.hosts,
-                             [&](const std::string& host) { return !configured_node_settings(app, host)[setting].empty(); });
+  return std::ranges::any_of(
+      app.hosts, [&](const std::string& host) { return !configured_node_settings(app, host)[setting].empty(); });
 }
 
 }  // namespace
@@ -311,17 +315,18 @@ bool has_external_database(const Topology& topology) {
 }
 
 bool has_external_cache(const Topology& topology) {
-  return !topology.cache && (is_configured(topology.app, "cache.host") || is_configured(topology.app, "cache.sentinels"));
+  return !topology.cache &&
+         (is_configured(topology.app, "cache.host") || is_configured(topology.app, "cache.sentinels"));
 }
 
 Result<Topology> parse_topology(std::string_view text, std::string_view file) {
   Topology topology;
   YamlErrorCollector yaml_errors(file);
   TRYV(YamlFieldReader::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
-                             [&](YamlFieldReader& root) { read_all_sections(root, topology); }));
+                                      [&](YamlFieldReader& root) { read_all_sections(root, topology); }));
   validate_topology(topology, yaml_errors);
   TRYV(yaml_errors.to_result());
   return topology;
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -19,4 +19,4 @@ Result<std::string_view> get_topology_template(std::string_view name) {
   return fail(errors::TopologyTemplateNotFound{.name = name, .names = names});
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

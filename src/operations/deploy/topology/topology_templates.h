@@ -15,4 +15,4 @@ std::span<const std::pair<std::string_view, std::string_view>> topology_template
 // The example "single", "three", "full" or "sites"; not_found with all names for others.
 Result<std::string_view> get_topology_template(std::string_view name);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

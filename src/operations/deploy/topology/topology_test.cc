@@ -140,7 +140,7 @@ TEST(Topology, PassesExternalServersToTheNodesWithTlsByDefault) {
   database: {host: [pg1, "pg2:6432"], database: center, username: shop, password_file: secrets/pg}
   cache: {sentinels: ["s1:26379", "s2:26379"], sentinel_primary: main}
 )",
-                                          "t")
+                                           "t")
                                 .value();
   EXPECT_FALSE(topology.database || topology.cache);
   EXPECT_TRUE(has_external_database(topology));
@@ -159,13 +159,15 @@ TEST(Topology, RejectsIncompleteOrAmbiguousExternalServers) {
   EXPECT_THAT(with_component("external: {cache: {host: r, password: x}}\n"), HasSubstr("password_file"));
   EXPECT_THAT(with_component("external: {cache: {host: r, sentinels: 's:1', sentinel_primary: m}}\n"),
               HasReason("topology_host_with_sentinels"));
-  EXPECT_THAT(with_component("  cache: {primary: a}\nexternal: {cache: {host: r}}\n"), HasReason("topology_two_caches"));
+  EXPECT_THAT(with_component("  cache: {primary: a}\nexternal: {cache: {host: r}}\n"),
+              HasReason("topology_two_caches"));
 }
 
 TEST(Topology, RejectsTwoSourcesOfOneSecret) {
-  EXPECT_THAT(with_component("backup: {storage: {credentials: a b, credentials_file: c}}\n"), HasReason("topology_secret_twice"));
+  EXPECT_THAT(with_component("backup: {storage: {credentials: a b, credentials_file: c}}\n"),
+              HasReason("topology_secret_twice"));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
-                      "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
+                                  "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
               HasReason("topology_deployed_password", {{"section", "database"}, {"folder", "secrets"}}));
 }
 
@@ -174,7 +176,7 @@ TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
 backup: {storage: {type: s3, credentials: {access_key_id: a, secret_access_key: b}}}
 container: {health_check: {command: [CMD, /app/check, two words]}}
 )",
-                                          "t")
+                                           "t")
                                 .value();
   EXPECT_EQ(topology.app.settings.at("backup.storage.credentials"), R"({"access_key_id":"a","secret_access_key":"b"})");
   EXPECT_THAT(topology.container.health_check.command, ElementsAre("/app/check", "two words"));
@@ -191,7 +193,7 @@ components:
     settings: {server: {timeout: 20s, tls.key_file: /k}, log.level: debug}
     host_settings: {a: {server.timeout: 10s}}
 )",
-                                      "t")
+                                       "t")
                             .value();
   EXPECT_EQ(read.app.settings.at("server.timeout"), "20s");
   EXPECT_EQ(read.app.settings.at("server.tls.key_file"), "/k");
@@ -228,7 +230,8 @@ TEST(Topology, RejectsOtherDocuments) {
   EXPECT_THAT(parse_error_message("a: [\n"), HasSubstr("topology.yaml"));
   EXPECT_THAT(parse_error_message("- a\n"), HasReason("topology_without_sections"));
   EXPECT_THAT(parse_error_message("{}"), HasReason("field_key_missing", {{"key", "name"}}));
-  EXPECT_THAT(parse_error_message("name: [a]\nhosts: x\ncomponents: {app: {hosts: {}}}\n"), HasReason("field_not_single"));
+  EXPECT_THAT(parse_error_message("name: [a]\nhosts: x\ncomponents: {app: {hosts: {}}}\n"),
+              HasReason("field_not_single"));
   EXPECT_THAT(parse_error_message("name: a\nname: b\n"), HasSubstr("line 2, column 1: duplicate key \"name\""));
 }
 
@@ -239,9 +242,9 @@ TEST(Topology, RequiresEachHostExactlyOnce) {
   EXPECT_THAT(with_component("  load_balancer: {hosts: [a, a]}\n"), HasReason("topology_host_twice", {{"host", "a"}}));
   EXPECT_THAT(with_component("  database: {primary: a, replicas: [a]}\n"),
               HasReason("topology_already_primary", {{"host", "a"}}));
-  EXPECT_THAT(
-      parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a]}}\n"),
-      HasReason("topology_address_twice", {{"address", "1.1.1.1"}, {"host", "a"}}));
+  EXPECT_THAT(parse_error_message(
+                  "name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a]}}\n"),
+              HasReason("topology_address_twice", {{"address", "1.1.1.1"}, {"host", "a"}}));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {}}\ncomponents: {app: {hosts: [a]}}\n"),
               HasReason("topology_no_address", {{"context", "hosts.a"}}));
 }
@@ -251,14 +254,16 @@ TEST(Topology, RejectsCommandsInNamesAndAddresses) {
               HasReason("topology_not_name"));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {address: '$(id)'}}\ncomponents: {app: {hosts: [a]}}\n"),
               HasReason("topology_not_address"));
-  EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1, ssh: {user: '-oProxyCommand=x'}}}\ncomponents: {app: "
-                      "{hosts: [a]}}\n"),
-              HasSubstr("hosts.a.ssh.user"));
+  EXPECT_THAT(
+      parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1, ssh: {user: '-oProxyCommand=x'}}}\ncomponents: {app: "
+                          "{hosts: [a]}}\n"),
+      HasSubstr("hosts.a.ssh.user"));
 }
 
 TEST(Topology, RejectsImpossibleNumbersOfHosts) {
   EXPECT_THAT(
-      parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.2}}\ncomponents: {app: {hosts: [a, b]}}\n"),
+      parse_error_message(
+          "name: x\nhosts: {a: {address: 1.1.1.1}, b: {address: 1.1.1.2}}\ncomponents: {app: {hosts: [a, b]}}\n"),
       HasReason("topology_even_nodes", {{"nodes", 2}, {"fewer", 1}}));
   EXPECT_THAT(with_component("  cache: {primary: a, replicas: [b], sentinels: [a, b]}\n"),
               HasReason("topology_sentinel_count", {{"sentinels", 2}}));
@@ -272,10 +277,11 @@ TEST(Topology, RejectsImpossibleNumbersOfHosts) {
 TEST(Topology, RejectsContradictorySettings) {
   EXPECT_THAT(with_component("  database: {primary: a, settings: {port: 5433}}\n"),
               HasReason("topology_computed_setting", {{"setting", "port"}}));
-  EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a], data_dir: /home/x}}\n"),
+  EXPECT_THAT(parse_error_message(
+                  "name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a], data_dir: /home/x}}\n"),
               HasReason("topology_hidden_folder", {{"folder", "/home"}}));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {db-1: {address: 1.1.1.1}, db_1: {address: 1.1.1.2}}\n"
-                      "components: {app: {hosts: [db-1]}, database: {primary: db-1, replicas: [db_1]}}\n"),
+                                  "components: {app: {hosts: [db-1]}, database: {primary: db-1, replicas: [db_1]}}\n"),
               HasReason("topology_same_slot"));
 }
 
@@ -318,8 +324,8 @@ TEST(Topology, ReportsErrorsInItsMonitoringSection) {
   const auto error_text = [](std::string_view monitoring) {
     const auto read =
         parse_topology("name: shop\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a]}}\nmonitoring: " +
-                          std::string(monitoring) + "\n",
-                      "topology.yaml");
+                           std::string(monitoring) + "\n",
+                       "topology.yaml");
     return read ? std::string("accepted") : read.error().message;
   };
   EXPECT_THAT(error_text("{alerts: {receivers: [{name: a, type: pigeon}]}}"), HasReason("unknown_receiver_type"));
@@ -354,13 +360,13 @@ TEST(Topology, PassesItsBackupSectionToTheNodes) {
                                                                    testing::Pair("backup.retention.max_age", "14d"),
                                                                    testing::Pair("backup.storage.path", "/backups")));
   EXPECT_THAT(parse_topology("name: shop\nhosts: {a: {address: 10.0.0.1}}\n"
-                            "components: {app: {hosts: [a], settings: {backup.schedule.cron: '@daily'}}}\n"
-                            "backup: {schedule: {cron: '0 3 * * *', often: true}}\n",
-                            "topology.yaml")
+                             "components: {app: {hosts: [a], settings: {backup.schedule.cron: '@daily'}}}\n"
+                             "backup: {schedule: {cron: '0 3 * * *', often: true}}\n",
+                             "topology.yaml")
                   .error()
                   .message,
               testing::AllOf(HasReason("topology_setting_twice"), HasSubstr("often")));
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

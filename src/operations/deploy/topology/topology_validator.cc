@@ -35,7 +35,8 @@ bool is_shell_safe(std::string_view text) {
 
 class TopologyValidator {
  public:
-  TopologyValidator(const Topology& topology, YamlErrorCollector& errors) : topology_(topology), parse_errors_(errors), errors_(errors) {}
+  TopologyValidator(const Topology& topology, YamlErrorCollector& errors)
+      : topology_(topology), parse_errors_(errors), errors_(errors) {}
 
   void run() {
     check_installation_name();
@@ -131,8 +132,10 @@ class TopologyValidator {
       if (is_host_listed(cache->primary, cache->replicas))
         add_error("components.cache.replicas", errors::TopologyAlreadyPrimary{.host = cache->primary});
     }
-    if (const auto& prometheus = topology_.prometheus) check_host_reference("components.prometheus.host", prometheus->host);
-    if (const auto& alertmanager = topology_.alertmanager) check_host_reference("components.alertmanager.host", alertmanager->host);
+    if (const auto& prometheus = topology_.prometheus)
+      check_host_reference("components.prometheus.host", prometheus->host);
+    if (const auto& alertmanager = topology_.alertmanager)
+      check_host_reference("components.alertmanager.host", alertmanager->host);
     if (const auto& grafana = topology_.grafana) check_host_reference("components.grafana.host", grafana->host);
   }
 
@@ -157,7 +160,8 @@ class TopologyValidator {
     if (!required.os.name.empty() && required.os.name != "debian")
       return add_error("requirements.software.os.name", errors::TopologyNotDebian{.system = required.os.name});
     std::vector<DebianRelease> releases(kDebianReleases.begin(), kDebianReleases.end());
-    std::erase_if(releases, [&](const DebianRelease& release) { return !required.os.version.contains(release.version); });
+    std::erase_if(releases,
+                  [&](const DebianRelease& release) { return !required.os.version.contains(release.version); });
     if (releases.empty()) return add_error("requirements.software.os.version", errors::TopologyDebianVersion{});
     for (const auto& dependency : required.dependencies) {
       const bool is_postgresql = dependency.name == "postgresql";
@@ -170,8 +174,8 @@ class TopologyValidator {
       });
       if (!releases.empty()) continue;
       return add_error("requirements.software.dependencies",
-                   errors::TopologyVersionNotOffered{
-                       .package = dependency.name, .version = dependency.version.to_string(), .offered = offered});
+                       errors::TopologyVersionNotOffered{
+                           .package = dependency.name, .version = dependency.version.to_string(), .offered = offered});
     }
   }
 
@@ -180,7 +184,7 @@ class TopologyValidator {
     const std::string& directory = topology_.app.data_dir;
     if (!is_shell_safe(directory) || !directory.starts_with('/'))
       add_error("components.app.data_dir", errors::TopologyNotAbsolutePath{.text = directory});
-    // systemd hides these folders from the node's unit.
+    // systemd hides these directories from the node's unit.
     for (const std::string_view hidden : {"/home", "/root", "/run/user", "/tmp", "/var/tmp"}) {
       if (directory == hidden || directory.starts_with(std::string(hidden) + "/"))
         add_error("components.app.data_dir", errors::TopologyHiddenFolder{.folder = hidden});
@@ -272,7 +276,8 @@ class TopologyValidator {
     if (balancer.router_id < 1 || balancer.router_id > 255)
       add_error(balancer_path + ".router_id", errors::TopologyRouterId{});
     for (const Host& host : topology_.hosts) {
-      if (host.address == balancer.virtual_ip()) add_error(path, errors::TopologyVirtualAddressTaken{.host = host.name});
+      if (host.address == balancer.virtual_ip())
+        add_error(path, errors::TopologyVirtualAddressTaken{.host = host.name});
     }
     if (const auto [other, is_new] = virtual_addresses_.emplace(balancer.virtual_ip(), balancer_path); !is_new)
       add_error(path, errors::TopologyVirtualAddressTaken{.host = other->second});
@@ -280,10 +285,13 @@ class TopologyValidator {
 
   bool has_component(const std::string& host) const {
     const Topology& topology = topology_;
-    return is_host_listed(host, topology.app.hosts) || (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) ||
+    return is_host_listed(host, topology.app.hosts) ||
+           (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) ||
            (topology.database && is_host_listed(host, server_hosts(*topology.database))) ||
-           (topology.cache && (is_host_listed(host, server_hosts(*topology.cache)) || is_host_listed(host, topology.cache->sentinels))) ||
-           (topology.prometheus && topology.prometheus->host == host) || (topology.alertmanager && topology.alertmanager->host == host) ||
+           (topology.cache &&
+            (is_host_listed(host, server_hosts(*topology.cache)) || is_host_listed(host, topology.cache->sentinels))) ||
+           (topology.prometheus && topology.prometheus->host == host) ||
+           (topology.alertmanager && topology.alertmanager->host == host) ||
            (topology.grafana && topology.grafana->host == host);
   }
 
@@ -333,7 +341,8 @@ class TopologyValidator {
       for (const PortAssignment& assignment : assignments) {
         const auto [other, is_new] = taken.emplace(assignment.port, assignment.service_name);
         if (!is_new)
-          add_error(assignment.yaml_path, errors::TopologyPortTaken{.port = assignment.port, .host = host.name, .owner = other->second});
+          add_error(assignment.yaml_path,
+                    errors::TopologyPortTaken{.port = assignment.port, .host = host.name, .owner = other->second});
       }
     }
   }
@@ -350,4 +359,4 @@ void validate_topology(const Topology& topology, YamlErrorCollector& errors) {
   TopologyValidator(topology, errors).run();
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

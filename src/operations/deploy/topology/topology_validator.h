@@ -10,4 +10,4 @@ namespace cc::deploy {
 // two components of a host would use.
 void validate_topology(const Topology& topology, YamlErrorCollector& errors);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -97,7 +97,8 @@ bool VersionRange::overlaps_series(std::string_view series) const {
            auto next = condition.version;
            ++next.back();
            const auto is_allowed = [&](const auto& version) {
-             return resize_version(version, prefix.size()) == prefix && contains(fmt::format("{}", fmt::join(version, ".")));
+             return resize_version(version, prefix.size()) == prefix &&
+                    contains(fmt::format("{}", fmt::join(version, ".")));
            };
            return is_allowed(condition.version) || is_allowed(next);
          });
@@ -107,4 +108,4 @@ unsigned long major_version(std::string_view version) {
   return resize_version(parse_version_parts(version), 1).front();
 }
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

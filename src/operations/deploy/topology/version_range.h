@@ -37,4 +37,4 @@ class VersionRange {
 // The first number of the version of a package: 7 of "5:7.0.15-1". 0 if it has none.
 unsigned long major_version(std::string_view version);
 
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -51,4 +51,4 @@ TEST(VersionRange, RejectsInvalidRangesWithTheReason) {
 }
 
 }  // namespace
-}  // namespace cc::run_deploy_apply
+}  // namespace cc::deploy

@@ -13,8 +13,8 @@
 #include "server/api/apollo/request.h"
 #include "server/api/authentication.h"
 #include "server/identity/signed_request.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/run_on_worker.h"
 
 namespace cc::api::apollo {
@@ -38,19 +38,21 @@ std::unexpected<Error> reject_signature(service::ServiceContext& services, const
 
 struct SignerCandidates {
   std::vector<const AccessKey*> keys;  // of ServiceContext::directory, the most likely first
-  bool allows_anonymous = false;                // without a signer, the client is anonymous
+  bool allows_anonymous = false;       // without a signer, the client is anonymous
 };
 
 SignerCandidates find_signer_candidates(const service::ServiceContext& services, const http::Request& request,
-                                 std::string_view environment, std::string_view application, Timestamp now) {
+                                        std::string_view environment, std::string_view application, Timestamp now) {
   auto keys = services.user_directory->find_signing_keys(environment, application, now);
   // Only keys that name the application demand a signature: one for the whole environment must not lock out all
   // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
-  const std::string_view effective_application =
-      equals_ignore_case(application, kNoAppIdPlaceholder) ? services.user_directory->policy().shared_application : application;
-  const bool allows_anonymous =
-      services.user_directory->allows_anonymous_read(environment, effective_application) || (keys.empty() && services.user_directory->policy().allow_anonymous_read);
-  if (!request.header("Authorization").starts_with(kSignatureScheme)) return {.keys = {}, .allows_anonymous = allows_anonymous};
+  const std::string_view effective_application = equals_ignore_case(application, kNoAppIdPlaceholder)
+                                                     ? services.user_directory->policy().shared_application
+                                                     : application;
+  const bool allows_anonymous = services.user_directory->allows_anonymous_read(environment, effective_application) ||
+                                (keys.empty() && services.user_directory->policy().allow_anonymous_read);
+  if (!request.header("Authorization").starts_with(kSignatureScheme))
+    return {.keys = {}, .allows_anonymous = allows_anonymous};
   std::ranges::copy(services.user_directory->find_signing_keys(environment, "", now), std::back_inserter(keys));
   if (keys.size() > kMaxInlineKeyAttempts) {
     std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
@@ -65,14 +67,14 @@ const AccessKey* find_signer(const http::Request& request, std::span<const Acces
   const std::string_view authorization = request.header("Authorization");
   const auto targets = candidate_signed_targets(request, request.route_pattern.starts_with("/apollo/{") ? 2 : 0);
   return identity::find_signing_key({.timestamp = request.header("Timestamp"),
-                                .signature = authorization.substr(authorization.rfind(':') + 1),
-                                .targets = targets},
-                               keys, now);
+                                     .signature = authorization.substr(authorization.rfind(':') + 1),
+                                     .targets = targets},
+                                    keys, now);
 }
 
 Result<service::SessionPtr> open_signer_session(service::ServiceContext& services, const http::Request& request,
-                                              const AccessKey* signer, bool allows_anonymous, std::string_view environment,
-                                              Timestamp now) {
+                                                const AccessKey* signer, bool allows_anonymous,
+                                                std::string_view environment, Timestamp now) {
   Result<service::SessionPtr> session;
   if (signer != nullptr) {
     session = services.sessions.get_or_create(services.user_directory, *signer, request.remote_address, now);
@@ -89,13 +91,13 @@ Result<service::SessionPtr> open_signer_session(service::ServiceContext& service
 
 // By the parameters ip and label; without them as for other protocols.
 InstanceIdentity identify_apollo_instance(const http::Request& request, const identity::Caller& caller,
-                                    std::string_view application) {
+                                          std::string_view application) {
   const bool has_parameters = request.target.contains("ip=") || request.target.contains("label=");
   const std::string ip = has_parameters ? request.query_param("ip").value_or("") : "";
   const std::string label = has_parameters ? request.query_param("label").value_or("") : "";
-  InstanceIdentity instance =
-      make_instance_identity(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
-               parse_ip(ip) ? ip : request.remote_address);
+  InstanceIdentity instance = make_instance_identity(request.header("X-Config-Instance"),
+                                                     label.empty() ? request.header("X-Config-Labels") : label,
+                                                     parse_ip(ip) ? ip : request.remote_address);
   instance.application.clear();  // a long poll has no labels, and must get the same gray releases
   service::assign_instance_application(instance, caller, application);
   return instance;
@@ -103,9 +105,10 @@ InstanceIdentity identify_apollo_instance(const http::Request& request, const id
 
 }  // namespace
 
-std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::ServiceContext& services, const http::Request& request,
-                                                             std::string_view environment,
-                                                             std::string_view application) {
+std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::ServiceContext& services,
+                                                                 const http::Request& request,
+                                                                 std::string_view environment,
+                                                                 std::string_view application) {
   const std::string_view authorization = request.header("Authorization");
   if (authorization.starts_with(kBearer)) {
     TRY(service::RequestContext ctx, authenticate(services, request, authorization));
@@ -119,25 +122,29 @@ std::optional<Result<service::SessionPtr>> try_authenticate_fast(service::Servic
   return open_signer_session(services, request, signer, candidates.allows_anonymous, environment, now);
 }
 
-Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services, const http::Request& request,
-                                                           std::string environment, std::string application) {
+Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services,
+                                                             const http::Request& request, std::string environment,
+                                                             std::string application) {
   const Timestamp now = services.clock.wall_time();
   const identity::UserDirectoryPtr directory = services.user_directory;  // owns the keys
   const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
   const service::RequestContext ctx = make_unauthenticated_context(services, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::read,
-                                          [&](const Deadline&) { signer = find_signer(request, candidates.keys, now); }));
-  co_return open_signer_session(services, request, signer, candidates.allows_anonymous, environment, services.clock.wall_time());
+  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::read, [&](const Deadline&) {
+    signer = find_signer(request, candidates.keys, now);
+  }));
+  co_return open_signer_session(services, request, signer, candidates.allows_anonymous, environment,
+                                services.clock.wall_time());
 }
 
 Result<service::RequestContext> authorize_client(service::ServiceContext& services, const http::Request& request,
-                                     service::SessionPtr session, std::string_view environment,
-                                     std::string_view application) {
+                                                 service::SessionPtr session, std::string_view environment,
+                                                 std::string_view application) {
   service::RequestContext ctx = make_unauthenticated_context(services, request);
   TRY(ctx.caller, session->resolve_caller(services.user_directory, services.clock.wall_time()));
   ctx.session = std::move(session);
-  if (equals_ignore_case(application, kNoAppIdPlaceholder)) application = services.user_directory->policy().shared_application;
+  if (equals_ignore_case(application, kNoAppIdPlaceholder))
+    application = services.user_directory->policy().shared_application;
   ctx.instance = identify_apollo_instance(request, *ctx.caller, application);
   TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));
@@ -156,7 +163,8 @@ InstanceIdentity identify_polling_instance(const http::Request& request, Instanc
   return instance;
 }
 
-bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller, std::string_view environment) {
+bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller,
+                                 std::string_view environment) {
   const std::string& shared = services.user_directory->policy().shared_application;
   return !shared.empty() && caller.has_permission(Permission::read, environment, shared);
 }

@@ -38,7 +38,8 @@ bool append_next_spelling(std::string& out, std::string_view text, std::string_v
 }  // namespace
 
 // Skips in turn to the next key and to the next spelling.
-std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view prefix, std::string_view text) {
+std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view prefix,
+                                            std::string_view text) {
   constexpr std::size_t kMaxSpellings = 8, kMaxSearches = 256;
   std::vector<std::string> found;
   std::string from;

@@ -43,8 +43,9 @@ struct NamespaceSelection {
 };
 using NamespaceCache = service::SelectionCache<NamespaceSelection>;
 
-NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, NamespaceCache& selections, const service::RequestContext& ctx,
-                                 const http::Request& request, const std::string& application) {
+NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, NamespaceCache& selections,
+                                     const service::RequestContext& ctx, const http::Request& request,
+                                     const std::string& application) {
   const std::string& environment = request.path_params.at(0);
   const std::string data_center =
       request.target.contains("dataCenter=") ? request.query_param("dataCenter").value_or("") : "";
@@ -53,7 +54,8 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
     return services.view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), environment, application_name));
   };
   const std::uint64_t changes =
-      count_changes(application) + (include_shared ? count_changes(services.user_directory->policy().shared_application) : 0);
+      count_changes(application) +
+      (include_shared ? count_changes(services.user_directory->policy().shared_application) : 0);
   const std::string name = fmt::format(FMT_COMPILE("{}{}?{}"), int{include_shared}, request.path(), data_center);
   if (NamespaceCache::Ptr cached = selections.find(name, changes); cached && cached->scope.application == application)
     return cached;
@@ -75,12 +77,14 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
 void record_reads(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
                   const NamespaceReleases& found) {
   for (const ReleasePtr* const release : {&found.application_release, &found.shared_release}) {
-    if (!*release || !service::should_record_instance_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
-                                           (*release)->address_text, (*release)->revision, services.clock.wall_time()))
+    if (!*release || !service::should_record_instance_read(
+                         services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+                         (*release)->address_text, (*release)->revision, services.clock.wall_time()))
       continue;
     service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
     requester.polls_without_ip = !is_java_client(request);
-    service::record_instance_read(services, requester, **release, request.query_param("releaseKey").value_or("").empty());
+    service::record_instance_read(services, requester, **release,
+                                  request.query_param("releaseKey").value_or("").empty());
   }
 }
 
@@ -101,17 +105,21 @@ struct BodyInputs {
 
 service::ResponseCacheKey make_cache_key(const BodyInputs& inputs) {
   service::ResponseCacheKey key(inputs.form == ResponseForm::configs       ? "apollo configs"
-                         : inputs.form == ResponseForm::incremental ? "apollo incremental"
-                         : inputs.form == ResponseForm::json        ? "apollo json"
-                                                           : "apollo properties");
-  if (has_release_key(inputs.form)) key.add_parameter(inputs.application).add_parameter(inputs.cluster).add_parameter(inputs.name);
-  key.add_parameter(inputs.is_text ? "text" : "").add_source(inputs.served.application_release.get()).add_source(inputs.served.shared_release.get());
+                                : inputs.form == ResponseForm::incremental ? "apollo incremental"
+                                : inputs.form == ResponseForm::json        ? "apollo json"
+                                                                           : "apollo properties");
+  if (has_release_key(inputs.form))
+    key.add_parameter(inputs.application).add_parameter(inputs.cluster).add_parameter(inputs.name);
+  key.add_parameter(inputs.is_text ? "text" : "")
+      .add_source(inputs.served.application_release.get())
+      .add_source(inputs.served.shared_release.get());
   return key;
 }
 
 // The shared one first; none for a text.
-Task<Result<std::vector<service::FlatConfigPtr>>> load_parsed_configs(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                                 const BodyInputs& inputs) {
+Task<Result<std::vector<service::FlatConfigPtr>>> load_parsed_configs(service::ServiceContext& services,
+                                                                      const service::RequestContext& ctx,
+                                                                      const BodyInputs& inputs) {
   std::vector<service::FlatConfigPtr> configs;
   if (inputs.is_text) co_return configs;
   for (const ReleasePtr& release : to_merge_order(inputs.served)) {
@@ -127,15 +135,17 @@ std::string format_namespace_members(const BodyInputs& inputs) {
 }
 
 std::string render_body(const service::RequestContext& ctx, const BodyInputs& inputs,
-                    const std::vector<service::FlatConfigPtr>& configs) {
+                        const std::vector<service::FlatConfigPtr>& configs) {
   FlatKeyValues keys = merge_items(configs);
   if (inputs.is_text)
-    keys.push_back({"content", service::reveal_content(ctx, inputs.served.application_release ? *inputs.served.application_release : *inputs.served.shared_release)});
+    keys.push_back(
+        {"content", service::reveal_content(ctx, inputs.served.application_release ? *inputs.served.application_release
+                                                                                   : *inputs.served.shared_release)});
   if (inputs.form == ResponseForm::properties) return format_properties(keys);
   std::string configurations = to_flat_json(keys);
   if (inputs.form == ResponseForm::json) return configurations;
-  return fmt::format(R"({{{},"configurations":{},"releaseKey":"{}"}})", format_namespace_members(inputs), configurations,
-                     inputs.release_key);
+  return fmt::format(R"({{{},"configurations":{},"releaseKey":"{}"}})", format_namespace_members(inputs),
+                     configurations, inputs.release_key);
 }
 
 // --- a read ---
@@ -145,8 +155,8 @@ bool must_catch_up(const service::ServiceContext& services, const http::Request&
 }
 
 // Captures: environment, application, cluster, namespace.
-Task<Result<http::Response>> read_namespace(service::ServiceContext& services, NamespaceCache& selections, http::Request& request,
-                                  ResponseForm form) {
+Task<Result<http::Response>> read_namespace(service::ServiceContext& services, NamespaceCache& selections,
+                                            http::Request& request, ResponseForm form) {
   const std::string &environment = request.path_params.at(0), &app_id = request.path_params.at(1);
   if (request.path_params.at(3).ends_with('/')) request.path_params.at(3).pop_back();
   const std::string respelled = find_application_ignoring_case(services, environment, app_id);
@@ -155,7 +165,9 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   if (!opened) opened = co_await authenticate_with_all_keys(services, request, environment, resolved_application);
   CO_TRY(const service::SessionPtr session, *std::move(opened));
   const std::string& application =
-      respelled.empty() || !can_read_application(services, session, environment, resolved_application) ? app_id : resolved_application;
+      respelled.empty() || !can_read_application(services, session, environment, resolved_application)
+          ? app_id
+          : resolved_application;
   CO_TRY(service::RequestContext ctx, authorize_client(services, request, session, environment, application));
   // A client that was notified at another site and then receives the old content asks again only after minutes.
   if (must_catch_up(services, request)) {
@@ -178,27 +190,34 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   record_reads(services, request, ctx, found);
   services.read_counts->add(environment);
   if (form == ResponseForm::raw && !selected->name.is_text) form = ResponseForm::properties;
-  if (form == ResponseForm::raw) co_return raw_content_response(served.application_release ? served.application_release : served.shared_release);
-  const std::string release_key = form == ResponseForm::incremental      ? make_incremental_release_key(served)
-                                  : served == selected->published ? selected->release_key
-                                                                 : make_release_key(served.application_release, served.shared_release);
-  if (has_release_key(form) && request.target.contains("releaseKey=") && request.query_param("releaseKey") == release_key)
+  if (form == ResponseForm::raw)
+    co_return raw_content_response(served.application_release ? served.application_release : served.shared_release);
+  const std::string release_key = form == ResponseForm::incremental ? make_incremental_release_key(served)
+                                  : served == selected->published
+                                      ? selected->release_key
+                                      : make_release_key(served.application_release, served.shared_release);
+  if (has_release_key(form) && request.target.contains("releaseKey=") &&
+      request.query_param("releaseKey") == release_key)
     co_return http::Response(304);
 
-  const BodyInputs inputs{.form = form,
-                        .application = app_id,
-                        .cluster = found.application_release ? found.application_release->address.cluster : request.path_params.at(2),
-                        .name = request.path_params.at(3),
-                        .is_text = selected->name.is_text,
-                        .served = std::move(served),
-                        .release_key = release_key};
+  const BodyInputs inputs{
+      .form = form,
+      .application = app_id,
+      .cluster = found.application_release ? found.application_release->address.cluster : request.path_params.at(2),
+      .name = request.path_params.at(3),
+      .is_text = selected->name.is_text,
+      .served = std::move(served),
+      .release_key = release_key};
   http::Response response(200);
   mark_untrusted_content(response, media_type(form == ResponseForm::properties ? Format::text : Format::json));
   if (form == ResponseForm::incremental && !inputs.is_text) {
     const std::string client_release_key = request.query_param("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", format_namespace_members(inputs), release_key);
-    std::optional<CachedBodySpec> changes = co_await build_incremental_body(
-        services, inputs.served, {.owner = ctx.owner(), .instance = ctx.instance, .release_key = client_release_key, .common_json_members = members});
+    std::optional<CachedBodySpec> changes = co_await build_incremental_body(services, inputs.served,
+                                                                            {.owner = ctx.owner(),
+                                                                             .instance = ctx.instance,
+                                                                             .release_key = client_release_key,
+                                                                             .common_json_members = members});
     if (changes) co_return co_await make_cached_response(services, request, std::move(response), *std::move(changes));
   }
   service::ResponseCacheKey key = make_cache_key(inputs);
@@ -209,14 +228,15 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
     cost += release ? release->content.size() : 0;
   for (const service::FlatConfigPtr& config : configs)
     cost = std::max<std::uint64_t>(cost, config->memory_bytes / 2);
-  co_return co_await make_cached_response(services, request, std::move(response),
-                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = cost, .build_body = [&] {
-                                        return render_body(ctx, inputs, configs);
-                                      }});
+  co_return co_await make_cached_response(
+      services, request, std::move(response),
+      {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = cost, .build_body = [&] {
+         return render_body(ctx, inputs, configs);
+       }});
 }
 
 Task<http::Response> handle_read(service::ServiceContext& services, NamespaceCache& selections, http::Request& request,
-                                   ResponseForm form) {
+                                 ResponseForm form) {
   auto response = co_await read_namespace(services, selections, request, form);
   if (!response) response = spring_error_response(services, response.error(), request);
   mark_if_stale(services, *response);
@@ -232,9 +252,9 @@ void add_config_routes(http::Router& router, service::ServiceContext& services, 
         std::pair("configfiles", ResponseForm::properties), std::pair("configfiles/json", ResponseForm::json),
         std::pair("configfiles/raw", ResponseForm::raw)}) {
     prefix.add_route(router, fmt::format("/{}/{{app}}/{{cluster}}/{{namespace...}}", path),
-           [&services, selections, form](http::Request& request) {
-             return handle_read(services, *selections, request, form);
-           });
+                     [&services, selections, form](http::Request& request) {
+                       return handle_read(services, *selections, request, form);
+                     });
   }
 }
 

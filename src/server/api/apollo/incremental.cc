@@ -59,27 +59,31 @@ std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& 
     };
     // A single part can be of either config: the other one has been published since.
     for (std::size_t config = part; config <= part + served_releases.size() - parts.size(); ++config)
-      candidates.push_back({.part = part,
-                            .fingerprint = fields[2],
-                            .query = {.address = served_releases[config]->address, .release_number = *version, .predicate = matches}});
+      candidates.push_back(
+          {.part = part,
+           .fingerprint = fields[2],
+           .query = {.address = served_releases[config]->address, .release_number = *version, .predicate = matches}});
   }
   return candidates;
 }
 
 // Looks in the view. A part that is found there has no other candidate in the result.
-std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& services, const InstanceIdentity& instance,
-                                              std::vector<BaseCandidate> candidates) {
+std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& services,
+                                                 const InstanceIdentity& instance,
+                                                 std::vector<BaseCandidate> candidates) {
   std::set<std::size_t> found;
   for (BaseCandidate& candidate : candidates) {
     candidate.in_view = service::find_delta_base_in_view(services, instance, candidate.query);
     if (candidate.in_view) found.insert(candidate.part);
   }
-  std::erase_if(candidates, [&](const BaseCandidate& candidate) { return !candidate.in_view && found.contains(candidate.part); });
+  std::erase_if(candidates,
+                [&](const BaseCandidate& candidate) { return !candidate.in_view && found.contains(candidate.part); });
   return candidates;
 }
 
 // Has no text that a client could vary without losing its base: comparing is expensive.
-service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& candidates, const NamespaceReleases& served_releases) {
+service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& candidates,
+                                              const NamespaceReleases& served_releases) {
   service::ResponseCacheKey key("apollo comparison");
   key.add_source(served_releases.application_release.get()).add_source(served_releases.shared_release.get());
   // A base in the view can be a gray release, which other instances must not find.
@@ -91,11 +95,13 @@ service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& 
 }
 
 // The release of each part; null where none is found. Blocks.
-std::vector<ReleasePtr> find_bases(const service::SharedDependencies& node, const std::vector<BaseCandidate>& candidates) {
+std::vector<ReleasePtr> find_bases(const service::SharedDependencies& node,
+                                   const std::vector<BaseCandidate>& candidates) {
   std::vector<ReleasePtr> bases(candidates.back().part + 1);
   for (const BaseCandidate& candidate : candidates) {
     if (!bases[candidate.part])
-      bases[candidate.part] = candidate.in_view ? candidate.in_view : service::find_delta_base_in_history(node, candidate.query);
+      bases[candidate.part] =
+          candidate.in_view ? candidate.in_view : service::find_delta_base_in_history(node, candidate.query);
   }
   return bases;
 }
@@ -129,7 +135,7 @@ boost::json::array configuration_changes(const FlatKeyValues& before, const Flat
 
 // The list of changes as JSON; empty if they do not pay.
 Result<service::CachedResponse> compare_namespaces(const std::vector<ReleasePtr>& bases,
-                                               const std::vector<ReleasePtr>& served_releases) {
+                                                   const std::vector<ReleasePtr>& served_releases) {
   TRY(const FlatKeyValues before, merge_namespace_keys(bases));
   TRY(const FlatKeyValues after, merge_namespace_keys(served_releases));
   std::string changes = boost::json::serialize(configuration_changes(before, after));
@@ -146,22 +152,25 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
   std::string key;
   for (const ReleasePtr& release : existing_releases(served_releases)) {
     // A hash of a secret would be in the logs of proxies.
-    if (release->secret || release->is_revealed) return make_release_key(served_releases.application_release, served_releases.shared_release);
+    if (release->secret || release->is_revealed)
+      return make_release_key(served_releases.application_release, served_releases.shared_release);
     key += fmt::format("{}r{}-v{}-{}", key.empty() ? "" : "+", release->revision, release->number,
                        content_fingerprint(*release));
   }
   return key;
 }
 
-Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services, const NamespaceReleases& served_releases,
-                                                 const IncrementalRequest& request) {
+Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
+                                                           const NamespaceReleases& served_releases,
+                                                           const IncrementalRequest& request) {
   const std::vector<ReleasePtr> releases = existing_releases(served_releases);
   std::size_t size = 0;
   for (const ReleasePtr& release : releases) {
     if (!service::allows_delta(services, *release)) co_return std::nullopt;
     size += release->content.size();
   }
-  if (size < service::kMinDeltaContentBytes || request.release_key.size() > kMaxReleaseKeyLength) co_return std::nullopt;
+  if (size < service::kMinDeltaContentBytes || request.release_key.size() > kMaxReleaseKeyLength)
+    co_return std::nullopt;
   const std::vector<BaseCandidate> candidates =
       resolve_bases_in_view(services, request.instance, base_candidates(split(request.release_key, '+'), releases));
   if (candidates.empty()) co_return std::nullopt;
@@ -172,16 +181,18 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
     if (std::ranges::any_of(bases, std::logical_not())) return service::CachedResponse{};
     return compare_namespaces(bases, releases);
   };
-  const auto cached = co_await service::get_or_build_response(services, request.owner, key, service::kLargeResponseBytes, build);
+  const auto cached =
+      co_await service::get_or_build_response(services, request.owner, key, service::kLargeResponseBytes, build);
   if (!cached || (*cached)->bytes.empty()) co_return std::nullopt;
 
-  CachedBodySpec body{.cache_key = service::ResponseCacheKey("apollo changes"),
-                  .owner = request.owner,
-                  .estimated_bytes = (*cached)->bytes.size(),
-                  .build_body = [common_json_members = std::string(request.common_json_members), changes = *cached] {
-                    return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
-                                       common_json_members, changes->bytes);
-                  }};
+  CachedBodySpec body{
+      .cache_key = service::ResponseCacheKey("apollo changes"),
+      .owner = request.owner,
+      .estimated_bytes = (*cached)->bytes.size(),
+      .build_body = [common_json_members = std::string(request.common_json_members), changes = *cached] {
+        return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
+                           common_json_members, changes->bytes);
+      }};
   body.cache_key.add_parameter(request.common_json_members).add_sources(key);
   co_return body;
 }

@@ -20,13 +20,14 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
 struct IncrementalRequest {
   identity::Owner owner;  // of the request
   const InstanceIdentity& instance;
-  std::string_view release_key;  // of the client
-  std::string_view common_json_members;      // those that the response has in any case, as JSON: "appId":"shop",…
+  std::string_view release_key;          // of the client
+  std::string_view common_json_members;  // those that the response has in any case, as JSON: "appId":"shop",…
 };
 
-// The body with the changes that lead to `served_releases`. Nothing if the base is unknown or they do not pay: then send all
-// keys. requires: the caller may read `served_releases`, and the namespace has keys, not a text.
-Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services, const NamespaceReleases& served_releases,
-                                                 const IncrementalRequest& request);
+// The body with the changes that lead to `served_releases`. Nothing if the base is unknown or they do not pay: then
+// send all keys. requires: the caller may read `served_releases`, and the namespace has keys, not a text.
+Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
+                                                           const NamespaceReleases& served_releases,
+                                                           const IncrementalRequest& request);
 
 }  // namespace cc::api::apollo

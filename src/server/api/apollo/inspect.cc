@@ -22,17 +22,21 @@ FlatKeyValues merge_text_namespace(const service::PropertySources& sources) {
 
 }  // namespace
 
-Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services, const service::RequestContext& ctx,
+Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services,
+                                                              const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request) {
-  const SearchScope scope = make_search_scope(request.environment, request.application, request.cluster, request.data_center);
+  const SearchScope scope =
+      make_search_scope(request.environment, request.application, request.cluster, request.data_center);
   const NamespaceName name = NamespaceName::parse(request.apollo_namespace);
   const bool include_shared = can_read_shared_application(services, *ctx.caller, request.environment);
-  const NamespaceReleases served = resolve_gray_releases(find_namespace_releases(services, scope, name, include_shared), ctx.instance);
+  const NamespaceReleases served =
+      resolve_gray_releases(find_namespace_releases(services, scope, name, include_shared), ctx.instance);
 
   service::ClientSources found;
-  found.has_hidden_shared_configs = !include_shared && !services.user_directory->policy().shared_application.empty() &&
-                       !(served.application_release && name.is_text) &&
-                       source_applications(services, scope, name, true) != source_applications(services, scope, name, false);
+  found.has_hidden_shared_configs =
+      !include_shared && !services.user_directory->policy().shared_application.empty() &&
+      !(served.application_release && name.is_text) &&
+      source_applications(services, scope, name, true) != source_applications(services, scope, name, false);
   std::vector<service::FlatConfigPtr> configs;
   for (const ReleasePtr& release : to_merge_order(served)) {
     CO_TRY(service::FlatConfigPtr config, co_await service::load_config_for_display(services, ctx, release));

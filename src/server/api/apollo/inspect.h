@@ -6,7 +6,8 @@
 namespace cc::api::apollo {
 
 // A service::ClientSourceSelector. requires: the caller may read the application
-Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services, const service::RequestContext& ctx,
+Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services,
+                                                              const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request);
 
 }  // namespace cc::api::apollo

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "documents/formats/format.h"
 #include "documents/edit/copy_keys.h"
 #include "documents/edit/set_value.h"
+#include "documents/formats/format.h"
 #include "model/quote.h"
 #include "server/service/reads/property_sources.h"
 
@@ -32,7 +32,8 @@ Result<std::string> edit_text(const NamespaceContent& content, const ItemChange&
     return copy_keys(content.format, text, text, {&removed, 1});
   }
   // Unlike set_config_value(), it also replaces a key that has several lines.
-  if (exists && content.format == Format::properties) return set_document_value(content.format, text, 0, change.key, change.value);
+  if (exists && content.format == Format::properties)
+    return set_document_value(content.format, text, 0, change.key, change.value);
   return set_config_value(content.format, text, change.key, change.value, /*may_add=*/true);
 }
 

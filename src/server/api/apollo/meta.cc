@@ -30,7 +30,8 @@ http::Response config_services_response(const http::Request& request) {
 
 void add_meta_routes(http::Router& router, const RoutePrefix& prefix) {
   for (const char* path : {"/services/config", "/services/config/", "/incremental/services/config"})
-    prefix.add_route(router, path, [](http::Request& request) { return make_ready_task(config_services_response(request)); });
+    prefix.add_route(router, path,
+                     [](http::Request& request) { return make_ready_task(config_services_response(request)); });
   for (const char* other : {"/services/admin", "/services/meta"})
     prefix.add_route(router, other, [](http::Request&) { return make_ready_task(http::Response::json(200, "[]")); });
 }
@@ -41,15 +42,16 @@ void add_routes(http::Router& router, service::ServiceContext& services, const R
   add_notification_routes(router, services, prefix);
 }
 
-constexpr Protocol kProtocol{
-    .name = "apollo",
-    .add_routes =
-        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
-          add_routes(router, services);
-          add_open_api_routes(router, services);
-        },
-    .uses_custom_auth = is_open_api_path,
-    .extract_credential = [](service::ServiceContext&,
-                     const http::Request& request) { return std::optional(extract_open_api_authorization(request)); }};
+constexpr Protocol kProtocol{.name = "apollo",
+                             .add_routes =
+                                 [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+                                   add_routes(router, services);
+                                   add_open_api_routes(router, services);
+                                 },
+                             .uses_custom_auth = is_open_api_path,
+                             .extract_credential =
+                                 [](service::ServiceContext&, const http::Request& request) {
+                                   return std::optional(extract_open_api_authorization(request));
+                                 }};
 
 }  // namespace cc::api::apollo

@@ -16,7 +16,8 @@
 namespace cc::api::apollo {
 namespace {
 
-NamespaceLocation make_location(const view::ConfigView& view, std::string_view prefix, std::string_view spelling, const NamespaceName& name) {
+NamespaceLocation make_location(const view::ConfigView& view, std::string_view prefix, std::string_view spelling,
+                                const NamespaceName& name) {
   NamespaceLocation location;
   std::string& address = location.address_stem;
   address.reserve(prefix.size() + name.config_names.front().size());
@@ -30,7 +31,8 @@ NamespaceLocation make_location(const view::ConfigView& view, std::string_view p
 }
 
 // `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
-bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name, std::vector<NamespaceLocation>& locations) {
+bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name,
+                   std::vector<NamespaceLocation>& locations) {
   if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published() != nullptr) return true;
   for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
     spelling.resize(name.name.size());
@@ -51,7 +53,7 @@ void separate_imported(std::vector<NamespaceLocation>& locations) {
 }  // namespace
 
 SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
-               std::string_view data_center) {
+                              std::string_view data_center) {
   const std::array<std::string_view, 2> named{cluster == service::kDefaultCluster ? std::string_view() : cluster,
                                               data_center};
   return {.environment = std::string(environment),
@@ -59,8 +61,8 @@ SearchScope make_search_scope(std::string_view environment, std::string_view app
           .clusters = service::cluster_search_order(named)};
 }
 
-std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
-                                         bool include_shared) {
+std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope,
+                                             const NamespaceName& name, bool include_shared) {
   std::vector<std::string> applications;
   if (!equals_ignore_case(scope.application, kNoAppIdPlaceholder)) applications.push_back(scope.application);
   const std::string& shared = services.user_directory->policy().shared_application;
@@ -70,7 +72,7 @@ std::vector<std::string> source_applications(const service::ServiceContext& serv
 }
 
 std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
-                                  std::string_view app_id) {
+                                           std::string_view app_id) {
   const std::string_view known = services.user_directory->canonical_application_name(app_id);
   if (known == app_id || app_id.size() > services.limits.max_name_bytes || app_id.contains('/')) return {};
   const std::string prefix = fmt::format(FMT_COMPILE("{}/{}/"), environment, app_id);
@@ -81,7 +83,7 @@ std::string find_application_ignoring_case(const service::ServiceContext& servic
 }
 
 bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
-                       std::string_view environment, std::string_view application) {
+                          std::string_view environment, std::string_view application) {
   const auto& caller = session->resolve_caller(services.user_directory, services.clock.wall_time());
   return caller && (*caller)->has_permission(Permission::read, environment, application);
 }
@@ -93,8 +95,8 @@ const view::PackedRelease* NamespaceLocation::first_published() const {
   return nullptr;
 }
 
-std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope, std::string_view application,
-                                   const NamespaceName& name) {
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope,
+                                                        std::string_view application, const NamespaceName& name) {
   std::vector<NamespaceLocation> locations;
   locations.reserve(scope.clusters.size());
   for (const std::string& cluster : scope.clusters) {
@@ -110,8 +112,9 @@ std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& 
   return locations;
 }
 
-std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
-                                       bool include_shared) {
+std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
+                                                            const SearchScope& scope, const NamespaceName& name,
+                                                            bool include_shared) {
   std::vector<NamespaceLocation> locations;
   for (const std::string& application : source_applications(services, scope, name, include_shared)) {
     std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name);
@@ -124,19 +127,22 @@ std::vector<NamespaceLocation> find_all_namespace_locations(const service::Servi
   return locations;
 }
 
-std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations, const NamespaceName& name) {
+std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
+                                                               const NamespaceName& name) {
   std::vector<const view::PackedRelease*> served;
   for (const NamespaceLocation& location : locations) {
     const view::PackedRelease* const release = location.first_published();
     if (release == nullptr) continue;
-    if (served.empty() || split_config_address(served.back()->address()).application != split_config_address(release->address()).application)
+    if (served.empty() || split_config_address(served.back()->address()).application !=
+                              split_config_address(release->address()).application)
       served.push_back(release);
     if (name.is_text) break;  // text is replaced by the application's own; keys are merged
   }
   return served;
 }
 
-NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name, bool include_shared) {
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope,
+                                          const NamespaceName& name, bool include_shared) {
   NamespaceReleases found;
   // A name with '/' must not lead to another application.
   if (scope.environment.contains('/') || scope.application.contains('/')) return found;
@@ -149,14 +155,16 @@ NamespaceReleases find_namespace_releases(const service::ServiceContext& service
 }
 
 bool has_gray_releases(const NamespaceReleases& published) {
-  return (published.application_release && published.application_release->gray_releases) || (published.shared_release && published.shared_release->gray_releases);
+  return (published.application_release && published.application_release->gray_releases) ||
+         (published.shared_release && published.shared_release->gray_releases);
 }
 
 NamespaceReleases resolve_gray_releases(const NamespaceReleases& published, const InstanceIdentity& instance) {
   const auto resolve = [&](const ReleasePtr& release) {
     return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
   };
-  return {.application_release = resolve(published.application_release), .shared_release = resolve(published.shared_release)};
+  return {.application_release = resolve(published.application_release),
+          .shared_release = resolve(published.shared_release)};
 }
 
 std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source) {

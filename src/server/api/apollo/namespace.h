@@ -22,14 +22,14 @@ struct SearchScope {
       clusters;  // the requested cluster unless it is `default`, that of its data center, `default`
 };
 SearchScope make_search_scope(std::string_view environment, std::string_view application, std::string_view cluster,
-               std::string_view data_center);
+                              std::string_view data_center);
 
 // The application that an appId means, if it exists only in other upper and lower case; otherwise "".
 std::string find_application_ignoring_case(const service::ServiceContext& services, std::string_view environment,
-                                  std::string_view app_id);
+                                           std::string_view app_id);
 // Only then may a response depend on that spelling.
 bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
-                       std::string_view environment, std::string_view application);
+                          std::string_view environment, std::string_view application);
 
 // A cluster that may have a namespace, in one spelling of both names. Valid until the view changes.
 struct NamespaceLocation {
@@ -41,21 +41,28 @@ struct NamespaceLocation {
   const view::PackedRelease* first_published() const;  // the first; or null
 };
 // In order of precedence: by cluster, and the client's spelling, which is always there, before others.
-std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope, std::string_view application,
-                                   const NamespaceName& name);
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope,
+                                                        std::string_view application, const NamespaceName& name);
 // Those of the client's application, then those of the shared one.
-std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
-                                       bool include_shared);
+std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
+                                                            const SearchScope& scope, const NamespaceName& name,
+                                                            bool include_shared);
 // The configs that form the namespace: the first published one of each application.
-std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations, const NamespaceName& name);
+std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
+                                                               const NamespaceName& name);
 
 struct NamespaceReleases {
-  ReleasePtr application_release, shared_release;  // the configs of the application and of the shared application. Either may be null
+  ReleasePtr application_release,
+      shared_release;  // the configs of the application and of the shared application. Either may be null
   explicit operator bool() const { return application_release || shared_release; }
-  bool operator==(const NamespaceReleases& other) const { return view::is_same_release(application_release, other.application_release) && view::is_same_release(shared_release, other.shared_release); }
+  bool operator==(const NamespaceReleases& other) const {
+    return view::is_same_release(application_release, other.application_release) &&
+           view::is_same_release(shared_release, other.shared_release);
+  }
 };
 // The published configs of a namespace. `include_shared`: the caller may read the shared application.
-NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name, bool include_shared);
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope,
+                                          const NamespaceName& name, bool include_shared);
 
 bool has_gray_releases(const NamespaceReleases& published);
 // The releases of `published` that this instance gets, with gray releases.
@@ -67,7 +74,7 @@ std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source);
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs);
 
 // The applications whose configs form the namespace: the client's own, then the shared one.
-std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
-                                         bool include_shared);
+std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope,
+                                             const NamespaceName& name, bool include_shared);
 
 }  // namespace cc::api::apollo

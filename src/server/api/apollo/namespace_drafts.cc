@@ -12,11 +12,11 @@
 #include "server/api/apollo/namespace.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
-#include "server/service/reads/config_lookup.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
+#include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/apply/errors.h"
@@ -61,11 +61,13 @@ std::vector<std::string> clusters_with_configs(const view::ConfigView& view, con
   return clusters;
 }
 
-bool is_public_namespace(const service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address) {
+bool is_public_namespace(const service::ServiceContext& services, const service::RequestContext& ctx,
+                         const NamespaceAddress& address) {
   if (address.application == services.user_directory->policy().shared_application) return true;
   const SearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
   const bool include_shared = can_read_shared_application(services, *ctx.caller, address.environment);
-  return std::ranges::any_of(find_all_namespace_locations(services, scope, address.name, include_shared), &NamespaceLocation::first_published);
+  return std::ranges::any_of(find_all_namespace_locations(services, scope, address.name, include_shared),
+                             &NamespaceLocation::first_published);
 }
 
 // The pipeline of its owner would otherwise make an override, and reach no other application.
@@ -83,13 +85,13 @@ bool is_draft_conflict(const Error& error) {
   return error.is<errors::DraftChanged>() || error.is<errors::ExpectedDraftMissing>();
 }
 
-Task<Result<>> try_save_item(service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address,
-                                const ItemChange& change) {
+Task<Result<>> try_save_item(service::ServiceContext& services, const service::RequestContext& ctx,
+                             const NamespaceAddress& address, const ItemChange& change) {
   CO_TRY(const NamespaceDraft before, co_await read_namespace_draft(services, ctx, address));
   if (!before.content.text) CO_TRYV(check_is_linked(services, address));
-  CO_TRY(std::string text, co_await service::run_on_worker(services, ctx, service::WorkKind::parse, [&](const Deadline&) {
-           return apply_item_change(before.content, change);
-         }));
+  CO_TRY(std::string text,
+         co_await service::run_on_worker(services, ctx, service::WorkKind::parse,
+                                         [&](const Deadline&) { return apply_item_change(before.content, change); }));
   CO_TRYV(co_await service::save_draft(services, ctx,
                                        {.address = before.config_address,
                                         .content = std::move(text),
@@ -102,14 +104,17 @@ Task<Result<>> try_save_item(service::ServiceContext& services, const service::R
 
 }  // namespace
 
-Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                Permission permission, AuditAction action, std::string environment_name,
-                                                std::string application) {
+Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceContext& services,
+                                                            const service::RequestContext& ctx, Permission permission,
+                                                            AuditAction action, std::string environment_name,
+                                                            std::string application) {
   CO_TRYV(validate_name(environment_name, "environment", services.limits.max_name_bytes));
   if (!application.empty()) CO_TRYV(validate_name(application, "application", services.limits.max_name_bytes));
   std::vector<std::string> names = environment_candidates(environment_name);
   const std::string last = names.back();
-  std::erase_if(names, [&](const auto& candidate) { return !ctx.caller->has_permission_anywhere(permission, candidate, application); });
+  std::erase_if(names, [&](const auto& candidate) {
+    return !ctx.caller->has_permission_anywhere(permission, candidate, application);
+  });
   if (names.empty()) {
     CO_TRYV(service::authorize(services, ctx, permission, action, fmt::format("{}/{}", last, application), last,
                                application));
@@ -120,12 +125,12 @@ Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceCont
   for (std::string& candidate : names) {
     if (std::ranges::find(existing, candidate, &Environment::name) != existing.end()) co_return std::move(candidate);
   }
-  co_return fail(Code::invalid_argument,
-                 fmt::format("there is no environment {}; see config-center env list", quote_for_message(environment_name)));
+  co_return fail(Code::invalid_argument, fmt::format("there is no environment {}; see config-center env list",
+                                                     quote_for_message(environment_name)));
 }
 
-std::string resolve_application(const service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
-                                  const std::string& environment, const std::string& app_id) {
+std::string resolve_application(const service::ServiceContext& services, const service::RequestContext& ctx,
+                                Permission permission, const std::string& environment, const std::string& app_id) {
   for (const std::string& candidate : environment_candidates(environment)) {
     const std::string prefix = fmt::format("{}/{}/", candidate, app_id);
     if (services.view.lower_bound_address(prefix).starts_with(prefix)) return app_id;
@@ -137,8 +142,9 @@ std::string resolve_application(const service::ServiceContext& services, const s
   return app_id;
 }
 
-Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext& services, const service::RequestContext& ctx,
-                                            NamespaceAddress requested) {
+Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext& services,
+                                                         const service::RequestContext& ctx,
+                                                         NamespaceAddress requested) {
   NamespaceAddress address = std::move(requested);
   CO_TRYV(validate_name(address.cluster, "cluster", services.limits.max_name_bytes));
   const auto clusters = co_await service::query_state(
@@ -148,18 +154,19 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
   if (clusters) {
     auto it = std::ranges::find(*clusters, address.cluster, &Cluster::name);
     if (it == clusters->end())
-      it = std::ranges::find_if(*clusters,
-                                [&](const Cluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
+      it = std::ranges::find_if(
+          *clusters, [&](const Cluster& candidate) { return equals_ignore_case(candidate.name, address.cluster); });
     address.cluster_exists = it != clusters->end();
     if (address.cluster_exists) address.cluster = it->name;
   }
   if (address.name.config_names.empty()) co_return address;
 
   SearchScope all_clusters{.environment = address.environment,
-                   .application = address.application,
-                   .clusters = clusters_with_configs(services.view, address)};
+                           .application = address.application,
+                           .clusters = clusters_with_configs(services.view, address)};
   all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
-  const std::vector<NamespaceLocation> locations = find_namespace_locations(services.view, all_clusters, address.application, address.name);
+  const std::vector<NamespaceLocation> locations =
+      find_namespace_locations(services.view, all_clusters, address.application, address.name);
   const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published);
   if (first != locations.end()) address.name.set_name_case(split_config_address(first->address_stem).name);
   if (locations.front().is_from_apollo) address.name.config_names.resize(1);
@@ -171,12 +178,14 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
 ReleasePtr find_published_release(const service::ServiceContext& services, const NamespaceAddress& address) {
   const SearchScope scope{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
-  const ReleasePtr found = find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
+  const ReleasePtr found =
+      find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
   return found && found->address.cluster == address.cluster ? service::with_encrypted_values(found) : nullptr;
 }
 
-Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services, const service::RequestContext& ctx,
-                                            const NamespaceAddress& address) {
+Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& services,
+                                                   const service::RequestContext& ctx,
+                                                   const NamespaceAddress& address) {
   const ConfigAddress first = make_config_address(address, address.name.config_names.front());
   CO_TRYV(validate(first));
   if (const ReleasePtr published = find_published_release(services, address)) co_return published->address;
@@ -193,9 +202,11 @@ Task<Result<ConfigAddress>> resolve_config_address(service::ServiceContext& serv
 }
 
 Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& services, const service::RequestContext& ctx,
-                                         const NamespaceAddress& address) {
+                                                  const NamespaceAddress& address) {
   CO_TRY(const ConfigAddress config_address, co_await resolve_config_address(services, ctx, address));
-  NamespaceDraft found{.config_address = config_address, .content = {.is_text = address.name.is_text, .format = format_from_extension(config_address.name)}};
+  NamespaceDraft found{
+      .config_address = config_address,
+      .content = {.is_text = address.name.is_text, .format = format_from_extension(config_address.name)}};
   auto draft = co_await service::read_draft(services, ctx, config_address);
   if (draft) {
     // Saving a change would make the caller the author of the draft, who can see it.
@@ -211,7 +222,8 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
   CO_TRY(const ReleasePtr published,
-         service::reveal_or_deny(services, ctx, service::with_encrypted_values(services.view.find(config_address.to_string()))));
+         service::reveal_or_deny(services, ctx,
+                                 service::with_encrypted_values(services.view.find(config_address.to_string()))));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
   found.content.text = service::reveal_content(ctx, *published);
@@ -221,8 +233,8 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   co_return found;
 }
 
-Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx, const NamespaceAddress& address,
-                         const ItemChange& change) {
+Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx,
+                         const NamespaceAddress& address, const ItemChange& change) {
   // In each round, one of the concurrent requests succeeds.
   constexpr int kMaxAttempts = 100;
   for (int attempt = 1;; ++attempt) {
@@ -233,48 +245,55 @@ Task<Result<>> save_item(service::ServiceContext& services, const service::Reque
 }
 
 Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services, const service::RequestContext& ctx,
-                                        const NamespaceAddress& address, const ConfigAddress& config_address, std::string comment) {
-  auto change =
-      co_await service::publish_draft(services, ctx, {.address = config_address, .comment = comment, .via_compat_protocol = true});
+                                              const NamespaceAddress& address, const ConfigAddress& config_address,
+                                              std::string comment) {
+  auto change = co_await service::publish_draft(
+      services, ctx, {.address = config_address, .comment = comment, .via_compat_protocol = true});
   if (change ? change->published.at(0).unchanged : change.error().code == Code::not_found) {
     const ReleasePtr published = services.view.find(config_address.to_string());
     const bool exists = published && !published->deleted;
     if (!exists && (!address.exists_implicitly() || address.name.is_text))
-      co_return fail(Code::not_found, fmt::format("there is no config {}: create an item first", config_address.to_string()));
-    change = co_await service::publish(services, ctx,
-                                       {.address = config_address,
-                                        .content = exists ? service::read_for_validation(ctx, *published) : std::string(),
-                                        .format = exists ? published->format : Format::properties,
-                                        .comment = std::move(comment),
-                                        .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
-                                        .force = true,
-                                        .via_compat_protocol = true});
+      co_return fail(Code::not_found,
+                     fmt::format("there is no config {}: create an item first", config_address.to_string()));
+    change =
+        co_await service::publish(services, ctx,
+                                  {.address = config_address,
+                                   .content = exists ? service::read_for_validation(ctx, *published) : std::string(),
+                                   .format = exists ? published->format : Format::properties,
+                                   .comment = std::move(comment),
+                                   .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
+                                   .force = true,
+                                   .via_compat_protocol = true});
   }
   CO_TRYV(change);
   service::end_secret_validation(ctx);
   co_return change->published.at(0).release_number;
 }
 
-Task<Result<>> roll_back_release(service::ServiceContext& services, const service::RequestContext& ctx, std::string environment,
-                                 Revision revision) {
+Task<Result<>> roll_back_release(service::ServiceContext& services, const service::RequestContext& ctx,
+                                 std::string environment, Revision revision) {
   CO_TRY(const auto changes, co_await service::list_revision_changes(services, ctx, revision));
   const state::ConfigChange& change = changes.front();
   const ConfigAddress config_address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
   const auto reject = [&](std::string_view reason) {
-    return fail(Code::invalid_argument,
-                fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, reason));
+    return fail(
+        Code::invalid_argument,
+        fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, reason));
   };
   if (changes.size() > 1) co_return reject("was published together with other configs");
-  if (config_address.environment != environment || change.release.deleted) co_return reject("is no release of this environment");
+  if (config_address.environment != environment || change.release.deleted)
+    co_return reject("is no release of this environment");
   if (change.previous_release == 0) co_return reject("is the first of its namespace");
   // Apollo would go further back. The release before this one is the one that was rolled back.
   if (change.release.rolled_back_from) co_return reject("is a rollback itself");
-  CO_TRYV(co_await service::roll_back_config(services, ctx, config_address, change.previous_release, "", service::ExpectedRevision(revision)));
+  CO_TRYV(co_await service::roll_back_config(services, ctx, config_address, change.previous_release, "",
+                                             service::ExpectedRevision(revision)));
   co_return Result<>{};
 }
 
-Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                          const NamespaceAddress& cluster) {
+Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::ServiceContext& services,
+                                                                    const service::RequestContext& ctx,
+                                                                    const NamespaceAddress& cluster) {
   constexpr std::size_t kMaxConfigs = 1000;
   const state::ConfigFilter filter{
       .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
@@ -286,7 +305,8 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
   }
   std::map<std::string, NamespaceName> by_name;
   const auto add = [&](std::string_view config_address) {
-    if (const auto candidate = config_to_namespace(split_config_address(config_address).name)) by_name.emplace(candidate->name, *candidate);
+    if (const auto candidate = config_to_namespace(split_config_address(config_address).name))
+      by_name.emplace(candidate->name, *candidate);
   };
   for (const state::ConfigSearchResult& config : configs.items)
     add(config.address_text);

@@ -1,4 +1,4 @@
-// Long polls for changes of namespaces. The notification ID of a namespace is the revision of its newest release or
+// Long polls for changes of namespaces. The notification ID of a namespace is the revision of its latest release or
 // deletion.
 #include <algorithm>
 #include <utility>
@@ -44,9 +44,10 @@ Revision latest_revision(const NamespaceLocation& location, const InstanceIdenti
 // Captures: the environment, and the application if it is spelled otherwise than in appId. That is decided once, when
 // the permissions are checked.
 SearchScope poll_scope(const http::Request& request) {
-  return make_search_scope(request.path_params.at(0),
-                  request.path_params.size() > 1 ? request.path_params[1] : request.query_param("appId").value_or(""),
-                  request.query_param("cluster").value_or(""), request.query_param("dataCenter").value_or(""));
+  return make_search_scope(
+      request.path_params.at(0),
+      request.path_params.size() > 1 ? request.path_params[1] : request.query_param("appId").value_or(""),
+      request.query_param("cluster").value_or(""), request.query_param("dataCenter").value_or(""));
 }
 
 // A notification ID that is newer than all nodes comes from another server, or from before a restore.
@@ -57,8 +58,9 @@ Revision last_seen_revision(const WatchedNamespace& entry, Revision latest) {
 // The changes that are newer than the client's IDs; nullopt when there are none. A deletion is not reported to a client
 // without an ID: some clients treat the 404 that follows as a server failure. `renotify`: also those that it has
 // been told of.
-std::optional<http::Response> build_notifications(const service::ServiceContext& services, const http::Request& request, bool include_shared,
-                                       const InstanceIdentity& instance, bool renotify) {
+std::optional<http::Response> build_notifications(const service::ServiceContext& services, const http::Request& request,
+                                                  bool include_shared, const InstanceIdentity& instance,
+                                                  bool renotify) {
   json::array notifications;
   const auto watched = parse_watched_namespaces(request);
   if (!watched) return std::nullopt;
@@ -68,7 +70,8 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
     Revision latest = 0;
     bool is_published = false;
     json::object details;
-    for (const NamespaceLocation& location : find_all_namespace_locations(services, scope, entry.name, include_shared)) {
+    for (const NamespaceLocation& location :
+         find_all_namespace_locations(services, scope, entry.name, include_shared)) {
       const Revision revision = latest_revision(location, instance);
       if (revision == 0) continue;
       latest = std::max(latest, revision);
@@ -80,12 +83,13 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
     // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
     const Revision id = entry.ignores_first_response && latest > 1 ? latest - 1 : std::max(latest, seen);
     notifications.push_back({{"namespaceName", entry.name.name},
-                    {"notificationId", id},
-                    {"messages", json::object{{"details", std::move(details)}}}});
+                             {"notificationId", id},
+                             {"messages", json::object{{"details", std::move(details)}}}});
   }
   if (notifications.empty()) return std::nullopt;
   const bool is_single = !request.route_pattern.ends_with("/v2");
-  return http::Response::json(200, json::serialize(is_single ? notifications.front() : json::value(std::move(notifications))));
+  return http::Response::json(
+      200, json::serialize(is_single ? notifications.front() : json::value(std::move(notifications))));
 }
 
 struct Poll {
@@ -106,39 +110,44 @@ struct PolledConfig {
 
 // A client is an instance of the configs that it gets, not of all that could take their place.
 void record_poll(service::ServiceContext& services, const http::Request& request, const identity::Caller& caller,
-               const std::vector<PolledConfig>& configs, Poll& poll) {
+                 const std::vector<PolledConfig>& configs, Poll& poll) {
   const service::Requester requester = make_requester(request, caller, kProtocol.name, poll.instance);
   // The clients without an address in their polls take an ID only after they have read.
   const bool is_notification = poll.instance.visibility != InstanceIdentity::GrayVisibility::any;
   for (const PolledConfig& entry : configs)
-    poll.instance_wait.track(services, requester, entry.address, {.known_revision = entry.after, .is_notification = is_notification});
+    poll.instance_wait.track(services, requester, entry.address,
+                             {.known_revision = entry.after, .is_notification = is_notification});
   poll.is_java = is_java_client(request);
 }
 
 Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& request, SearchScope scope,
-                     Result<service::SessionPtr> session) {
+                          Result<service::SessionPtr> session) {
   Poll poll;
   TRY(poll.session, std::move(session));
-  if (request.path_params.size() > 1 && !can_read_application(services, poll.session, scope.environment, scope.application)) {
+  if (request.path_params.size() > 1 &&
+      !can_read_application(services, poll.session, scope.environment, scope.application)) {
     request.path_params.pop_back();
     scope = poll_scope(request);
   }
   TRY(const std::vector<WatchedNamespace> watched, parse_watched_namespaces(request));
   if (scope.application.empty()) return fail(Code::invalid_argument, "appId is missing");
-  TRY(const service::RequestContext ctx, authorize_client(services, request, poll.session, scope.environment, scope.application));
+  TRY(const service::RequestContext ctx,
+      authorize_client(services, request, poll.session, scope.environment, scope.application));
   poll.instance = identify_polling_instance(request, ctx.instance);
   poll.include_shared = can_read_shared_application(services, *ctx.caller, scope.environment);
   const Revision latest = services.view.revision();
   std::vector<PolledConfig> configs;
   for (const WatchedNamespace& entry : watched) {
     poll.latest_id = std::max(poll.latest_id, entry.notification_id);
-    std::vector<NamespaceLocation> locations = find_all_namespace_locations(services, scope, entry.name, poll.include_shared);
+    std::vector<NamespaceLocation> locations =
+        find_all_namespace_locations(services, scope, entry.name, poll.include_shared);
     for (const view::PackedRelease* const release : select_served_releases(locations, entry.name))
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
     for (NamespaceLocation& location : locations) {
       if (!entry.name.is_text) location.address_stem += '.';
-      poll.watch_keys.push_back(
-          {.address = std::move(location.address_stem), .is_prefix = !entry.name.is_text, .after_revision = last_seen_revision(entry, latest)});
+      poll.watch_keys.push_back({.address = std::move(location.address_stem),
+                                 .is_prefix = !entry.name.is_text,
+                                 .after_revision = last_seen_revision(entry, latest)});
     }
   }
   TRYV(service::authorize_watch(services, ctx, poll.watch_keys));
@@ -153,8 +162,8 @@ std::optional<Timestamp> unread_since(const service::ServiceContext& services, s
   return since && services.clock.wall_time() - *since < service::kRenotifyWindow ? since : std::nullopt;
 }
 
-[[gnu::noinline]] SteadyTime first_wake_time(const service::ServiceContext& services, service::Watch& watch, bool is_java,
-                                         SteadyTime deadline) {
+[[gnu::noinline]] SteadyTime first_wake_time(const service::ServiceContext& services, service::Watch& watch,
+                                             bool is_java, SteadyTime deadline) {
   const std::optional<Timestamp> since = unread_since(services, watch, is_java);
   const auto remaining = since.value_or(Timestamp{}) + kRenotifyDelay - services.clock.wall_time();
   return remaining.count() > 0 ? std::min<SteadyTime>(deadline, services.clock.now() + remaining) : deadline;
@@ -162,9 +171,10 @@ std::optional<Timestamp> unread_since(const service::ServiceContext& services, s
 
 // nullopt when the client must keep waiting. Not inlined, because its variables would then be part of the coroutine's
 // frame. `wake`: the end of the wait so far, which it moves to `deadline` when it has passed.
-[[gnu::noinline]] std::optional<Task<http::Response>> try_respond(service::ServiceContext& services, const http::Request& request,
-                                                                service::Watch& watch, bool include_shared, bool is_java,
-                                                                SteadyTime& wake, SteadyTime deadline) {
+[[gnu::noinline]] std::optional<Task<http::Response>> try_respond(service::ServiceContext& services,
+                                                                  const http::Request& request, service::Watch& watch,
+                                                                  bool include_shared, bool is_java, SteadyTime& wake,
+                                                                  SteadyTime deadline) {
   if (watch.error()) return make_ready_task(spring_error_response(services, *watch.error(), request));
   if (watch.is_stopping()) return make_ready_task(http::Response(304));
   const bool is_due = services.clock.now() >= wake;
@@ -206,7 +216,8 @@ Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::
 }
 
 Task<http::Response> start_poll(service::ServiceContext& services, http::Request& request, Result<Poll> poll) {
-  if (!poll && poll.error().code != Code::exhausted) return make_ready_task(spring_error_response(services, poll.error(), request));
+  if (!poll && poll.error().code != Code::exhausted)
+    return make_ready_task(spring_error_response(services, poll.error(), request));
   const SteadyTime deadline = request.start_long_poll(services.clock.now() + kMaxPollTimeout);
   if (!poll) return throttle(services);
   poll->deadline = deadline;
@@ -222,7 +233,8 @@ Task<http::Response> search_signer_and_poll(service::ServiceContext& services, h
 
 Task<http::Response> poll_notifications(service::ServiceContext& services, http::Request& request) {
   SearchScope scope = poll_scope(request);
-  if (std::string respelled = find_application_ignoring_case(services, scope.environment, scope.application); !respelled.empty())
+  if (std::string respelled = find_application_ignoring_case(services, scope.environment, scope.application);
+      !respelled.empty())
     scope.application = request.path_params.emplace_back(std::move(respelled));
   auto session = try_authenticate_fast(services, request, scope.environment, scope.application);
   if (!session) return search_signer_and_poll(services, request);
@@ -233,7 +245,8 @@ Task<http::Response> poll_notifications(service::ServiceContext& services, http:
 
 void add_notification_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
   for (const char* path : {"/notifications/v2", "/notifications", "/incremental/notifications/v2"})
-    prefix.add_route(router, path, [&services](http::Request& request) { return poll_notifications(services, request); });
+    prefix.add_route(router, path,
+                     [&services](http::Request& request) { return poll_notifications(services, request); });
 }
 
 }  // namespace cc::api::apollo

@@ -38,7 +38,8 @@ using OpenApiResult = Task<Result<json::value>>;
 Result<json::object> parse_body_object(const OpenApiRequest& request) {
   constexpr std::size_t kMaxEscape = 6;  // \u003d
   const SizeLimits& limits = request.services.limits;
-  TRY(json::value body, parse_json(request.http.body, {.max_bytes = kMaxEscape * (limits.max_content_bytes + limits.max_comment_bytes)}));
+  TRY(json::value body,
+      parse_json(request.http.body, {.max_bytes = kMaxEscape * (limits.max_content_bytes + limits.max_comment_bytes)}));
   if (!body.is_object()) return fail(Code::invalid_argument, "the body must be a JSON object");
   return std::move(body.get_object());
 }
@@ -113,7 +114,7 @@ json::object address_json(const NamespaceAddress& address) {
 
 Task<Result<FlatKeyValues>> parse_items(const OpenApiRequest& request, const NamespaceContent& content) {
   return service::run_on_worker(request.services, request.ctx, service::WorkKind::parse,
-                            [&content](const Deadline&) { return extract_items(content); });
+                                [&content](const Deadline&) { return extract_items(content); });
 }
 
 // A masked release has no member `configurations`.
@@ -155,7 +156,8 @@ struct NamespaceItems {
 Task<Result<NamespaceItems>> read_items(const OpenApiRequest& request, const NamespaceAddress& address) {
   CO_TRY(NamespaceDraft source, co_await read_namespace_draft(request.services, request.ctx, address));
   if (!source.content.text && !address.exists_implicitly())
-    co_return fail(Code::not_found, fmt::format("there is no config and no draft {}", source.config_address.to_string()));
+    co_return fail(Code::not_found,
+                   fmt::format("there is no config and no draft {}", source.config_address.to_string()));
   CO_TRY(FlatKeyValues items, co_await parse_items(request, source.content));
   co_return NamespaceItems{.source = std::move(source), .items = std::move(items)};
 }
@@ -261,8 +263,8 @@ OpenApiResult create_release(OpenApiRequest& request) {
 }
 
 OpenApiResult get_latest_release(OpenApiRequest& request) {
-  CO_TRY(const ReleasePtr release,
-         service::reveal_or_deny(request.services, request.ctx, find_published_release(request.services, request.address)));
+  CO_TRY(const ReleasePtr release, service::reveal_or_deny(request.services, request.ctx,
+                                                           find_published_release(request.services, request.address)));
   if (!release) co_return json::value();
   co_return co_await release_json(request, release);
 }
@@ -284,12 +286,12 @@ struct OpenApiRoute {
 };
 
 Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, const OpenApiRoute& route,
-                                              const http::Request& http) {
+                                            const http::Request& http) {
   const std::string authorization = extract_open_api_authorization(http);
   std::optional<service::FreshnessProof> current;
   if (!is_read_request(http)) {
-    CO_TRY(current,
-           co_await service::ensure_fresh_state(services, {.authorization = authorization, .client_ip = http.remote_address}));
+    CO_TRY(current, co_await service::ensure_fresh_state(
+                        services, {.authorization = authorization, .client_ip = http.remote_address}));
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, http, authorization));
   if (current) current->attach_to(ctx);
@@ -303,8 +305,9 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
     address.cluster = http.path_params.at(2);
   }
   if (route.path.contains("{namespace}")) address.name = NamespaceName::parse(http.path_params.at(3));
-  CO_TRY(address.environment, co_await resolve_and_authorize_environment(services, request.ctx, route.permission, route.action,
-                                                             http.path_params.at(0), address.application));
+  CO_TRY(address.environment,
+         co_await resolve_and_authorize_environment(services, request.ctx, route.permission, route.action,
+                                                    http.path_params.at(0), address.application));
   if (route.path.contains("{cluster}")) {
     CO_TRY(address, co_await resolve_namespace_address(services, request.ctx, address));
   }
@@ -312,7 +315,8 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   co_return body.is_null() ? http::Response(200) : http::Response::json(200, json::serialize(body));
 }
 
-Task<http::Response> handle_open_api(service::ServiceContext& services, const OpenApiRoute& route, const http::Request& http) {
+Task<http::Response> handle_open_api(service::ServiceContext& services, const OpenApiRoute& route,
+                                     const http::Request& http) {
   auto response = co_await serve_open_api(services, route, http);
   if (!response) co_return spring_error_response(services, response.error(), http);
   if (is_read_request(http)) mark_if_stale(services, *response);
@@ -344,7 +348,8 @@ std::string extract_open_api_authorization(const http::Request& request) {
 void add_open_api_routes(http::Router& router, service::ServiceContext& services) {
   using enum http::Method;
   const std::string environment = "/openapi/v1/envs/{env}";
-  const std::string namespaces_path = environment + "/apps/{app}/clusters/{cluster}/namespaces", namespace_path = namespaces_path + "/{namespace}";
+  const std::string namespaces_path = environment + "/apps/{app}/clusters/{cluster}/namespaces",
+                    namespace_path = namespaces_path + "/{namespace}";
   std::vector<OpenApiRoute> routes{
       {get, namespaces_path, Permission::read_draft, AuditAction::draft_list, list_namespaces},
       {get, namespace_path, Permission::read_draft, AuditAction::draft_read, get_namespace},
@@ -363,13 +368,16 @@ void add_open_api_routes(http::Router& router, service::ServiceContext& services
       return handle_open_api(services, route, request);
     };
     if (route.method != get) {
-      handler = with_voter_forwarding(services, std::move(handler), [&services](const Error& error, const http::Request& request) {
-        return spring_error_response(services, error, request);
-      });
+      handler = with_voter_forwarding(services, std::move(handler),
+                                      [&services](const Error& error, const http::Request& request) {
+                                        return spring_error_response(services, error, request);
+                                      });
     }
     router.add(route.method, route.path, std::move(handler));
   }
-  const auto reject = [&services](http::Request& request) { return make_ready_task(reject_unsupported_route(services, request)); };
+  const auto reject = [&services](http::Request& request) {
+    return make_ready_task(reject_unsupported_route(services, request));
+  };
   for (const http::Method method : {get, put, post, delete_})
     router.add(method, "/openapi/{what...}", reject, http::HandlerCost::bounded);
   router.add(delete_, namespace_path, reject, http::HandlerCost::bounded);

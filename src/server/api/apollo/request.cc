@@ -19,7 +19,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, NamespaceName::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml", ".json", ".toml"};
+constexpr std::array<std::string_view, NamespaceName::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml",
+                                                                                    ".json", ".toml"};
 constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
 
@@ -42,7 +43,8 @@ NamespaceName NamespaceName::parse(std::string_view name) {
   NamespaceName out;
   if (ends_with_ignoring_case(name, kProperties)) name.remove_suffix(kProperties.size());
   out.name = name;
-  out.is_text = std::ranges::any_of(kTextExtensions, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
+  out.is_text =
+      std::ranges::any_of(kTextExtensions, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
   if (out.is_text) {
     out.config_names.push_back(out.name);
   } else {
@@ -63,7 +65,8 @@ Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Reque
   const std::string single_name = request.query_param("namespace").value_or("");
   if (!single_name.empty() || (request.path().ends_with("/notifications") && !request.query_param("notifications"))) {
     const auto id = parse_uint(request.query_param("notificationId").value_or(""), "notificationId");
-    watched.push_back({.name = NamespaceName::parse(single_name.empty() ? "application" : single_name), .notification_id = id.value_or(0)});
+    watched.push_back({.name = NamespaceName::parse(single_name.empty() ? "application" : single_name),
+                       .notification_id = id.value_or(0)});
     return watched;
   }
   const auto invalid_error = [] {
@@ -78,8 +81,8 @@ Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Reque
     if (name == nullptr || !name->is_string() || name->get_string().empty()) continue;
     const json::value* id = item.get_object().if_contains("notificationId");
     watched.push_back({.name = NamespaceName::parse(name->get_string()),
-                        .notification_id = parse_notification_id(id),
-                        .ignores_first_response = id != nullptr && *id == json::value(0)});
+                       .notification_id = parse_notification_id(id),
+                       .ignores_first_response = id != nullptr && *id == json::value(0)});
   }
   if (watched.empty()) return invalid_error();
   return watched;

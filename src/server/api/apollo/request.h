@@ -16,8 +16,8 @@ namespace cc::api::apollo {
 struct NamespaceName {
   static constexpr std::size_t kMaxConfigs = 5;
 
-  std::string name;                  // as sent by the client, without .properties
-  bool is_text = false;              // rules.yaml, x.json …: a single text. Otherwise keys
+  std::string name;                       // as sent by the client, without .properties
+  bool is_text = false;                   // rules.yaml, x.json …: a single text. Otherwise keys
   std::vector<std::string> config_names;  // possible names of the config, in order of preference
 
   static NamespaceName parse(std::string_view name);
@@ -42,12 +42,12 @@ std::string make_release_key(const ReleasePtr& application_release, const Releas
 
 bool is_java_client(const http::Request& request);  // by its User-Agent
 
-// The newest revision that a client who reads is known to have, or to have been told of.
+// The latest revision that a client who reads is known to have, or to have been told of.
 Revision client_known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with
-// the path of a proxy; with the escapes of the path decoded. `base_segment_count`: the number of path segments that belong to the
-// meta server's address.
+// the path of a proxy; with the escapes of the path decoded. `base_segment_count`: the number of path segments that
+// belong to the meta server's address.
 std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segment_count);
 
 }  // namespace cc::api::apollo

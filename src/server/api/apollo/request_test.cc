@@ -24,7 +24,7 @@ TEST(ApolloNamespace, SelectsKeysOrOneText) {
   EXPECT_EQ(keys.name, "TEST.common");
   EXPECT_FALSE(keys.is_text);
   EXPECT_THAT(keys.config_names, ElementsAre("TEST.common.properties", "TEST.common.yaml", "TEST.common.yml",
-                                        "TEST.common.json", "TEST.common.toml"));
+                                             "TEST.common.json", "TEST.common.toml"));
   const auto text = NamespaceName::parse("rules.Yaml");
   EXPECT_TRUE(text.is_text);
   EXPECT_THAT(text.config_names, ElementsAre("rules.Yaml"));
@@ -65,7 +65,8 @@ TEST(ApolloKnownRevision, ReadsTheLastRevisionOfTheClient) {
   EXPECT_EQ(client_known_revision(request_for("/a?ip=1&releaseKey=&messages=")), 0U);
   EXPECT_EQ(client_known_revision(request_for("/a?releaseKey=r7%2Br12")), 12U);
   EXPECT_EQ(client_known_revision(request_for("/a?releaseKey=r7-00000099%2Br12-5d41402a")), 12U);
-  EXPECT_EQ(client_known_revision(request_for("/a?messages=%7B%22details%22%3A%7B%22x%22%3A9%7D%7D&releaseKey=old")), 9U);
+  EXPECT_EQ(client_known_revision(request_for("/a?messages=%7B%22details%22%3A%7B%22x%22%3A9%7D%7D&releaseKey=old")),
+            9U);
   EXPECT_EQ(client_known_revision(request_for("/a?messages=x")), 0U);
 }
 

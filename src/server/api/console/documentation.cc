@@ -22,18 +22,20 @@ CachePolicy documentation_cache_policy(std::string_view path) {
   return hashed ? CachePolicy::immutable : CachePolicy::revalidate;
 }
 
-// Links in a page are relative, so the address of a folder needs its slash: "/docs/zh" leads to "/docs/zh/".
+// Links in a page are relative, so the address of a directory needs its slash: "/docs/zh" leads to "/docs/zh/".
 void add_directory_routes(http::Router& router, const std::string& directory, const http::Handler& index_handler) {
   router.add(http::Method::get, directory + "/", index_handler);
-  router.add(http::Method::get, directory, [relative = directory.substr(directory.rfind('/') + 1) + "/"](http::Request&) {
-    return make_ready_task(http::Response(302).add_header("Location", relative).add_header("Cache-Control", "no-store"));
-  });
+  router.add(http::Method::get, directory,
+             [relative = directory.substr(directory.rfind('/') + 1) + "/"](http::Request&) {
+               return make_ready_task(
+                   http::Response(302).add_header("Location", relative).add_header("Cache-Control", "no-store"));
+             });
 }
 
 Task<http::Response> handle_missing_documentation(http::Request&) {
   return make_ready_task(http::Response::text(404,
-                                    "This build of config-center has no documentation: it was built with "
-                                    "CC_CONSOLE=OFF. The pages are in the folder docs of its sources.\n"));
+                                              "This build of config-center has no documentation: it was built with "
+                                              "CC_CONSOLE=OFF. The pages are in the folder docs of its sources.\n"));
 }
 
 }  // namespace
@@ -53,7 +55,8 @@ void add_documentation_routes(http::Router& router, std::span<const EmbeddedFile
       return make_ready_task(std::move(response));
     };
     std::string path = std::string(kDocumentationRoot).append(file.path);
-    if (path.ends_with(kIndexPage)) add_directory_routes(router, path.substr(0, path.size() - kIndexPage.size()), handler);
+    if (path.ends_with(kIndexPage))
+      add_directory_routes(router, path.substr(0, path.size() - kIndexPage.size()), handler);
     router.add(Method::get, std::move(path), handler);
   }
 }

@@ -10,10 +10,11 @@ namespace cc::api::console {
 namespace {
 
 const std::string kManual = http::encode_content("<h1>Manual</h1>", http::ContentEncoding::gzip);
-const std::vector<EmbeddedFile> kManualFiles = {{.path = "api.html", .gzip_content = kManual, .digest = "1f2e"},
-                                        {.path = "assets/javascripts/page.cf5b.js", .gzip_content = kManual, .digest = "3d4c"},
-                                        {.path = "index.html", .gzip_content = kManual, .digest = "5b6a"},
-                                        {.path = "zh/index.html", .gzip_content = kManual, .digest = "7988"}};
+const std::vector<EmbeddedFile> kManualFiles = {
+    {.path = "api.html", .gzip_content = kManual, .digest = "1f2e"},
+    {.path = "assets/javascripts/page.cf5b.js", .gzip_content = kManual, .digest = "3d4c"},
+    {.path = "index.html", .gzip_content = kManual, .digest = "5b6a"},
+    {.path = "zh/index.html", .gzip_content = kManual, .digest = "7988"}};
 
 http::Response get_documentation(std::span<const EmbeddedFile> files, std::string target) {
   http::Router router;

@@ -9,9 +9,9 @@
 namespace cc::api::console {
 
 struct EmbeddedFile {
-  std::string_view path;    // "index.html", "assets/editor-Bx91fK2a.js"
-  std::string_view gzip_content;    // the compressed content
-  std::string_view digest;  // hash of the content, for ETag
+  std::string_view path;          // "index.html", "assets/editor-Bx91fK2a.js"
+  std::string_view gzip_content;  // the compressed content
+  std::string_view digest;        // hash of the content, for ETag
 };
 
 enum class Bundle : std::uint8_t { console, documentation };

@@ -43,7 +43,8 @@ std::string_view guess_content_type(std::string_view path) {
 http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy) {
   http::Response response(200);
   response.add_header("Content-Type", guess_content_type(file.path))
-      .add_header("Cache-Control", cache_policy == CachePolicy::immutable ? "public, max-age=31536000, immutable" : "no-cache")
+      .add_header("Cache-Control",
+                  cache_policy == CachePolicy::immutable ? "public, max-age=31536000, immutable" : "no-cache")
       .add_header("ETag", http::format_etag(file.digest))
       .add_header("Referrer-Policy", "same-origin");
   if (http::matches_if_none_match(request.header("If-None-Match"), file.digest)) {
@@ -51,7 +52,9 @@ http::Response file_response(const http::Request& request, const EmbeddedFile& f
   } else if (accepts_gzip(request)) {
     // Part of the program, and never freed.
     static const auto keep = std::make_shared<const char>();
-    response.add_header("Vary", "Accept-Encoding").add_header("Content-Encoding", "gzip").set_shared_body(keep, file.gzip_content);
+    response.add_header("Vary", "Accept-Encoding")
+        .add_header("Content-Encoding", "gzip")
+        .set_shared_body(keep, file.gzip_content);
   } else {
     response.set_body(http::decode_gzip(file.gzip_content));
   }

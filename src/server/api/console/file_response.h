@@ -11,7 +11,7 @@ namespace cc::api::console {
 
 enum class CachePolicy : std::uint8_t {
   revalidate,  // the browser checks each time whether the file has changed
-  immutable,     // the file name changes with its content
+  immutable,   // the file name changes with its content
 };
 
 // 200, compressed with gzip if the client accepts it; or 304. Sets ETag and Referrer-Policy.

@@ -66,8 +66,8 @@ http::Response asset_not_found_response(const http::Request& request) {
 
 Task<http::Response> handle_missing_console(http::Request&) {
   return make_ready_task(http::Response::text(404,
-                                    "This build of config-center has no web console: it was built with "
-                                    "CC_CONSOLE=OFF.\n/openapi.json describes the API.\n"));
+                                              "This build of config-center has no web console: it was built with "
+                                              "CC_CONSOLE=OFF.\n/openapi.json describes the API.\n"));
 }
 
 }  // namespace
@@ -85,7 +85,8 @@ void add_routes(http::Router& router, std::span<const EmbeddedFile> files) {
       // A relative link needs no knowledge of the proxy, but would leave a path that has no slash at its end.
       const std::string external_path = http::resolve_external_url(request).path;
       const std::string console = external_path.empty() ? "console/" : external_path + "/console/";
-      return make_ready_task(http::Response(302).add_header("Location", console).add_header("Cache-Control", "no-store"));
+      return make_ready_task(
+          http::Response(302).add_header("Location", console).add_header("Cache-Control", "no-store"));
     });
   }
   const auto page = [html = std::make_shared<const std::string>(http::decode_gzip(index->gzip_content))](

@@ -15,12 +15,13 @@ using testing::HasSubstr;
 using testing::Not;
 
 constexpr std::string_view kScript = "console.log('config-center')";
-const std::string kPage =
-    http::encode_content(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)", ContentEncoding::gzip);
+const std::string kPage = http::encode_content(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)",
+                                               ContentEncoding::gzip);
 const std::string kPackedScript = http::encode_content(kScript, ContentEncoding::gzip);
-const std::vector<EmbeddedFile> kFiles = {{.path = "assets/index-Bx91.js", .gzip_content = kPackedScript, .digest = "1f2e"},
-                                  {.path = "favicon.svg", .gzip_content = kPackedScript, .digest = "3d4c"},
-                                  {.path = "index.html", .gzip_content = kPage, .digest = "5b6a"}};
+const std::vector<EmbeddedFile> kFiles = {
+    {.path = "assets/index-Bx91.js", .gzip_content = kPackedScript, .digest = "1f2e"},
+    {.path = "favicon.svg", .gzip_content = kPackedScript, .digest = "3d4c"},
+    {.path = "index.html", .gzip_content = kPage, .digest = "5b6a"}};
 
 class ConsoleRoutes : public testing::Test {
  protected:

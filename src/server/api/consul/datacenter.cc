@@ -14,7 +14,8 @@
 
 namespace cc::api::consul {
 
-std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services, const http::Request& request) {
+std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services,
+                                                        const http::Request& request) {
   const std::string name = requested_datacenter(request);
   if (name.empty()) return std::nullopt;
   const auto known = services.mappings->datacenters();

@@ -10,7 +10,8 @@ namespace cc::api::consul {
 
 // The refusal of a request that names a data center that this installation is not. Otherwise a write for one data
 // center would replace the value of another.
-std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services, const http::Request& request);
+std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext& services,
+                                                        const http::Request& request);
 // Passes all other requests to `handler`.
 http::Handler with_datacenter_check(service::ServiceContext& services, http::Handler handler);
 

@@ -30,7 +30,8 @@ class ConsulKv : public testing::Test {
     ASSERT_EQ(text(api.put("/v1/kv/" + key, value)), "true") << key;
   }
 
-  native::TestApi api{[](http::Router& router, service::ServiceContext& services) { add_routes(router, services, {}); }};
+  native::TestApi api{
+      [](http::Router& router, service::ServiceContext& services) { add_routes(router, services, {}); }};
   const std::string token = api.node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
 };
 
@@ -256,7 +257,8 @@ TEST_F(ConsulKv, WakesOnlyTheClientsOfAChangedKey) {
   put("dev/shop/default/a", "2");
   EXPECT_EQ(pair(waiting->wait_for_result()).at("Value"), "Mg==");
 
-  const auto gone = api.start_request(Method::get, target + std::to_string(index(api.get("/v1/kv/dev/shop/default/a"))));
+  const auto gone =
+      api.start_request(Method::get, target + std::to_string(index(api.get("/v1/kv/dev/shop/default/a"))));
   EXPECT_EQ(text(api.send(Method::delete_, "/v1/kv/dev/shop/default/a")), "true");
   const auto response = gone->wait_for_result();
   EXPECT_EQ(response.status, 404u);
@@ -323,7 +325,8 @@ TEST_F(ConsulKv, ReturnsTheIndexOfTheClientAtTheEndOfAFolderWait) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/?recurse"));
   put("prod/shop/default/a", "1");
-  const auto waiting = api.start_request(Method::get, "/v1/kv/dev/shop/?recurse&wait=1ms&index=" + std::to_string(seen));
+  const auto waiting =
+      api.start_request(Method::get, "/v1/kv/dev/shop/?recurse&wait=1ms&index=" + std::to_string(seen));
   api.node.clock().advance(std::chrono::seconds(1));
   EXPECT_EQ(index(waiting->wait_for_result()), seen) << "else clients would take it for a change";
 }
@@ -332,7 +335,8 @@ TEST_F(ConsulKv, ReturnsTheSameValueAfterATimeout) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/default/a"));
   for (const auto after : {seen, seen + 1000}) {
-    const auto waiting = api.start_request(Method::get, "/v1/kv/dev/shop/default/a?wait=1ms&index=" + std::to_string(after));
+    const auto waiting =
+        api.start_request(Method::get, "/v1/kv/dev/shop/default/a?wait=1ms&index=" + std::to_string(after));
     api.node.clock().advance(std::chrono::seconds(1));
     const auto response = waiting->wait_for_result();
     EXPECT_EQ(response.status, 200u);
@@ -360,7 +364,7 @@ TEST_F(ConsulKv, AppliesATransactionCompletelyOrNotAtAll) {
                                               {"KV":{"Verb":"cas","Key":"dev/shop/default/b","Index":1}}])");
   EXPECT_EQ(rejection.status, 409u);
   EXPECT_EQ(text(rejection), R"({"Results":null,"Errors":[{"OpIndex":1,"What":"failed to set key )"
-                           R"(\"dev/shop/default/b\", index is stale"}]})");
+                             R"(\"dev/shop/default/b\", index is stale"}]})");
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/c").status, 404u);
   EXPECT_EQ(api.put("/v1/txn", "{").status, 400u);
 }

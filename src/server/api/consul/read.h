@@ -9,6 +9,7 @@
 namespace cc::api::consul {
 
 // `served_queries` must outlive the task.
-Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request);
+Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries,
+                                http::Request& request);
 
 }  // namespace cc::api::consul

@@ -66,7 +66,7 @@ http::Chunk KvPairStream::next() {
 }
 
 std::string render_keys_json(const std::vector<view::PackedReleasePtr>& releases, std::string_view prefix,
-                      std::string_view separator) {
+                             std::string_view separator) {
   std::string json = "[";
   std::string_view last;
   for (const view::PackedReleasePtr& release : releases) {
@@ -113,7 +113,7 @@ std::string indent_json(std::string_view json) {
 }
 
 http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
-                           std::string_view content_type) {
+                                  std::string_view content_type) {
   http::Response response(status);
   response.add_header("Content-Type", content_type)
       .add_header("X-Consul-Index", fmt::format_int(index).str())
@@ -131,7 +131,8 @@ http::Response error_response(const Error& error) {
   const bool denied = error.code == Code::permission_denied || error.code == Code::unauthenticated;
   http::Response response =
       http::Response::text(denied ? 403 : native.status, (denied ? "Permission denied: " : "") + error.message);
-  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.add_header("Retry-After", after);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty())
+    response.add_header("Retry-After", after);
   return response;
 }
 

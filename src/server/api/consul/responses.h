@@ -44,13 +44,13 @@ class KvPairStream {
 // The keys, each cut after the first separator that follows the prefix, without duplicates. `releases` are sorted by
 // key.
 std::string render_keys_json(const std::vector<view::PackedReleasePtr>& releases, std::string_view prefix,
-                      std::string_view separator);
+                             std::string_view separator);
 // The same JSON with one value per line, indented by 4 blanks.
 std::string indent_json(std::string_view json);
 
 // A response with the headers of all reads.
 http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
-                           std::string_view content_type = "application/json");
+                                  std::string_view content_type = "application/json");
 http::Response make_write_response(bool succeeded);  // the response to a write
 // One line of text; never status 401.
 http::Response error_response(const Error& error);

@@ -9,11 +9,11 @@
 #include <fmt/format.h>
 
 #include "server/api/authentication.h"
-#include "server/api/consul/served_query_tracker.h"
 #include "server/api/consul/datacenter.h"
 #include "server/api/consul/read.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
+#include "server/api/consul/served_query_tracker.h"
 #include "server/api/consul/write.h"
 #include "server/api/errors.h"
 #include "server/api/forwarding.h"
@@ -25,14 +25,14 @@ namespace {
 
 namespace json = boost::json;
 
-using WriteHandler = Task<Result<http::Response>> (*)(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                                      http::Request& request);
+using WriteHandler = Task<Result<http::Response>> (*)(service::ServiceContext& services, Options options,
+                                                      service::RequestContext ctx, http::Request& request);
 
 Task<http::Response> handle_write(service::ServiceContext& services, Options options, WriteHandler handler,
                                   http::Request& request) {
   const std::string authorization = extract_authorization(request);
-  const auto current =
-      co_await service::ensure_fresh_state(services, {.authorization = authorization, .client_ip = request.remote_address});
+  const auto current = co_await service::ensure_fresh_state(
+      services, {.authorization = authorization, .client_ip = request.remote_address});
   if (!current) co_return error_response(current.error());
   if (auto rejection = reject_unknown_datacenter(services, request)) co_return *std::move(rejection);
   auto ctx = authenticate(services, request, authorization);
@@ -53,12 +53,15 @@ Task<http::Response> handle_write(service::ServiceContext& services, Options opt
 http::Handler make_write_handler(service::ServiceContext& services, Options options, WriteHandler handler) {
   return with_voter_forwarding(
       services,
-      [&services, options, handler](http::Request& request) { return handle_write(services, options, handler, request); },
+      [&services, options, handler](http::Request& request) {
+        return handle_write(services, options, handler, request);
+      },
       [](const Error& error, const http::Request&) { return error_response(error); });
 }
 
 // Constant responses to requests that some libraries and health checks send before they use the store.
-http::Handler make_static_handler(service::ServiceContext& services, json::value (*value)(const service::ServiceContext& services)) {
+http::Handler make_static_handler(service::ServiceContext& services,
+                                  json::value (*value)(const service::ServiceContext& services)) {
   return [&services, value](http::Request& request) {
     const auto ctx = authenticate(services, request, extract_authorization(request));
     if (!ctx) return make_ready_task(auth_error_response(ctx.error()));
@@ -104,7 +107,8 @@ Task<http::Response> reject_method(http::Request& request) {
 void add_unsupported_routes(http::Router& router, std::initializer_list<const char*> patterns, const char* message) {
   for (const char* pattern : patterns) {
     for (const http::Method method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_})
-      router.add(method, pattern, [message](http::Request&) { return make_ready_task(http::Response::text(501, message)); });
+      router.add(method, pattern,
+                 [message](http::Request&) { return make_ready_task(http::Response::text(501, message)); });
   }
 }
 
@@ -115,8 +119,10 @@ void add_routes(http::Router& router, service::ServiceContext& services, Options
   const auto served_queries = std::make_shared<ServedQueryTracker>();
   for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
     router.add(Method::get, keys,
-               with_datacenter_check(
-                   services, [&services, served_queries](http::Request& request) { return handle_get(services, *served_queries, request); }),
+               with_datacenter_check(services,
+                                     [&services, served_queries](http::Request& request) {
+                                       return handle_get(services, *served_queries, request);
+                                     }),
                http::HandlerCost::bounded);
     router.add(Method::put, keys, make_write_handler(services, options, handle_put), http::HandlerCost::bounded);
     router.add(Method::delete_, keys, make_write_handler(services, options, handle_delete));
@@ -125,19 +131,24 @@ void add_routes(http::Router& router, service::ServiceContext& services, Options
   }
   router.add(Method::put, "/v1/txn", make_write_handler(services, options, handle_txn));
   add_unsupported_routes(router, {"/v1/session/{what...}"},
-              "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
-  add_unsupported_routes(router,
-              {"/v1/agent/{what...}", "/v1/catalog/{what...}", "/v1/health/{what...}", "/v1/connect/{what...}",
-               "/v1/query", "/v1/query/{what...}"},
-              "Service discovery is not supported: this is a configuration center with Consul's KV API. Keep the "
-              "address of Consul for services and health checks");
-  add_unsupported_routes(router, {"/v1/acl/{what...}", "/v1/event/{what...}", "/v1/operator/{what...}"},
-              "This part of Consul's API is not supported: this is a configuration center with Consul's KV API");
-  router.add(Method::get, "/v1/status/leader", with_datacenter_check(services, make_static_handler(services, leader_json)));
-  router.add(Method::get, "/v1/status/peers", with_datacenter_check(services, make_static_handler(services, peers_json)));
+                         "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
+  add_unsupported_routes(
+      router,
+      {"/v1/agent/{what...}", "/v1/catalog/{what...}", "/v1/health/{what...}", "/v1/connect/{what...}", "/v1/query",
+       "/v1/query/{what...}"},
+      "Service discovery is not supported: this is a configuration center with Consul's KV API. Keep the "
+      "address of Consul for services and health checks");
+  add_unsupported_routes(
+      router, {"/v1/acl/{what...}", "/v1/event/{what...}", "/v1/operator/{what...}"},
+      "This part of Consul's API is not supported: this is a configuration center with Consul's KV API");
+  router.add(Method::get, "/v1/status/leader",
+             with_datacenter_check(services, make_static_handler(services, leader_json)));
+  router.add(Method::get, "/v1/status/peers",
+             with_datacenter_check(services, make_static_handler(services, peers_json)));
   router.add(Method::get, "/v1/agent/self", make_static_handler(services, agent_json));
   router.add(Method::get, "/v1/catalog/datacenters", make_static_handler(services, datacenters_json));
-  router.add(Method::get, "/v1/catalog/services", with_datacenter_check(services, make_static_handler(services, services_json)));
+  router.add(Method::get, "/v1/catalog/services",
+             with_datacenter_check(services, make_static_handler(services, services_json)));
 }
 
 constexpr Protocol kProtocol{
@@ -148,6 +159,6 @@ constexpr Protocol kProtocol{
         },
     .uses_custom_auth = is_kv_path,
     .extract_credential = [](service::ServiceContext&,
-                     const http::Request& request) { return std::optional(extract_authorization(request)); }};
+                             const http::Request& request) { return std::optional(extract_authorization(request)); }};
 
 }  // namespace cc::api::consul

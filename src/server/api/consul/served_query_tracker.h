@@ -1,6 +1,6 @@
-// Recognises clients that repeat a blocking query for a folder after it was answered with a higher index.
+// Recognises clients that repeat a blocking query for a directory after it was answered with a higher index.
 //
-// A query for a folder ends at every change in its environment. Most clients then send the index of the response.
+// A query for a directory ends at every change in its environment. Most clients then send the index of the response.
 // Micronaut sends the highest ModifyIndex of the keys, which stays the same: it would be answered at once, for ever.
 #pragma once
 

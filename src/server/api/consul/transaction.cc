@@ -76,7 +76,8 @@ Result<TxnOperation> parse_operation(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::ConfigView& view, const service::RequestContext& ctx, std::uint64_t max_bytes, const InstanceIdentity& instance)
+  Planner(const view::ConfigView& view, const service::RequestContext& ctx, std::uint64_t max_bytes,
+          const InstanceIdentity& instance)
       : view_(view), ctx_(ctx), caller_(*ctx.caller), max_bytes_(max_bytes), instance_(instance) {}
 
   Result<> run(const TxnOperation& operation);
@@ -213,7 +214,9 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
        ++it) {
     if (it->second) TRYV(add_result(*it->second, true));
   }
-  const auto key_text = [](const TxnResult& item) { return item.packed_release ? item.packed_release->address() : std::string_view(item.key); };
+  const auto key_text = [](const TxnResult& item) {
+    return item.packed_release ? item.packed_release->address() : std::string_view(item.key);
+  };
   if (plan.results.size() > sorted) std::ranges::sort(plan.results.begin() + first, plan.results.end(), {}, key_text);
   return {};
 }
@@ -241,13 +244,14 @@ Result<> Planner::set(const TxnOperation& operation) {
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
     track_read(operation.key, false);
-    if (before ? before->modify_index != operation.index || operation.index == 0 || before->is_gray : operation.index != 0)
+    if (before ? before->modify_index != operation.index || operation.index == 0 || before->is_gray
+               : operation.index != 0)
       return fail(Code::conflict, fmt::format("failed to set key \"{}\", index is stale", operation.key));
   }
   TxnResult updated{.key = operation.key,
-            .value = std::make_shared<const std::string>(operation.value),
-            .flags = operation.flags,
-            .is_written = true};
+                    .value = std::make_shared<const std::string>(operation.value),
+                    .flags = operation.flags,
+                    .is_written = true};
   changed_[operation.key] = updated;
   addresses_.emplace(operation.key, std::move(address));
   return add_result(std::move(updated), false);
@@ -285,15 +289,15 @@ Result<> Planner::remove_tree(const TxnOperation& operation) {
 Result<> Planner::run(const TxnOperation& operation) {
   using Handler = Result<> (Planner::*)(const TxnOperation&);
   static const std::map<std::string_view, Handler> kHandlers{{"get", &Planner::get},
-                                                     {"get-or-empty", &Planner::get},
-                                                     {"get-tree", &Planner::get_tree},
-                                                     {"check-index", &Planner::check},
-                                                     {"check-not-exists", &Planner::check},
-                                                     {"set", &Planner::set},
-                                                     {"cas", &Planner::set},
-                                                     {"delete", &Planner::remove},
-                                                     {"delete-cas", &Planner::remove},
-                                                     {"delete-tree", &Planner::remove_tree}};
+                                                             {"get-or-empty", &Planner::get},
+                                                             {"get-tree", &Planner::get_tree},
+                                                             {"check-index", &Planner::check},
+                                                             {"check-not-exists", &Planner::check},
+                                                             {"set", &Planner::set},
+                                                             {"cas", &Planner::set},
+                                                             {"delete", &Planner::remove},
+                                                             {"delete-cas", &Planner::remove},
+                                                             {"delete-tree", &Planner::remove_tree}};
   if (const auto it = kHandlers.find(operation.verb); it != kHandlers.end()) return (this->*it->second)(operation);
   if (operation.verb == "lock" || operation.verb == "unlock" || operation.verb == "check-session")
     return fail(Code::invalid_argument, fmt::format("sessions and locks are not supported: {}", operation.verb));
@@ -332,8 +336,9 @@ Result<std::vector<TxnOperation>> parse_operations(std::string_view body) {
   return operations;
 }
 
-TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view, const service::RequestContext& ctx,
-          std::uint64_t max_bytes, const InstanceIdentity& instance) {
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
+                         const service::RequestContext& ctx, std::uint64_t max_bytes,
+                         const InstanceIdentity& instance) {
   Planner planner(view, ctx, max_bytes, instance);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
@@ -352,17 +357,18 @@ std::string render_results_json(const std::vector<TxnResult>& results) {
       append_kv_pair(out, make_kv_pair({}, *release));
     } else {
       append_kv_pair(out, {.key = result.key,
-                   .value = result.value ? std::string_view(*result.value) : std::string_view(),
-                   .flags = result.flags,
-                   .create_index = result.create_index,
-                   .modify_index = result.modify_index});
+                           .value = result.value ? std::string_view(*result.value) : std::string_view(),
+                           .flags = result.flags,
+                           .create_index = result.create_index,
+                           .modify_index = result.modify_index});
     }
     out += '}';
   }
   return out += R"(],"Errors":null})";
 }
 
-service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::ConfigView& view) {
+service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
+                                            const view::ConfigView& view) {
   service::ResponseCacheKey key("consul transaction");
   for (const TxnOperation& operation : operations)
     key.add_parameter(operation.verb).add_parameter(operation.key);
@@ -370,7 +376,8 @@ service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& ope
   key.add_version(view.load_count());
   for (const TxnResult& result : plan.results) {
     if (result.is_gray) key.add_parameter(result.etag);
-    key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key)).add_version(result.modify_index);
+    key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key))
+        .add_version(result.modify_index);
     key.add_version(result.etag).add_version(result.value ? "value" : "");
   }
   return key;

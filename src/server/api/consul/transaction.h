@@ -12,8 +12,8 @@
 #include "model/roles.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
-#include "server/service/response_key.h"
 #include "server/service/configs/transaction.h"
+#include "server/service/response_key.h"
 #include "store/view/config_view.h"
 
 namespace cc::api::consul {
@@ -31,12 +31,13 @@ struct TxnResult {
   std::shared_ptr<const std::string> value;  // shared with the release, not a copy; null: the JSON value null
   std::uint64_t flags = 0;
   Revision create_index = 0, modify_index = 0;  // 0 for a missing key, and until the commit if it is `is_written`
-  bool is_written = false;                // by an operation of this transaction
+  bool is_written = false;                      // by an operation of this transaction
   bool is_secret = false;
-  bool is_gray = false;         // from a gray release, which other clients may not get
-  ReleasePtr release{};      // whose content is the value, until that is opened
-  std::string etag{};        // of the release, unless it is `packed_release`
-  view::PackedReleasePtr packed_release{};  // instead of the key and the value: get-tree leaves unpacking to render_results_json()
+  bool is_gray = false;  // from a gray release, which other clients may not get
+  ReleasePtr release{};  // whose content is the value, until that is opened
+  std::string etag{};    // of the release, unless it is `packed_release`
+  view::PackedReleasePtr
+      packed_release{};  // instead of the key and the value: get-tree leaves unpacking to render_results_json()
 };
 
 struct TxnPlan {
@@ -48,26 +49,28 @@ struct TxnPlan {
     Permission permission;
     std::string target;  // a key or a prefix
   };
-  std::optional<Denial> denial;      // the first operation that is not permitted, for the audit log
-  bool has_secrets = false;            // in the results
-  std::vector<Failure> failures;       // if there is any, the transaction is rolled back
-  std::vector<TxnResult> results;          // in order of the operations
+  std::optional<Denial> denial;                 // the first operation that is not permitted, for the audit log
+  bool has_secrets = false;                     // in the results
+  std::vector<Failure> failures;                // if there is any, the transaction is rolled back
+  std::vector<TxnResult> results;               // in order of the operations
   std::vector<service::WriteOperation> writes;  // one entry for each changed config
-  std::vector<view::WatchKey> read_set;   // the configs on which the plan depends, at the revision of the view
-  std::uint64_t value_bytes = 0;             // of the values in the results
+  std::vector<view::WatchKey> read_set;         // the configs on which the plan depends, at the revision of the view
+  std::uint64_t value_bytes = 0;                // of the values in the results
 };
 
-// Each operation sees the configs that `instance` gets, with the results of the previous operations. An operation that the
-// caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
+// Each operation sees the configs that `instance` gets, with the results of the previous operations. An operation that
+// the caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
 // trees of a transaction have covered kMaxTreeConfigs configs, another get-tree or delete-tree fails.
 inline constexpr std::size_t kMaxTreeConfigs = 10'000;
-TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view, const service::RequestContext& ctx,
-          std::uint64_t max_bytes, const InstanceIdentity& instance = view::kNonGrayInstance);
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
+                         const service::RequestContext& ctx, std::uint64_t max_bytes,
+                         const InstanceIdentity& instance = view::kNonGrayInstance);
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
 std::string render_results_json(const std::vector<TxnResult>& results);
 // Of render_results_json(), for a transaction that writes nothing.
-service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::ConfigView& view);
+service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan,
+                                            const view::ConfigView& view);
 std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures);
 
 }  // namespace cc::api::consul

@@ -12,12 +12,12 @@
 #include "base/crypto/crypto.h"
 #include "model/quote.h"
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
 #include "server/api/consul/routes.h"
 #include "server/api/consul/transaction.h"
 #include "server/api/gray_releases_header.h"
-#include "server/api/cached_response.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/transaction.h"
@@ -30,7 +30,8 @@ namespace {
 constexpr int kMaxAttempts = 10;
 
 // Responds whether the change was made; false when the config differed from the expected one.
-Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx, service::WriteOperation write) {
+Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx,
+                                          service::WriteOperation write) {
   const bool is_conditional = write.expected_revision.has_value();
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
@@ -53,9 +54,10 @@ bool allows_empty(Options options, const http::Request& request) {
   return options.allow_empty || request.query_param("empty") == "true";
 }
 
-// A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
-Result<> authorize_prefix_write(service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
-                         AuditAction action, std::string_view text) {
+// A directory, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create
+// it.
+Result<> authorize_prefix_write(service::ServiceContext& services, const service::RequestContext& ctx,
+                                Permission permission, AuditAction action, std::string_view text) {
   const ConfigAddressParts scope = split_config_address(text);
   return service::authorize_anywhere(services, ctx, permission, action, scope.environment, scope.application);
 }
@@ -79,41 +81,48 @@ void audit_plan(service::ServiceContext& services, const service::RequestContext
   }
 }
 
-// The sender of a transaction that only reads is an instance. As for a folder, the number of its configs is limited.
-void record_transaction_read(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
-                             const TxnPlan& plan) {
+// The sender of a transaction that only reads is an instance. As for a directory, the number of its configs is limited.
+void record_transaction_read(service::ServiceContext& services, const service::RequestContext& ctx,
+                             const http::Request& request, const TxnPlan& plan) {
   const bool is_large = plan.results.size() > service::kMaxConfigsPerDirectory;
   std::vector<std::string> keys;
   for (const TxnResult& result : plan.results) {
-    if ((result.value || result.packed_release) && (result.is_gray || !is_large) && keys.size() < service::kMaxConfigsPerDirectory)
+    if ((result.value || result.packed_release) && (result.is_gray || !is_large) &&
+        keys.size() < service::kMaxConfigsPerDirectory)
       keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
   }
-  service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys, true);
+  service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys,
+                                 true);
 }
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
 // again.
-Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, Options options, service::RequestContext ctx, http::Request& request,
-                             const std::vector<TxnOperation>& operations) {
+Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, Options options,
+                                             service::RequestContext ctx, http::Request& request,
+                                             const std::vector<TxnOperation>& operations) {
   // Each role that may change configs may also read them.
   CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
     const bool has_latest_data = attempt == 1 && ctx.freshness && ctx.freshness->is_leader_confirmed();
     CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = !has_latest_data}));
-    TxnOutcome outcome{.plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
-              .change = std::nullopt};
+    TxnOutcome outcome{
+        .plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
+        .change = std::nullopt};
     audit_plan(services, ctx, outcome.plan);
     if (!outcome.plan.failures.empty()) co_return outcome;
-    CO_TRYV(request.reserve_response_memory(outcome.plan.value_bytes / 3 * 4));  // in Base64; reserved before the commit
+    CO_TRYV(
+        request.reserve_response_memory(outcome.plan.value_bytes / 3 * 4));  // in Base64; reserved before the commit
     if (outcome.plan.writes.empty()) {
       record_transaction_read(services, ctx, request, outcome.plan);
       co_return outcome;
     }
     for (service::WriteOperation& write : outcome.plan.writes)
       write.allow_empty = allows_empty(options, request);
-    auto change = co_await service::commit_transaction(
-        services, ctx,
-        {.writes = std::move(outcome.plan.writes), .comment = "", .read_set = outcome.plan.read_set, .via_compat_protocol = true});
+    auto change = co_await service::commit_transaction(services, ctx,
+                                                       {.writes = std::move(outcome.plan.writes),
+                                                        .comment = "",
+                                                        .read_set = outcome.plan.read_set,
+                                                        .via_compat_protocol = true});
     if (change) {
       outcome.change = *std::move(change);
       co_return outcome;
@@ -130,7 +139,8 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
 }
 
 // Adds the revisions of the commit to the written entries.
-void fill_commit_indexes(const service::ServiceContext& services, const service::PublishResult& change, std::vector<TxnResult>& results) {
+void fill_commit_indexes(const service::ServiceContext& services, const service::PublishResult& change,
+                         std::vector<TxnResult>& results) {
   for (TxnResult& result : results) {
     if (!result.is_written) continue;
     const auto published = std::ranges::find(change.published, result.key, &service::PublishedConfig::address);
@@ -145,7 +155,7 @@ void fill_commit_indexes(const service::ServiceContext& services, const service:
 }  // namespace
 
 Task<Result<http::Response>> handle_put(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                 http::Request& request) {
+                                        http::Request& request) {
   const std::string_view key = requested_key(request);
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
   CO_TRYV(check_exclusive_flags(request, {"cas", "acquire", "release"}));
@@ -171,13 +181,14 @@ Task<Result<http::Response>> handle_put(service::ServiceContext& services, Optio
   co_return co_await write_single(services, ctx, std::move(write));
 }
 
-Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                    http::Request& request) {
+Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options,
+                                           service::RequestContext ctx, http::Request& request) {
   const std::string_view key = requested_key(request);
   CO_TRYV(check_exclusive_flags(request, {"recurse", "cas"}));
   // Otherwise the response would be `true`, and a read of the same key would still find it.
   if (const std::string cleaned = collapse_slashes(key); cleaned != key)
-    co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote_for_message(cleaned)));
+    co_return fail(Code::invalid_argument,
+                   fmt::format("The key has an empty segment: use {}", quote_for_message(cleaned)));
   CO_TRY(const auto index, parse_uint_parameter(request, "cas"));
   if (parse_read_options(request).recurse) {
     CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
@@ -198,7 +209,7 @@ Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Op
 }
 
 Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                      http::Request& request) {
+                                        http::Request& request) {
   auto operations = parse_operations(request.body);
   if (!operations) {
     if (operations.error().code == Code::invalid_argument)
@@ -214,11 +225,11 @@ Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Optio
   const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kResponseBytesPerItem;
   if (!outcome.change && bytes > service::kMaxUncachedResponseBytes) {
     request.response_reservation.release();  // a shared body is not counted for each request
-    co_return co_await make_cached_response(
-        services, request, std::move(response),
-        {.cache_key = results_cache_key(*operations, outcome.plan, services.view), .owner = ctx.owner(), .estimated_bytes = bytes, .build_body = [&] {
-           return render_results_json(outcome.plan.results);
-         }});
+    co_return co_await make_cached_response(services, request, std::move(response),
+                                            {.cache_key = results_cache_key(*operations, outcome.plan, services.view),
+                                             .owner = ctx.owner(),
+                                             .estimated_bytes = bytes,
+                                             .build_body = [&] { return render_results_json(outcome.plan.results); }});
   }
   const auto build = [&] { response.set_body(render_results_json(std::exchange(outcome.plan.results, {}))); };
   if (bytes >= service::kLargeResponseBytes) {

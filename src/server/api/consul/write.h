@@ -9,10 +9,10 @@
 namespace cc::api::consul {
 
 Task<Result<http::Response>> handle_put(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                 http::Request& request);
-Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                    http::Request& request);
+                                        http::Request& request);
+Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options,
+                                           service::RequestContext ctx, http::Request& request);
 Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                      http::Request& request);
+                                        http::Request& request);
 
 }  // namespace cc::api::consul

@@ -11,12 +11,12 @@
 
 #include "base/text/text.h"
 #include "server/api/authentication.h"
+#include "server/api/nacos/config_selector.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
-#include "server/api/nacos/config_selector.h"
 #include "server/service/authorization.h"
-#include "server/service/reads/readable_configs.h"
 #include "server/service/gray/gray.h"
+#include "server/service/reads/readable_configs.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::nacos {
@@ -51,8 +51,9 @@ Task<Result<http::Response>> get_detail(HttpExchange& exchange) {
   CO_TRY(const ConfigAddress address, exchange.config_address());
   exchange.ctx.instance = {};  // the published release, also for a pipeline at the address of a beta release
   CO_TRY(const ReleasePtr release, read_nacos_config(exchange.services, exchange.ctx, address));
-  http::Response response = release ? data_response(detail_json(exchange.ctx, exchange.parameters.config_id(), *release))
-                                    : not_found_response(kConfigNotFoundMessage);
+  http::Response response = release
+                                ? data_response(detail_json(exchange.ctx, exchange.parameters.config_id(), *release))
+                                : not_found_response(kConfigNotFoundMessage);
   mark_if_stale(exchange.services, response);
   co_return response;
 }
@@ -87,12 +88,13 @@ Result<ConfigSelector> parse_selection(const HttpExchange& exchange) {
 Task<Result<std::vector<ListedConfig>>> list_matching_configs(HttpExchange& exchange) {
   CO_TRY(const ConfigSelector selection, parse_selection(exchange));
   CO_TRYV(service::authorize_anywhere(exchange.services, exchange.ctx, Permission::read, AuditAction::config_list,
-                                       selection.environment(), selection.application()));
+                                      selection.environment(), selection.application()));
   const identity::Caller& caller = *exchange.ctx.caller;
   const std::string type = exchange.parameters.get("type");
   const std::vector<std::string_view> types = split(type, ',');
   std::vector<ListedConfig> found;
-  for (const view::PackedReleasePtr& release : service::list_readable_configs(exchange.services.view, caller, selection.prefix())) {
+  for (const view::PackedReleasePtr& release :
+       service::list_readable_configs(exchange.services.view, caller, selection.prefix())) {
     if (!is_visible_to(caller, *release)) continue;
     if (!type.empty() && std::ranges::find(types, config_type(*release->unpack())) == types.end()) continue;
     for (ConfigId& address : selection.matching_ids(release->address()))
@@ -108,7 +110,8 @@ json::array summaries_json(const std::vector<ListedConfig>& configs, std::size_t
   return summaries;
 }
 
-Result<std::uint64_t> page_parameter(const RequestParameters& parameters, std::string_view name, std::uint64_t default_value) {
+Result<std::uint64_t> page_parameter(const RequestParameters& parameters, std::string_view name,
+                                     std::uint64_t default_value) {
   const std::string text = parameters.get(name);
   if (text.empty()) return default_value;
   TRY(const std::uint64_t number, parse_uint(text, name));
@@ -130,9 +133,9 @@ Task<Result<http::Response>> list_page(HttpExchange& exchange) {
   CO_TRY(const auto configs, co_await list_matching_configs(exchange));
   if (std::min<std::uint64_t>(size, configs.size()) > kMaxListSize) co_return list_too_long_error();
   co_return data_response(json::object{{"totalCount", configs.size()},
-                                     {"pageNumber", page},
-                                     {"pagesAvailable", (configs.size() + size - 1) / size},
-                                     {"pageItems", summaries_json(configs, (page - 1) * size, size)}});
+                                       {"pageNumber", page},
+                                       {"pagesAvailable", (configs.size() + size - 1) / size},
+                                       {"pageItems", summaries_json(configs, (page - 1) * size, size)}});
 }
 
 Task<Result<http::Response>> list_namespace(HttpExchange& exchange) {
@@ -166,8 +169,8 @@ http::Response beta_response_v1(std::string_view message, json::value data) {
       200, json::serialize(json::object{{"code", 200}, {"message", message}, {"data", std::move(data)}}));
 }
 
-json::object beta_json(const service::RequestContext& ctx, ApiVersion version, const ConfigId& address, const Release& release,
-                       const GrayRule& rule) {
+json::object beta_json(const service::RequestContext& ctx, ApiVersion version, const ConfigId& address,
+                       const Release& release, const GrayRule& rule) {
   const std::string addresses = fmt::format("{}", fmt::join(rule.ip_ranges, ","));
   if (version == ApiVersion::v1) {
     return {{"dataId", address.data_id}, {"group", address.group},
@@ -191,7 +194,8 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   CO_TRY(const auto gray_releases, co_await service::list_gray_releases(services, ctx, address.to_string(), false));
   const auto beta = std::ranges::find(gray_releases, kBetaReleaseName, &GrayRelease::name);
   const ReleasePtr published = services.view.find(address.to_string());
-  ReleasePtr release = published && published->gray_releases ? published->gray_releases->find(kBetaReleaseName) : nullptr;
+  ReleasePtr release =
+      published && published->gray_releases ? published->gray_releases->find(kBetaReleaseName) : nullptr;
   const bool is_v1 = version == ApiVersion::v1;
   if (beta == gray_releases.end() || !release)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
@@ -202,8 +206,8 @@ Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
 
 Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange) {
   CO_TRY(const ConfigAddress address, exchange.config_address());
-  const auto stopped =
-      co_await service::abandon_gray_release(exchange.services, exchange.ctx, address, std::string(kBetaReleaseName), "", {});
+  const auto stopped = co_await service::abandon_gray_release(exchange.services, exchange.ctx, address,
+                                                              std::string(kBetaReleaseName), "", {});
   if (!stopped && stopped.error().code != Code::not_found) co_return fail(stopped.error());
   co_return exchange.version == ApiVersion::v1 ? beta_response_v1("stop beta ok", true) : data_response(true);
 }

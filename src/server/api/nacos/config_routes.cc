@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/gray_releases_header.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/request.h"
 #include "server/api/nacos/routes.h"
-#include "server/api/cached_response.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -17,7 +17,8 @@ namespace {
 Result<bool> is_beta_request(const HttpExchange& exchange) {
   const std::string beta = exchange.parameters.get("beta");
   if (beta.empty() || beta == "false") return false;
-  if (beta == "true" && exchange.version == ApiVersion::v1 && exchange.request.method != http::Method::post) return true;
+  if (beta == "true" && exchange.version == ApiVersion::v1 && exchange.request.method != http::Method::post)
+    return true;
   return fail(Code::invalid_argument,
               "The parameter beta is not supported in this request. Publish a beta release with betaIps; read and stop "
               "it at /nacos/v3/admin/cs/config/beta");
@@ -37,7 +38,8 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
   ctx.instance = identify_http_instance(request, *ctx.caller);
   CO_TRY(ReleasePtr release, read_nacos_config(services, ctx, address));
   if (release)
-    record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header, parameters.config_id().to_requested_names());
+    record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header,
+                         parameters.config_id().to_requested_names());
   http::Response response;
   if (release && version != ApiVersion::v1 && release->content.size() > service::kMaxUncachedResponseBytes) {
     CachedBodySpec body{
@@ -68,13 +70,13 @@ Task<Result<http::Response>> handle_post_config(HttpExchange& exchange) {
   CO_TRY(const ConfigAddress address, exchange.config_address());
   const std::string expected = parameters.header_or_parameter("casMd5");
   const auto published = co_await publish_config(exchange.services, exchange.ctx, address,
-                                          {.data_id = parameters.get("dataId"),
-                                           .content = parameters.get("content"),
-                                           .type = parameters.get("type"),
-                                           .expected_md5 = expected,
-                                           .description = parameters.get("desc"),
-                                           .beta_ips = parameters.header_or_parameter("betaIps"),
-                                           .encrypted_data_key = parameters.get("encryptedDataKey")});
+                                                 {.data_id = parameters.get("dataId"),
+                                                  .content = parameters.get("content"),
+                                                  .type = parameters.get("type"),
+                                                  .expected_md5 = expected,
+                                                  .description = parameters.get("desc"),
+                                                  .beta_ips = parameters.header_or_parameter("betaIps"),
+                                                  .encrypted_data_key = parameters.get("encryptedDataKey")});
   if (published) {
     http::Response response = success_response(exchange.version);
     add_gray_releases_header(response, *published);
@@ -98,7 +100,8 @@ void add_config_routes(http::Router& router, const RouteContextPtr& route_contex
   for (const auto& [path, version] :
        {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
     router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
-    router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version), http::HandlerCost::bounded);
+    router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version),
+               http::HandlerCost::bounded);
     router.add(Method::delete_, path, make_write_handler(route_context, handle_delete_config, version));
   }
   router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),
@@ -118,19 +121,20 @@ void add_routes(http::Router& router, service::ServiceContext& services, const N
   add_admin_routes(router, route_context);
 }
 
-constexpr Protocol kProtocol{
-    .name = "nacos",
-    .add_routes =
-        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
-          add_routes(router, services, std::make_shared<const NameMapping>(services));
-        },
-    .uses_custom_auth = is_nacos_path,
-    .extract_credential = [](service::ServiceContext& services, const http::Request& request) -> std::optional<std::string> {
-      // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
-      // logged in from that address.
-      std::string authorization = peek_authorization(request);
-      if (authorization.empty() && services.lockout.is_known_network(request.remote_address)) return std::nullopt;
-      return authorization;
-    }};
+constexpr Protocol kProtocol{.name = "nacos",
+                             .add_routes =
+                                 [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+                                   add_routes(router, services, std::make_shared<const NameMapping>(services));
+                                 },
+                             .uses_custom_auth = is_nacos_path,
+                             .extract_credential = [](service::ServiceContext& services,
+                                                      const http::Request& request) -> std::optional<std::string> {
+                               // Clients of Nacos 1 send the token after the content. Until it arrives, the request
+                               // counts for the last user who logged in from that address.
+                               std::string authorization = peek_authorization(request);
+                               if (authorization.empty() && services.lockout.is_known_network(request.remote_address))
+                                 return std::nullopt;
+                               return authorization;
+                             }};
 
 }  // namespace cc::api::nacos

@@ -18,7 +18,8 @@ Result<> check_name_pattern(std::string pattern, MappingKind kind) {
   std::ranges::replace(pattern, '*', 'x');
   if (pattern.size() <= kMaxLength && validate_external_name(kind, pattern)) return {};
   return fail(Code::invalid_argument,
-              fmt::format("The pattern {} is invalid: use at most {} letters, digits and _ - . : *", quoted_pattern, kMaxLength));
+              fmt::format("The pattern {} is invalid: use at most {} letters, digits and _ - . : *", quoted_pattern,
+                          kMaxLength));
 }
 
 }  // namespace
@@ -34,18 +35,21 @@ ConfigSelector::NameMatcher::NameMatcher(std::string pattern, MappingKind kind, 
   for (const auto& [entry_kind, name, native_name] : mappings) {
     const auto part = parse_nacos_group_pattern(entry_kind, name);
     const std::string_view nacos_name = part ? part->group : std::string_view(name);
-    if (entry_kind != kind || !matches_wildcards(pattern_, nacos_name) || !aliases_by_native_name_[native_name].emplace(nacos_name).second)
+    if (entry_kind != kind || !matches_wildcards(pattern_, nacos_name) ||
+        !aliases_by_native_name_[native_name].emplace(nacos_name).second)
       continue;
-    memory_bytes_ += service::WatchMemoryBudget::estimate_bytes(nacos_name) + service::WatchMemoryBudget::estimate_bytes(native_name);
+    memory_bytes_ += service::WatchMemoryBudget::estimate_bytes(nacos_name) +
+                     service::WatchMemoryBudget::estimate_bytes(native_name);
   }
 }
 
-std::vector<std::string> ConfigSelector::NameMatcher::matching_names(std::string_view native_name,
-                                                   const std::function<bool(std::string_view)>& resolves_to_config) const {
+std::vector<std::string> ConfigSelector::NameMatcher::matching_names(
+    std::string_view native_name, const std::function<bool(std::string_view)>& resolves_to_config) const {
   std::vector<std::string> names;
   if (const auto mapped = aliases_by_native_name_.find(native_name); mapped != aliases_by_native_name_.end())
     std::ranges::copy_if(mapped->second, std::back_inserter(names), resolves_to_config);
-  if (names.empty() && matches_wildcards(pattern_, native_name) && resolves_to_config(native_name) && validate_external_name(kind_, native_name))
+  if (names.empty() && matches_wildcards(pattern_, native_name) && resolves_to_config(native_name) &&
+      validate_external_name(kind_, native_name))
     names.emplace_back(native_name);
   return names;
 }
@@ -61,11 +65,13 @@ Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& ser
 }
 
 ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries,
-                     const ConfigId& patterns, const ConfigAddress& sample_address)
+                               const ConfigId& patterns, const ConfigAddress& sample_address)
     : mappings_(std::move(mappings)),
       tenant_(patterns.tenant),
       environment_(sample_address.environment),
-      application_(patterns.group.contains('*') || mappings_->has_group_patterns(patterns.group) ? "" : sample_address.application),
+      application_(patterns.group.contains('*') || mappings_->has_group_patterns(patterns.group)
+                       ? ""
+                       : sample_address.application),
       groups_(patterns.group, MappingKind::nacos_group, entries),
       data_ids_(patterns.data_id, MappingKind::nacos_data_id, entries) {}
 

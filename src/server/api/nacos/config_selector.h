@@ -46,7 +46,7 @@ class ConfigSelector {
     NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
     // `resolves_to_config`: whether a client that sends a name gets the config.
     std::vector<std::string> matching_names(std::string_view native_name,
-                                      const std::function<bool(std::string_view)>& resolves_to_config) const;
+                                            const std::function<bool(std::string_view)>& resolves_to_config) const;
     std::size_t memory_bytes() const { return memory_bytes_; }
 
    private:
@@ -56,8 +56,8 @@ class ConfigSelector {
     std::map<std::string, std::set<std::string>, std::less<>> aliases_by_native_name_;
     std::size_t memory_bytes_ = 0;
   };
-  ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries, const ConfigId& patterns,
-            const ConfigAddress& sample_address);
+  ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries,
+                 const ConfigId& patterns, const ConfigAddress& sample_address);
 
   std::shared_ptr<const NameMappings> mappings_;
   std::string tenant_, environment_, application_;

@@ -14,10 +14,10 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/configs.h"
-#include "server/service/scopes/scopes.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/gray/gray.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/scopes/scopes.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::nacos {
@@ -52,7 +52,8 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
     const std::string_view address = trim(item);
     if (address.empty()) continue;
     if (!parse_ip(address))
-      return fail(Code::invalid_argument, fmt::format("{} in betaIps is not an IP address", quote_for_message(address)));
+      return fail(Code::invalid_argument,
+                  fmt::format("{} in betaIps is not an IP address", quote_for_message(address)));
     rule.ip_ranges.emplace_back(address);
   }
   // A rule without addresses selects all instances.
@@ -62,33 +63,38 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
 
 // Nacos does not validate content, so a new config that is invalid in the format of its type is stored as text. An
 // existing config keeps its format, and its content is validated as usual, unless the writer chose another type.
-Format choose_format(const Release* existing, const std::string& name, const std::string& type, std::string_view content) {
+Format choose_format(const Release* existing, const std::string& name, const std::string& type,
+                     std::string_view content) {
   const std::string_view default_type = "text";
   const Format requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
   const bool is_valid = validate_syntax(requested, content).has_value();
-  if (existing == nullptr || existing->deleted || existing->format == Format::text) return is_valid ? requested : Format::text;
+  if (existing == nullptr || existing->deleted || existing->format == Format::text)
+    return is_valid ? requested : Format::text;
   return is_valid && type != default_type && parse_format(type) ? requested : existing->format;
 }
 
-Task<Result<Format>> find_format(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                 const PublishRequest& request) {
+Task<Result<Format>> find_format(service::ServiceContext& services, const service::RequestContext& ctx,
+                                 const ConfigAddress& address, const PublishRequest& request) {
   if (!request.encrypted_data_key.empty()) co_return Format::text;
   const ReleasePtr existing = services.view.find(address.to_string());
   const auto find = [&] { return choose_format(existing.get(), address.name, request.type, request.content); };
   if (!service::needs_worker_thread(request.content)) co_return find();
   co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(request.content),
-                                        [&](const Deadline&) -> Result<Format> { return find(); });
+                                            [&](const Deadline&) -> Result<Format> { return find(); });
 }
 
 // The expected state of the config, as a revision.
-Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                           const ConfigAddress& address, const std::string& md5) {
+Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision(service::ServiceContext& services,
+                                                                                 const service::RequestContext& ctx,
+                                                                                 const ConfigAddress& address,
+                                                                                 const std::string& md5) {
   if (md5.empty()) co_return std::nullopt;
   if (!services.cluster->is_single_node())
     CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.strong = true}));
   const ReleasePtr existing = services.view.find(address.to_string());
   if (!existing || existing->deleted) co_return service::ExpectedRevision(0);
-  if (existing->secret) CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
+  if (existing->secret)
+    CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
   CO_TRY(const ReleasePtr revealed, service::reveal_or_deny(services, ctx, existing));
   if (revealed->md5 != md5) {
     co_return fail(Code::conflict,
@@ -98,8 +104,8 @@ Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision
 }
 
 // Replaces the beta release completely, also the percentage and the steps that a user has given it here.
-Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                           PublishRequest request) {
+Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& services, const service::RequestContext& ctx,
+                                                  const ConfigAddress& address, PublishRequest request) {
   if (!request.expected_md5.empty())
     co_return fail(Code::invalid_argument, "casMd5 is not supported for a beta release: leave it out");
   if (!request.encrypted_data_key.empty())
@@ -121,7 +127,8 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
 
 // True for a new config that Nacos would encrypt. An existing config stays as it is, since its readers may not have the
 // permission for secrets.
-std::optional<bool> infer_secret_flag(const service::ServiceContext& services, const ConfigAddress& address, std::string_view data_id) {
+std::optional<bool> infer_secret_flag(const service::ServiceContext& services, const ConfigAddress& address,
+                                      std::string_view data_id) {
   if (!is_encrypted_in_nacos(data_id)) return std::nullopt;
   const view::PackedRelease* const existing = services.view.find_packed(address.to_string());
   return existing == nullptr || existing->deleted() ? std::optional(true) : std::nullopt;
@@ -129,7 +136,8 @@ std::optional<bool> infer_secret_flag(const service::ServiceContext& services, c
 
 // For compatibility: in Nacos namespaces need not be created first. False when it exists, or the caller may not create
 // it.
-Task<bool> create_environment(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address) {
+Task<bool> create_environment(service::ServiceContext& services, const service::RequestContext& ctx,
+                              const ConfigAddress& address) {
   if (!ctx.caller->has_permission(Permission::manage_environments, address.environment)) co_return false;
   const auto created = co_await service::put_environment(services, ctx, {.name = address.environment});
   co_return created && created->created;
@@ -137,8 +145,10 @@ Task<bool> create_environment(service::ServiceContext& services, const service::
 
 }  // namespace
 
-Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address) {
-  if (is_dubbo_test(address) && !ctx.caller->has_permission(Permission::read, address.environment, address.application) &&
+Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const service::RequestContext& ctx,
+                                     const ConfigAddress& address) {
+  if (is_dubbo_test(address) &&
+      !ctx.caller->has_permission(Permission::read, address.environment, address.application) &&
       ctx.caller->has_permission_anywhere(Permission::read, address.environment))
     return nullptr;
   TRYV(service::authorize(services, ctx, Permission::read, AuditAction::config_read, address));
@@ -148,8 +158,8 @@ Result<ReleasePtr> read_nacos_config(service::ServiceContext& services, const se
   return service::reveal_or_deny(services, ctx, std::move(release));
 }
 
-std::optional<std::string> find_content_md5(const service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                   const InstanceIdentity& instance) {
+std::optional<std::string> find_content_md5(const service::ServiceContext& services, const service::RequestContext& ctx,
+                                            const ConfigAddress& address, const InstanceIdentity& instance) {
   if (!ctx.caller->has_permission(Permission::read, address.environment, address.application)) return std::nullopt;
   const ReleasePtr release = services.view.find(address.to_string(), instance);
   if (!release || release->deleted) return "";
@@ -160,32 +170,35 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
   return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
-Task<Result<service::PublishResult>> publish_config(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                      PublishRequest request) {
+Task<Result<service::PublishResult>> publish_config(service::ServiceContext& services,
+                                                    const service::RequestContext& ctx, const ConfigAddress& address,
+                                                    PublishRequest request) {
   if (is_blank_text(request.content)) co_return fail(Code::invalid_argument, "content is blank");
   CO_TRYV(service::authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   if (!request.beta_ips.empty()) co_return co_await publish_beta(services, ctx, address, std::move(request));
   CO_TRY(const auto expected, co_await resolve_expected_revision(services, ctx, address, request.expected_md5));
   CO_TRY(const Format format, co_await find_format(services, ctx, address, request));
   service::PublishRequest release{.address = address,
-                              .content = std::move(request.content),
-                              .format = format,
-                              .secret = infer_secret_flag(services, address, request.data_id),
-                              .comment = std::move(request.description),
-                              .expected_revision = expected,
-                              .via_compat_protocol = true,
-                              .declared_type = is_nacos_config_type(request.type) ? request.type : "text",
-                              .encrypted_data_key = std::move(request.encrypted_data_key)};
+                                  .content = std::move(request.content),
+                                  .format = format,
+                                  .secret = infer_secret_flag(services, address, request.data_id),
+                                  .comment = std::move(request.description),
+                                  .expected_revision = expected,
+                                  .via_compat_protocol = true,
+                                  .declared_type = is_nacos_config_type(request.type) ? request.type : "text",
+                                  .encrypted_data_key = std::move(request.encrypted_data_key)};
   auto published = co_await service::publish(services, ctx, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
     published = co_await service::publish(services, ctx, std::move(release));
   co_return published;
 }
 
-Task<Result<>> remove_config(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address) {
+Task<Result<>> remove_config(service::ServiceContext& services, const service::RequestContext& ctx,
+                             const ConfigAddress& address) {
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
-  transaction.writes.push_back({.address = address, .is_deletion = true, .content = {}, .format = {}, .flags = {}, .expected_revision = {}});
+  transaction.writes.push_back(
+      {.address = address, .is_deletion = true, .content = {}, .format = {}, .flags = {}, .expected_revision = {}});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }

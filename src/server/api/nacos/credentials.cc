@@ -51,11 +51,14 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
   const std::string& user = credential.user;
   const std::string client_digest = hmac_sha256(digest_key_, fmt::format("{} {}", ctx.client_ip, user));
   std::string password_digest = hmac_sha256(digest_key_, client_digest + credential.password);
-  for (auto it = pending_logins_.find(client_digest); it != pending_logins_.end(); it = pending_logins_.find(client_digest))
+  for (auto it = pending_logins_.find(client_digest); it != pending_logins_.end();
+       it = pending_logins_.find(client_digest))
     co_await it->second.async_wait(asio::as_tuple(asio::deferred));
   if (services_.clock.now() >= ctx.deadline) co_return fail(errors::ExpiredBeforeStart{});
   // A locked client must not learn from the cache whether its guess is right.
-  const CachedLogin* cached = services_.lockout.check_not_locked(user, ctx.client_ip) ? find_valid_login(client_digest, ctx.client_ip) : nullptr;
+  const CachedLogin* cached = services_.lockout.check_not_locked(user, ctx.client_ip)
+                                  ? find_valid_login(client_digest, ctx.client_ip)
+                                  : nullptr;
   if (cached != nullptr && constant_time_equals(cached->password_digest, password_digest))
     co_return cached->authorization;
 
@@ -88,17 +91,19 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
   const Timestamp now = services_.clock.wall_time();
   std::string authorization = as_bearer(login.token);
   insert(client_digest, {.password_digest = std::move(password_digest),
-                    .authorization = authorization,
-                    .expires_at = now + std::min(kLoginCacheTtl, (login.expires_at - now) / 2)});
+                         .authorization = authorization,
+                         .expires_at = now + std::min(kLoginCacheTtl, (login.expires_at - now) / 2)});
   co_return authorization;
 }
 
-const LoginCache::CachedLogin* LoginCache::find_valid_login(const std::string& client_digest, std::string_view address) {
+const LoginCache::CachedLogin* LoginCache::find_valid_login(const std::string& client_digest,
+                                                            std::string_view address) {
   const auto it = logins_.find(client_digest);
   if (it == logins_.end()) return nullptr;
   const Timestamp now = services_.clock.wall_time();
   const CachedLogin& login = it->second;
-  if (now < login.expires_at && services_.sessions.get_or_create(services_.user_directory, login.authorization, address, now))
+  if (now < login.expires_at &&
+      services_.sessions.get_or_create(services_.user_directory, login.authorization, address, now))
     return &login;
   logins_.erase(it);
   return nullptr;

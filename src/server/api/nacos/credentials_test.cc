@@ -14,8 +14,8 @@ namespace {
 TEST(NacosLoginCache, CountsAWrongGuessThatIsNeverHashed) {
   service::TestNode node;
   service::ServiceContext& services = node.services();
-  ASSERT_TRUE(
-      node.run(put_user(services, node.admin_context(), {.name = "ann", .display_name = {}, .password = "password of ann"})));
+  ASSERT_TRUE(node.run(
+      put_user(services, node.admin_context(), {.name = "ann", .display_name = {}, .password = "password of ann"})));
   LoginCache cache(services);
   const auto log_in = [&](const char* password) {
     return cache.log_in(node.anonymous_context(), {.authorization = "", .user = "ann", .password = password});

@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 
 #include "model/quote.h"
-#include "server/api/nacos/payload.h"
 #include "server/api/nacos/config_selector.h"
+#include "server/api/nacos/payload.h"
 #include "server/service/authorization.h"
 #include "server/service/reads/readable_configs.h"
 
@@ -45,8 +45,8 @@ Result<ConfigId> parse_fuzzy_pattern(std::string_view text) {
   if (first != std::string_view::npos && first != 0 && last >= first + kSeparator.size()) {
     const std::size_t group = first + kSeparator.size();
     ConfigId patterns{.tenant = std::string(text.substr(0, first)),
-                     .group = std::string(text.substr(group, last - group)),
-                     .data_id = std::string(text.substr(last + kSeparator.size()))};
+                      .group = std::string(text.substr(group, last - group)),
+                      .data_id = std::string(text.substr(last + kSeparator.size()))};
     if (is_fuzzy_pattern(patterns.group) && is_fuzzy_pattern(patterns.data_id)) return patterns;
   }
   return fail(Code::invalid_argument,
@@ -117,9 +117,12 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   // Pushes the changes since the last call, and waits for more.
   void push_changes() {
     const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time());
-    if (!caller || !(*caller)->has_permission_anywhere(Permission::read, selection_.environment(), selection_.application()))
+    if (!caller ||
+        !(*caller)->has_permission_anywhere(Permission::read, selection_.environment(), selection_.application()))
       return peer_.close();
-    const auto has_updates = [&](const view::PackedRelease& release) { return !compute_updates(**caller, release).empty(); };
+    const auto has_updates = [&](const view::PackedRelease& release) {
+      return !compute_updates(**caller, release).empty();
+    };
     const auto changes = services_.view.find_changes({&watch_key_, 1}, kBatchSize, has_updates);
     const Revision propagated = service::propagated_revision(services_);
     for (const ReleasePtr& changed : changes.releases) {
@@ -144,7 +147,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 
   // The names of the config that the client must add (true) or remove.
   std::vector<std::pair<std::string, bool>> compute_updates(const identity::Caller& caller,
-                                                    const view::PackedRelease& release) const {
+                                                            const view::PackedRelease& release) const {
     std::vector<std::pair<std::string, bool>> updates;
     const ConfigAddressParts scope = split_config_address(release.address());
     if (!caller.has_permission(Permission::read, scope.environment, scope.application)) return updates;
@@ -170,7 +173,9 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     return {};
   }
 
-  void remove(const std::string& name) { memory_.shrink(known_.erase(name) * service::WatchMemoryBudget::estimate_bytes(name)); }
+  void remove(const std::string& name) {
+    memory_.shrink(known_.erase(name) * service::WatchMemoryBudget::estimate_bytes(name));
+  }
 
   void push_sync(std::string_view pattern, std::string_view type, json::array contexts, std::size_t batch,
                  std::size_t batches) {
@@ -205,22 +210,22 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 
 Task<Result<std::optional<FuzzyWatchSet::LimitError>>> FuzzyWatchSet::watch(const service::RequestContext& ctx,
 
-                                                                             FuzzyWatchRequest request,
-                                                                             bool is_up_to_date) {
+                                                                            FuzzyWatchRequest request,
+                                                                            bool is_up_to_date) {
   cancel(request.pattern);
   CO_TRY(const ConfigId patterns, parse_fuzzy_pattern(request.pattern));
   CO_TRY(ConfigSelector selection, ConfigSelector::create(services_, patterns));
   CO_TRYV(service::authorize_anywhere(services_, ctx, Permission::read, AuditAction::config_watch,
-                                       selection.environment(), selection.application()));
+                                      selection.environment(), selection.application()));
   const auto watch = std::make_shared<Watch>(services_, peer_, ctx.session, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(ctx.caller));
   if (!is_complete || request.known_group_keys.size() > 2 * kMaxMatches) {
     co_return LimitError{.code = ErrorCode::too_many_matches,
-                            .message = fmt::format("More than {} configs match: use a longer pattern", kMaxMatches)};
+                         .message = fmt::format("More than {} configs match: use a longer pattern", kMaxMatches)};
   }
   if (watches_.size() >= kMaxPatterns) {
     co_return LimitError{.code = ErrorCode::too_many_patterns,
-                            .message = fmt::format("A client may watch {} patterns", kMaxPatterns)};
+                         .message = fmt::format("A client may watch {} patterns", kMaxPatterns)};
   }
   CO_TRYV(watch->synchronize(request, is_up_to_date));
   watches_.insert_or_assign(std::move(request.pattern), watch);

@@ -21,9 +21,9 @@
 namespace cc::api::nacos {
 
 struct FuzzyWatchRequest {
-  std::string pattern;               // "namespace>>group>>dataId"
+  std::string pattern;                          // "namespace>>group>>dataId"
   std::vector<std::string> known_group_keys{};  // the configs that the client knows, as "dataId+group+namespace"
-  bool is_initializing = false;             // the client waits for the end of the first list
+  bool is_initializing = false;                 // the client waits for the end of the first list
 };
 
 // The fuzzy watches of one client.
@@ -41,7 +41,7 @@ class FuzzyWatchSet {
   // Starts or replaces the watch of the pattern, and pushes the difference to the configs that the client knows. After
   // an error or an exceeded limit the pattern is not watched. `is_up_to_date` is false if this node may be behind.
   Task<Result<std::optional<LimitError>>> watch(const service::RequestContext& ctx, FuzzyWatchRequest request,
-                                                   bool is_up_to_date);
+                                                bool is_up_to_date);
   void cancel(const std::string& pattern) { watches_.erase(pattern); }
 
  private:

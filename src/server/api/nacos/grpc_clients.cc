@@ -17,13 +17,13 @@
 #include "server/api/json_body.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/fuzzy_watch.h"
-#include "server/api/nacos/payload.h"
 #include "server/api/nacos/grpc_reply.h"
+#include "server/api/nacos/payload.h"
 #include "server/api/nacos/request.h"
 #include "server/api/nacos/responses.h"
 #include "server/api/nacos/routes.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/reader_id.h"
 #include "server/service/secrets/secret_access.h"
 
@@ -57,7 +57,9 @@ std::string get_string(const json::object& object, std::string_view name) {
 }
 
 ConfigId parse_config_id(const json::object& object) {
-  return {.tenant = get_string(object, "tenant"), .group = get_string(object, "group"), .data_id = get_string(object, "dataId")};
+  return {.tenant = get_string(object, "tenant"),
+          .group = get_string(object, "group"),
+          .data_id = get_string(object, "dataId")};
 }
 
 // Empty for a member that is missing or not an object.
@@ -128,7 +130,8 @@ class GrpcClient final : public grpc::Service {
   }
 
  private:
-  using Handler = Task<Result<std::string>> (GrpcClient::*)(const service::RequestContext& ctx, const json::object& request);
+  using Handler = Task<Result<std::string>> (GrpcClient::*)(const service::RequestContext& ctx,
+                                                            const json::object& request);
   struct Action {
     std::string_view request, response;
     Handler handler;
@@ -154,11 +157,11 @@ class GrpcClient final : public grpc::Service {
   const std::string forwarded_by_;
   bool is_up_to_date_ = false;  // this node has all that the client has seen at other nodes of the site
   bool has_checked_server_ = false;
-  std::optional<IpAddress> registered_ip_;         // as sent at registration
-  std::string name_;                             // name and version of the client
-  InstanceIdentity instance_;                    // as sent at registration
-  std::string app_name_;                         // likewise
-  std::optional<Subscriber> subscriber_;         // set after registration
+  std::optional<IpAddress> registered_ip_;        // as sent at registration
+  std::string name_;                              // name and version of the client
+  InstanceIdentity instance_;                     // as sent at registration
+  std::string app_name_;                          // likewise
+  std::optional<Subscriber> subscriber_;          // set after registration
   std::shared_ptr<FuzzyWatchSet> fuzzy_watches_;  // null until the first one
 };
 
@@ -201,7 +204,8 @@ void GrpcClient::on_message(std::string_view, std::string message) {
     const json::value* const abilities = setup->get_object().if_contains("abilityTable");
     negotiates = abilities != nullptr && abilities->is_object();
   }
-  if (!has_checked_server_) peer_.log_proxy_warning("a client registers on another connection than that of its first call");
+  if (!has_checked_server_)
+    peer_.log_proxy_warning("a client registers on another connection than that of its first call");
   registered_ip_ = parse_ip(payload->client_ip);
   instance_ = make_instance_identity("", labels, registered_ip_ ? payload->client_ip : peer_.remote_address());
   subscriber_.emplace(registry_.subscriptions_, peer_, instance_);
@@ -216,8 +220,9 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   CO_TRY(const Payload payload, parse_payload(message));
   if (payload.type == "ServerCheckRequest") {
     has_checked_server_ = true;
-    co_return encode_success_reply("ServerCheckResponse", "",
-                         fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":true)", random_id()));
+    co_return encode_success_reply(
+        "ServerCheckResponse", "",
+        fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":true)", random_id()));
   }
   if (!subscriber_) {
     co_return encode_error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
@@ -232,9 +237,10 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   if (const Action* action = find_action(payload.type)) co_return co_await dispatch(*action, payload, message);
   const auto* const discovery =
       std::ranges::find(kDiscovery, payload.type, &std::pair<std::string_view, std::string_view>::first);
-  if (discovery != kDiscovery.end()) co_return encode_error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
+  if (discovery != kDiscovery.end())
+    co_return encode_error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
   co_return encode_error_reply("ErrorResponse", "", ErrorCode::no_handler,
-                        fmt::format("{} is not served", payload.type.substr(0, kMaxClientName)));
+                               fmt::format("{} is not served", payload.type.substr(0, kMaxClientName)));
 }
 
 // --- requests ---
@@ -246,24 +252,26 @@ Result<> GrpcClient::admit_large_message(std::string_view, std::string_view part
   if (credential.needs_login() && registry_.services_.lockout.is_known_network(peer_.remote_address())) return {};
   const auto session = open_client_session(credential.authorization, "large message");
   if (!session) return fail(service::mask_stale_auth_error(registry_.services_, session.error()));
-  TRY(const auto caller, (*session)->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
+  TRY(const auto caller,
+      (*session)->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
   if (caller->kind != identity::Caller::Kind::anonymous || caller->has_permission_anywhere(Permission::read)) return {};
   return fail(Code::unauthenticated, "Login required for a message of this size");
 }
 
 Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view authorization, std::string_view request) {
   service::ServiceContext& services = registry_.services_;
-  auto session = services.sessions.get_or_create(services.user_directory, authorization, peer_.remote_address(), services.clock.wall_time());
+  auto session = services.sessions.get_or_create(services.user_directory, authorization, peer_.remote_address(),
+                                                 services.clock.wall_time());
   if (session) return session;
   services.audit.record({.time = services.clock.wall_time(),
-                        .actor = "anonymous",
-                        .client_ip = peer_.remote_address(),
-                        .request_id = random_id(),
-                        .action = std::string(to_string(AuditAction::authenticate)),
-                        .target = fmt::format("gRPC {}", request),
-                        .outcome = std::string(to_string(session.error().code)),
-                        .message = session.error().message},
-                       "", forwarded_by_);
+                         .actor = "anonymous",
+                         .client_ip = peer_.remote_address(),
+                         .request_id = random_id(),
+                         .action = std::string(to_string(AuditAction::authenticate)),
+                         .target = fmt::format("gRPC {}", request),
+                         .outcome = std::string(to_string(session.error().code)),
+                         .message = session.error().message},
+                        "", forwarded_by_);
   TRYV(services.sessions.check_anonymous_rate_limit(peer_.remote_address(), services.clock.now()));
   return session;
 }
@@ -271,13 +279,13 @@ Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view aut
 Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential credential, std::string_view request) {
   service::ServiceContext& services = registry_.services_;
   service::RequestContext ctx{.caller = nullptr,
-                     .client_ip = peer_.remote_address(),
-                     .request_id = random_id(),
-                     .deadline = services.clock.now() + services.request_timeout,
-                     .session = nullptr,
-                     .idempotency_key = {},
-                     .instance = instance_,
-                     .forwarded_by = forwarded_by_};
+                              .client_ip = peer_.remote_address(),
+                              .request_id = random_id(),
+                              .deadline = services.clock.now() + services.request_timeout,
+                              .session = nullptr,
+                              .idempotency_key = {},
+                              .instance = instance_,
+                              .forwarded_by = forwarded_by_};
   std::string authorization = std::move(credential.authorization);
   if (credential.needs_login()) {
     CO_TRY(authorization, co_await registry_.login_cache_.log_in(ctx, std::move(credential)));
@@ -285,9 +293,9 @@ Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential
   CO_TRY(ctx.session, open_client_session(authorization, request));
   CO_TRYV(ctx.session->check_rate_limit(services.clock));
   CO_TRY(ctx.caller, ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
-  // A label for the application is more exact than AppName, which clients guess from their folder.
-  service::assign_instance_application(ctx.instance, *ctx.caller,
-                           instance_.application.empty() ? normalize_app_name(app_name_) : std::string_view());
+  // A label for the application is more exact than AppName, which clients guess from their directory.
+  service::assign_instance_application(
+      ctx.instance, *ctx.caller, instance_.application.empty() ? normalize_app_name(app_name_) : std::string_view());
   co_return ctx;
 }
 
@@ -298,7 +306,8 @@ Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
   request.remote_address = peer_.remote_address();
   CO_TRY(const http::Response response, co_await forward_to_voter(registry_.services_, request));
   if (response.status == 200) co_return std::string(response.body());
-  co_return fail(error_from_json(cc::parse_json_object_or_empty(response.body())["error"]).value_or(errors::VoterDidNotAnswer{}));
+  co_return fail(
+      error_from_json(cc::parse_json_object_or_empty(response.body())["error"]).value_or(errors::VoterDidNotAnswer{}));
 }
 
 Task<Result<std::string>> GrpcClient::handle_forwarded_write(std::string_view message) {
@@ -317,19 +326,21 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     Result<json::value> parsed = is_large ? json::value() : parse();
     if (is_large) {
       // The credential is in the message, so the caller is not known yet.
-      co_await registry_.services_.workers.run(service::WorkKind::read, identity::Owner::from_ip(peer_.remote_address()),
-                                         [&] { parsed = parse(); });
+      co_await registry_.services_.workers.run(
+          service::WorkKind::read, identity::Owner::from_ip(peer_.remote_address()), [&] { parsed = parse(); });
     }
     if (!parsed) co_return fail(std::move(parsed).error());
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
     const json::object& request = parsed->get_object();
     request_id = get_string(request, "requestId");
-    if (action.is_write && forwarded_by_.empty() && registry_.services_.log.is_observer()) co_return co_await forward(message);
+    if (action.is_write && forwarded_by_.empty() && registry_.services_.log.is_observer())
+      co_return co_await forward(message);
     Credential credential = extract_credential(payload, request);
     std::optional<service::FreshnessProof> current;
     if (action.is_write) {
-      CO_TRY(current, co_await service::ensure_fresh_state(
-                          registry_.services_, {.authorization = credential.authorization, .client_ip = peer_.remote_address()}));
+      CO_TRY(current,
+             co_await service::ensure_fresh_state(registry_.services_, {.authorization = credential.authorization,
+                                                                        .client_ip = peer_.remote_address()}));
     }
     CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.type));
     if (current) current->attach_to(ctx);
@@ -339,11 +350,13 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     ctx.secret_accesses = &secret_access;
     Result<std::string> reply = co_await (this->*action.handler)(ctx, request);
     const bool is_invalid = !reply && reply.error().code == Code::invalid_argument;
-    if (secret_access.has_value()) CO_TRYV(co_await service::finish_secret_audit(registry_.services_, ctx, nullptr, is_invalid));
+    if (secret_access.has_value())
+      CO_TRYV(co_await service::finish_secret_audit(registry_.services_, ctx, nullptr, is_invalid));
     co_return reply;
   };
   const auto result = co_await run();
-  if (!result) co_return encode_error_reply(action.response, request_id, to_error_code(result.error()), result.error().message);
+  if (!result)
+    co_return encode_error_reply(action.response, request_id, to_error_code(result.error()), result.error().message);
   co_return *result;
 }
 
@@ -354,13 +367,14 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
   // Also after a refusal: if the push were repeated, so would be the refused request.
   if (subscriber_ && is_up_to_date_) subscriber_->mark_fetched(config_id);
   if (!release) co_return fail(release.error());
-  if (*release && service::should_record_instance_read(registry_.services_, reader_id_, 0, (*release)->address_text, (*release)->revision,
-                                       registry_.services_.clock.wall_time()))
+  if (*release && service::should_record_instance_read(registry_.services_, reader_id_, 0, (*release)->address_text,
+                                                       (*release)->revision, registry_.services_.clock.wall_time()))
     service::record_instance_read(registry_.services_, build_requester(ctx, config_id), **release, true);
   if (*release && subscriber_ && subscriber_->needs_wait_record(config_id))
     subscriber_->record_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kOutdatedRevision);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
-  if (!service::is_fully_propagated(registry_.services_)) co_await service::await_config_propagated(registry_.services_, address);
+  if (!service::is_fully_propagated(registry_.services_))
+    co_await service::await_config_propagated(registry_.services_, address);
   const std::string request_id = get_string(request, "requestId");
   if (!*release) co_return encode_config_not_found_reply(request_id);
   const Release& config = **release;
@@ -370,8 +384,9 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
   cache_key.add_source(&config);
   service::CachedResponsePtr members = service::find_cached_response(registry_.services_, cache_key);
   if (!members) {
-    CO_TRY(members, co_await service::get_or_build_response(registry_.services_, ctx.owner(), cache_key, config.content.size(),
-                                                    [&] { return service::CachedResponse{render_config_json_members(ctx, config)}; }));
+    CO_TRY(members, co_await service::get_or_build_response(
+                        registry_.services_, ctx.owner(), cache_key, config.content.size(),
+                        [&] { return service::CachedResponse{render_config_json_members(ctx, config)}; }));
   }
   co_return encode_config_reply(request_id, members->bytes);
 }
@@ -432,7 +447,8 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       CO_TRYV(subscriber_->listen(ctx.session, config_id, address));
       subscriber_->set_instance(ctx.instance);
       const std::string client_md5 = get_string(entry, "md5");
-      subscriber_->record_wait(build_requester(ctx, config_id), config_id, infer_client_revision(registry_.services_, *md5, client_md5));
+      subscriber_->record_wait(build_requester(ctx, config_id), config_id,
+                               infer_client_revision(registry_.services_, *md5, client_md5));
       if (*md5 == client_md5) {
         subscriber_->mark_fetched(config_id);
         continue;
@@ -441,15 +457,16 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
       subscriber_->schedule_push(config_id);
       // This node may be behind: it must not return the client to an older version.
       if (is_up_to_date_ || client_md5.empty()) {
-        changed += fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
-                               quote_json(config_id.data_id), quote_json(config_id.group), quote_json(config_id.tenant));
+        changed +=
+            fmt::format(R"({}{{"dataId":{},"group":{},"tenant":{}}})", changed.empty() ? "" : ",",
+                        quote_json(config_id.data_id), quote_json(config_id.group), quote_json(config_id.tenant));
       }
     }
   }
   if (!any && !status) co_return fail(std::move(status).error());
   if (!changed.empty()) co_await service::await_propagation(registry_.services_, registry_.services_.view.revision());
   co_return encode_success_reply("ConfigChangeBatchListenResponse", get_string(request, "requestId"),
-                       fmt::format(R"(,"changedConfigs":[{}])", changed));
+                                 fmt::format(R"(,"changedConfigs":[{}])", changed));
 }
 
 Task<Result<std::string>> GrpcClient::fuzzy_watch(const service::RequestContext& ctx, const json::object& request) {

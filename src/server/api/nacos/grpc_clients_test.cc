@@ -14,9 +14,9 @@
 #include "base/error_matchers.h"
 #include "server/api/nacos/payload.h"
 #include "server/service/access/users.h"
-#include "server/service/instances/test_instances.h"
 #include "server/service/configs/configs.h"
 #include "server/service/gray/gray.h"
+#include "server/service/instances/test_instances.h"
 #include "server/service/test_node.h"
 
 namespace cc::api::nacos {
@@ -83,7 +83,8 @@ class NacosClients : public testing::Test {
   }
 
   // Sends a request with the token of the administrator.
-  Message send_request(Connection& connection, std::string_view type, const json::object& body, std::string token = "admin") {
+  Message send_request(Connection& connection, std::string_view type, const json::object& body,
+                       std::string token = "admin") {
     if (token == "admin") token = node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
     std::string message = encode_payload(type, json::serialize(body));
     if (!token.empty()) message += header("accessToken", token);
@@ -115,7 +116,8 @@ class NacosClients : public testing::Test {
   json::array listen(Connection& by, std::string_view data_id, std::string_view md5, std::string_view tenant = "") {
     json::object entry = config(data_id, tenant);
     entry["md5"] = md5;
-    const Message response = send_request(by, "ConfigBatchListenRequest", {{"listen", true}, {"configListenContexts", {entry}}});
+    const Message response =
+        send_request(by, "ConfigBatchListenRequest", {{"listen", true}, {"configListenContexts", {entry}}});
     EXPECT_EQ(response.type, "ConfigChangeBatchListenResponse");
     return response.body.at("changedConfigs").as_array();
   }
@@ -174,9 +176,9 @@ TEST_F(NacosClients, NeedPermissions) {
     const Message rejection = send_request(client, "ConfigQueryRequest", config("a"), token);
     EXPECT_EQ(rejection.type, "ConfigQueryResponse");
     EXPECT_EQ(rejection.body.at("errorCode"), 403);
-    EXPECT_EQ(
-        send_request(client, "ConfigBatchListenRequest", {{"configListenContexts", {config("a")}}}, token).body.at("errorCode"),
-        403);
+    EXPECT_EQ(send_request(client, "ConfigBatchListenRequest", {{"configListenContexts", {config("a")}}}, token)
+                  .body.at("errorCode"),
+              403);
   }
 }
 
@@ -207,7 +209,8 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   EXPECT_EQ(send_request(labelled, "ConfigQueryRequest", config("a")).body.at("content"), "2");
   EXPECT_EQ(send_request(other, "ConfigQueryRequest", config("a")).body.at("content"), "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("2")), IsEmpty());
-  ASSERT_TRUE(node.run(service::abandon_gray_release(node.services(), node.admin_context(), address, "canary", "", {})));
+  ASSERT_TRUE(
+      node.run(service::abandon_gray_release(node.services(), node.admin_context(), address, "canary", "", {})));
   node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
   EXPECT_THAT(other.peer->pushed(), IsEmpty());
@@ -378,7 +381,8 @@ TEST_F(NacosClients, ChangeNothingAtANodeThatIsBehind) {
   publish(client, "a", "1");
   const Revision before = node.view().revision();
   node.cluster().multi_node = node.cluster().leaderless = true;
-  for (const Message& rejection : {publish(client, "a", "2"), send_request(client, "ConfigRemoveRequest", config("a"), "new")})
+  for (const Message& rejection :
+       {publish(client, "a", "2"), send_request(client, "ConfigRemoveRequest", config("a"), "new")})
     EXPECT_TRUE(HasReason("nothing_was_changed").matches(std::string_view(rejection.body.at("message").as_string())));
   EXPECT_EQ(node.view().revision(), before);
 }
@@ -400,8 +404,8 @@ TEST_F(NacosClients, AreSentAwayFromANodeThatGetsNoChanges) {
   node.cluster().status_hook = [](consensus::Status& status) { status.left_behind = true; };
   pass(1s);
   pass(6s);
-  EXPECT_TRUE(
-      std::ranges::any_of(client.peer->sent, [](const auto& message) { return message.type == "ConnectResetRequest"; }));
+  EXPECT_TRUE(std::ranges::any_of(client.peer->sent,
+                                  [](const auto& message) { return message.type == "ConnectResetRequest"; }));
 }
 
 TEST(NacosPayload, IgnoresUnknownFields) {

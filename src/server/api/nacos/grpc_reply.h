@@ -28,9 +28,10 @@ ErrorCode to_error_code(const Error& error);
 std::string quote_json(std::string_view text);
 
 // A message of the type. `json_members` begins with a comma unless it is empty: ,"changedConfigs":[]
-std::string encode_success_reply(std::string_view type, std::string_view request_id, std::string_view json_members = "");
-std::string encode_error_reply(std::string_view type, std::string_view request_id, ErrorCode code, std::string_view message,
-                        std::string_view json_members = "");
+std::string encode_success_reply(std::string_view type, std::string_view request_id,
+                                 std::string_view json_members = "");
+std::string encode_error_reply(std::string_view type, std::string_view request_id, ErrorCode code,
+                               std::string_view message, std::string_view json_members = "");
 
 // The responses to a ConfigQueryRequest. `json_members`: render_config_json_members().
 std::string render_config_json_members(const service::RequestContext& ctx, const Release& release);

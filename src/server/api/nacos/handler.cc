@@ -10,8 +10,8 @@
 namespace cc::api::nacos {
 namespace {
 
-Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_context, RouteHandler handler, ApiVersion version,
-                                                  http::Request& request) {
+Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_context, RouteHandler handler,
+                                                       ApiVersion version, http::Request& request) {
   service::ServiceContext& services = route_context.services;
   const RequestParameters parameters(request);
   if (!parameters.is_valid())
@@ -26,22 +26,24 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
                         services, {.authorization = authorization, .client_ip = request.remote_address}));
   }
   if (credential.needs_login()) {
-    CO_TRY(authorization, co_await route_context.login_cache.log_in(make_unauthenticated_context(services, request), std::move(credential)));
+    CO_TRY(authorization, co_await route_context.login_cache.log_in(make_unauthenticated_context(services, request),
+                                                                    std::move(credential)));
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   if (current) current->attach_to(ctx);
   CO_TRYV(reject_unsupported_parameters([&](std::string_view name) { return parameters.get(name); }));
   HttpExchange exchange{.services = services,
-                    .name_mapping = *route_context.name_mapping,
-                    .request = request,
-                    .parameters = parameters,
-                    .version = version,
-                    .authorization = std::move(authorization),
-                    .ctx = std::move(ctx)};
+                        .name_mapping = *route_context.name_mapping,
+                        .request = request,
+                        .parameters = parameters,
+                        .version = version,
+                        .authorization = std::move(authorization),
+                        .ctx = std::move(ctx)};
   co_return co_await handler(exchange);
 }
 
-Task<http::Response> respond(RouteContext& route_context, RouteHandler handler, ApiVersion version, http::Request& request) {
+Task<http::Response> respond(RouteContext& route_context, RouteHandler handler, ApiVersion version,
+                             http::Request& request) {
   auto response = co_await authenticate_and_dispatch(route_context, handler, version, request);
   if (response) co_return *std::move(response);
   // For a client 404 means a deleted config; here the environment is missing.
@@ -52,8 +54,9 @@ Task<http::Response> respond(RouteContext& route_context, RouteHandler handler, 
 }  // namespace
 
 http::Handler make_write_handler(const RouteContextPtr& route_context, RouteHandler handler, ApiVersion version) {
-  return with_voter_forwarding(route_context->services, make_handler(route_context, handler, version),
-                  [version](const Error& error, const http::Request&) { return error_response(version, error); });
+  return with_voter_forwarding(
+      route_context->services, make_handler(route_context, handler, version),
+      [version](const Error& error, const http::Request&) { return error_response(version, error); });
 }
 
 http::Handler make_handler(RouteContextPtr route_context, RouteHandler handler, ApiVersion version) {

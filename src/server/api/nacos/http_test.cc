@@ -39,7 +39,7 @@ class NacosHttp : public testing::Test {
     native::TestApi::Headers headers{{"Long-Pulling-Timeout", "30000"}};
     headers.insert(headers.end(), more.begin(), more.end());
     return api.start_request(Method::post, "/nacos/v1/cs/configs/listener",
-                     "Listening-Configs=" + percent_encode(listened) + "&", headers);
+                             "Listening-Configs=" + percent_encode(listened) + "&", headers);
   }
 
   native::TestApi api{add_test_routes};
@@ -79,8 +79,8 @@ TEST_F(NacosHttp, LetsAdministratorsCreateANamespaceByPublishing) {
   EXPECT_EQ(text(api.post("/nacos/v1/cs/configs?tenant=new", "dataId=a&group=shop&content=1")), "true");
   EXPECT_EQ(text(api.get(at("a", "&tenant=new"))), "1");
   api.node.create_user("li", {{.role = Role::publisher, .scope = {}}});
-  const auto rejection = api.send(Method::post, "/nacos/v1/cs/configs?tenant=other", "dataId=a&group=shop&content=1", {},
-                                api.node.make_bearer_token("li"));
+  const auto rejection = api.send(Method::post, "/nacos/v1/cs/configs?tenant=other", "dataId=a&group=shop&content=1",
+                                  {}, api.node.make_bearer_token("li"));
   EXPECT_EQ(rejection.status, 400u);
   EXPECT_THAT(text(rejection), HasSubstr("other"));
 }
@@ -175,7 +175,9 @@ TEST_F(NacosHttp, AnswersAPollWithAnOldChecksumImmediately) {
             "a%02shop%01\n");
   EXPECT_EQ(text(poll("a\x02shop\x02\x02public\x01")->wait_for_result()), "a%02shop%02public%01\n");
   EXPECT_EQ(text(poll("a\x02shop\x02\x02\x01")->wait_for_result()), "a%02shop%01\n") << "as Python writes no namespace";
-  EXPECT_EQ(text(poll("a\x02shop\x02" + latest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->wait_for_result()), "");
+  EXPECT_EQ(
+      text(poll("a\x02shop\x02" + latest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->wait_for_result()),
+      "");
   EXPECT_EQ(api.post("/nacos/v1/cs/configs/listener", "x=1").status, 400u);
 }
 

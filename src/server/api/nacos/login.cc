@@ -21,7 +21,7 @@ namespace {
 constexpr std::chrono::hours kAccessKeyTokenTtl{5};  // a client "logs in" again before this time is over
 
 http::Response token_response(const service::ServiceContext& services, std::string_view token, const std::string& user,
-                            Timestamp expires) {
+                              Timestamp expires) {
   const User* known = services.user_directory->find_user(user);
   const bool is_admin = known != nullptr && std::ranges::find(known->grants, Grant{.role = Role::admin, .scope = {}}) !=
                                                 known->grants.end();
@@ -36,8 +36,8 @@ http::Response token_response(const service::ServiceContext& services, std::stri
 }
 
 // An access key is returned as the token. Like a login with a password, this does not count for the rate limits.
-Result<http::Response> log_in_with_access_key(service::ServiceContext& services, const http::Request& request, const std::string& key,
-                                const std::string& user) {
+Result<http::Response> log_in_with_access_key(service::ServiceContext& services, const http::Request& request,
+                                              const std::string& key, const std::string& user) {
   const Timestamp now = services.clock.wall_time();
   const auto session = open_session(services, request, "Bearer " + key, now);
   if (!session) {

@@ -35,7 +35,7 @@ struct Poll {
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
 // is left.
 Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& names, http::Request& request,
-                     std::string_view authorization, std::string_view listened) {
+                          std::string_view authorization, std::string_view listened) {
   TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   Poll poll{.session = ctx.session,
             .instance = identify_http_instance(request, *ctx.caller),
@@ -54,14 +54,15 @@ Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& 
       // Only the first refusal of a request is audited.
       if (status || (address && status.error().code == Code::invalid_argument))
         status = address ? service::authorize(services, ctx, Permission::read, AuditAction::config_watch, *address)
-                      : fail(address.error());
+                         : fail(address.error());
       continue;
     }
-    poll.watch_keys.push_back({.address = address->to_string(), .is_prefix = false, .after_revision = services.view.revision()});
+    poll.watch_keys.push_back(
+        {.address = address->to_string(), .is_prefix = false, .after_revision = services.view.revision()});
     if (const auto md5 = find_content_md5(services, ctx, *address, poll.instance)) {
       requester.requested_names = config.config_id.to_requested_names();
       poll.instance_wait.track(services, requester, poll.watch_keys.back().address,
-                             {.kind = kind, .known_revision = infer_client_revision(services, *md5, config.md5)});
+                               {.kind = kind, .known_revision = infer_client_revision(services, *md5, config.md5)});
     }
     poll.listened.push_back(std::move(config));
   }
@@ -69,22 +70,25 @@ Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& 
   return poll;
 }
 
-bool has_changed(const service::ServiceContext& services, const view::WatchKey& since, const InstanceIdentity& instance) {
+bool has_changed(const service::ServiceContext& services, const view::WatchKey& since,
+                 const InstanceIdentity& instance) {
   const view::PackedRelease* const release = services.view.find_packed(since.address);
   return release != nullptr && view::effective_revision(*release, instance) > since.after_revision;
 }
 
 // The lines of the configs whose text differs from the client's; later changes end the wait. If the node may be behind,
-// `is_up_to_date` is false, and only configs that have changed during the poll, or that the client does not have at all,
-// are reported: the client must not return to an older text.
-std::string collect_changes(const service::ServiceContext& services, const identity::CallerPtr& caller, Poll& poll, bool is_up_to_date) {
+// `is_up_to_date` is false, and only configs that have changed during the poll, or that the client does not have at
+// all, are reported: the client must not return to an older text.
+std::string collect_changes(const service::ServiceContext& services, const identity::CallerPtr& caller, Poll& poll,
+                            bool is_up_to_date) {
   service::RequestContext ctx;
   ctx.caller = caller;
   ctx.secret_accesses = poll.secret_access;
   std::string lines;
   for (std::size_t i = 0; i < poll.listened.size(); ++i) {
     const ListeningConfig& config = poll.listened[i];
-    const auto md5 = find_content_md5(services, ctx, ConfigAddress::from_parts(split_config_address(poll.watch_keys[i].address)), poll.instance);
+    const auto md5 = find_content_md5(
+        services, ctx, ConfigAddress::from_parts(split_config_address(poll.watch_keys[i].address)), poll.instance);
     const bool differs = md5 && *md5 != config.md5;
     if (differs && (is_up_to_date || config.md5.empty() || has_changed(services, poll.watch_keys[i], poll.instance)))
       lines += encode_changed_config(config);
@@ -99,7 +103,8 @@ http::Response changes_response(std::string lines) {
 }
 
 // The frame of this coroutine is the memory cost of a waiting client.
-Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll poll, SteadyTime deadline, bool is_up_to_date) {
+Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll poll, SteadyTime deadline,
+                                      bool is_up_to_date) {
   service::Watch watch(services, poll.session, poll.instance, poll.watch_keys, std::move(poll.instance_wait));
   deadline = watch.clamp_deadline(deadline);
   for (;; watch.advance_to(services.view.revision())) {
@@ -109,7 +114,8 @@ Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll po
     if (watch.error()) co_return error_response(ApiVersion::v1, *watch.error());
     std::string lines = collect_changes(services, watch.caller(), poll, is_up_to_date);
     if (lines.empty() && !watch.is_stopping() && services.clock.now() < deadline) continue;
-    if (!service::is_fully_propagated(services)) co_await service::await_propagation(services, services.view.revision());
+    if (!service::is_fully_propagated(services))
+      co_await service::await_propagation(services, services.view.revision());
     co_return changes_response(std::move(lines));
   }
 }
@@ -132,8 +138,8 @@ Task<http::Response> listen(RouteContext& route_context, http::Request& request,
 
 Task<http::Response> log_in_and_listen(RouteContext& route_context, http::Request& request, Credential credential,
                                        std::string listened) {
-  const auto authorization =
-      co_await route_context.login_cache.log_in(make_unauthenticated_context(route_context.services, request), std::move(credential));
+  const auto authorization = co_await route_context.login_cache.log_in(
+      make_unauthenticated_context(route_context.services, request), std::move(credential));
   if (!authorization) co_return error_response(ApiVersion::v1, authorization.error());
   // The text of the list is freed before the wait.
   Task<http::Response> response = listen(route_context, request, *authorization, std::string(std::move(listened)));
@@ -144,7 +150,8 @@ Task<http::Response> handle_poll(RouteContext& route_context, http::Request& req
   const RequestParameters parameters(request);
   Credential credential = parameters.credential();
   std::string listened = parameters.get("Listening-Configs");
-  if (credential.needs_login()) return log_in_and_listen(route_context, request, std::move(credential), std::move(listened));
+  if (credential.needs_login())
+    return log_in_and_listen(route_context, request, std::move(credential), std::move(listened));
   return listen(route_context, request, credential.authorization, listened);
 }
 
@@ -153,7 +160,8 @@ Task<http::Response> handle_poll(RouteContext& route_context, http::Request& req
 void add_listener_route(http::Router& router, const RouteContextPtr& route_context) {
   router.add(
       http::Method::post, "/nacos/v1/cs/configs/listener",
-      [route_context](http::Request& request) { return handle_poll(*route_context, request); }, http::HandlerCost::bounded);
+      [route_context](http::Request& request) { return handle_poll(*route_context, request); },
+      http::HandlerCost::bounded);
 }
 
 }  // namespace cc::api::nacos

@@ -5,8 +5,8 @@
 
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/instances/instance_record.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_record.h"
 
 namespace cc::api::nacos {
 

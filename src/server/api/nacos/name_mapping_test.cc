@@ -11,7 +11,7 @@ TEST(NacosNames, RejectsNamesThatNacosRejects) {
   service::TestNode node;
   const NameMapping names(node.services());
   for (const ConfigId& invalid : {ConfigId{.tenant = "", .group = "", .data_id = "a"}, ConfigId{"", "g", ""},
-                                 ConfigId{"", "g", "a/b"}, ConfigId{"a b", "g", "a"}, ConfigId{"", "g", ".."}}) {
+                                  ConfigId{"", "g", "a/b"}, ConfigId{"a b", "g", "a"}, ConfigId{"", "g", ".."}}) {
     const auto address = names.resolve(invalid);
     ASSERT_FALSE(address) << invalid.data_id;
     EXPECT_EQ(address.error().code, Code::invalid_argument);

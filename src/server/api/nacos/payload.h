@@ -16,7 +16,7 @@ namespace cc::api::nacos {
 // Views into the parsed message.
 struct Payload {
   std::string_view type = "";       // "ConfigQueryRequest"
-  RawCredentials credentials{};    // from the headers
+  RawCredentials credentials{};     // from the headers
   std::string_view client_ip = "";  // as sent by the client; "" if it is missing
   std::string_view json = "";
 };

@@ -138,7 +138,8 @@ std::string peek_authorization(const http::Request& request) {
 }
 
 InstanceIdentity identify_http_instance(const http::Request& request, const identity::Caller& caller) {
-  InstanceIdentity instance = identify_client_instance(request, caller, normalize_app_name(request.header("Client-AppName")));
+  InstanceIdentity instance =
+      identify_client_instance(request, caller, normalize_app_name(request.header("Client-AppName")));
   if (const std::string_view tag = request.header("Vipserver-Tag"); !tag.empty())
     instance.labels.push_back(hash64(fmt::format("Vipserver-Tag={}", tag)));
   return instance;
@@ -155,15 +156,17 @@ Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view te
     if (end == std::string_view::npos) return invalid_list_error("an entry does not end with byte 1");
     const auto fields = split(text.substr(0, end), kEndOfField);
     text.remove_prefix(end + 1);
-    if (fields.size() < 3 || fields.size() > 4) return invalid_list_error("an entry must have dataId, group, MD5 and tenant");
+    if (fields.size() < 3 || fields.size() > 4)
+      return invalid_list_error("an entry must have dataId, group, MD5 and tenant");
     if (fields[2].size() > kMaxMd5) return invalid_list_error("an MD5 has at most 32 digits");
     if (listened.size() == service::kMaxWatchKeys)
       return invalid_list_error(fmt::format("it has more than {} entries", service::kMaxWatchKeys));
     const std::string_view tenant = fields.size() == 4 ? fields[3] : std::string_view();
-    listened.push_back(
-        {.config_id = {.tenant = std::string(tenant), .group = std::string(fields[1]), .data_id = std::string(fields[0])},
-         .has_tenant = !tenant.empty(),
-         .md5 = std::string(fields[2])});
+    listened.push_back({.config_id = {.tenant = std::string(tenant),
+                                      .group = std::string(fields[1]),
+                                      .data_id = std::string(fields[0])},
+                        .has_tenant = !tenant.empty(),
+                        .md5 = std::string(fields[2])});
   }
   if (listened.empty()) return invalid_list_error("it is missing or empty");
   return listened;
@@ -182,8 +185,8 @@ std::optional<std::chrono::milliseconds> parse_poll_timeout(const http::Request&
   if (!number) return std::nullopt;
   constexpr std::chrono::milliseconds max_wait = service::kMaxWatchTimeout;
   const auto requested = number.value() >= std::uint64_t(max_wait.count())
-                         ? max_wait
-                         : std::chrono::milliseconds(static_cast<std::int64_t>(number.value()));
+                             ? max_wait
+                             : std::chrono::milliseconds(static_cast<std::int64_t>(number.value()));
   return std::max(kMinPoll, requested - kResponseMargin);
 }
 

@@ -14,7 +14,14 @@ namespace {
 namespace json = boost::json;
 
 // The error codes of Nacos since version 2 of its API.
-enum : int { kSuccess = 0, kDenied = 10001, kInvalid = 20002, kMissing = 20004, kConflict = 20005, kServerError = 30000 };
+enum : int {
+  kSuccess = 0,
+  kDenied = 10001,
+  kInvalid = 20002,
+  kMissing = 20004,
+  kConflict = 20005,
+  kServerError = 30000
+};
 
 int to_nacos_code(Code code) {
   switch (code) {
@@ -53,8 +60,9 @@ json::object config_details_json(const service::RequestContext& ctx, const Relea
 
 http::Response config_response(const service::RequestContext& ctx, ApiVersion version, ReleasePtr release) {
   if (!release) {
-    return version == ApiVersion::v1 ? http::Response::text(404, std::string(kConfigNotFoundMessage) + "\n")
-                                  : envelope_response(version == ApiVersion::v2 ? 404 : 200, kMissing, kConfigNotFoundMessage, nullptr);
+    return version == ApiVersion::v1
+               ? http::Response::text(404, std::string(kConfigNotFoundMessage) + "\n")
+               : envelope_response(version == ApiVersion::v2 ? 404 : 200, kMissing, kConfigNotFoundMessage, nullptr);
   }
   if (version == ApiVersion::v2) return data_response(json::string(service::reveal_content(ctx, *release)));
   if (version == ApiVersion::v3) return data_response(config_details_json(ctx, *release));
@@ -88,9 +96,11 @@ http::Response unsupported_response(std::string_view message) {
 http::Response error_response(ApiVersion version, const Error& error) {
   const http::Response native = http::Response::error(error, "");  // has the status and Retry-After
   const unsigned status = error.code == Code::unauthenticated ? 403 : native.status;
-  http::Response response = version == ApiVersion::v1 ? http::Response::text(status, error.message)
-                                                   : envelope_response(status, to_nacos_code(error.code), error.message, nullptr);
-  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.add_header("Retry-After", after);
+  http::Response response = version == ApiVersion::v1
+                                ? http::Response::text(status, error.message)
+                                : envelope_response(status, to_nacos_code(error.code), error.message, nullptr);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty())
+    response.add_header("Retry-After", after);
   return response;
 }
 

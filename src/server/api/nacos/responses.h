@@ -23,7 +23,7 @@ http::Response config_response(const service::RequestContext& ctx, ApiVersion ve
 http::Response success_response(ApiVersion version);
 // For versions 2 and 3.
 http::Response data_response(boost::json::value data);
-http::Response not_found_response(std::string_view message);      // 404
+http::Response not_found_response(std::string_view message);    // 404
 http::Response unsupported_response(std::string_view message);  // 501
 // A missing permission is always 403, logged in or not: clients then log in again.
 http::Response error_response(ApiVersion version, const Error& error);

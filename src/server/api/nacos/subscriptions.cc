@@ -7,18 +7,18 @@
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
 
-#include "server/api/nacos/payload.h"
 #include "server/api/nacos/grpc_reply.h"
+#include "server/api/nacos/payload.h"
 #include "server/service/watch.h"
 
 namespace cc::api::nacos {
 
 struct Topic {
   ConfigId config_id;
-  std::string address;                 // the key of the config
+  std::string address;             // the key of the config
   std::optional<std::string> md5;  // published_md5() when clients were last told
-  Revision seen_revision = 0;               // revision of the view at that time
-  Revision wake_revision = 0;              // revision of the view when it was added to SubscriptionRegistry::changed_topics_
+  Revision seen_revision = 0;      // revision of the view at that time
+  Revision wake_revision = 0;      // revision of the view when it was added to SubscriptionRegistry::changed_topics_
   bool was_gray = false;           // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
@@ -33,9 +33,11 @@ constexpr auto kRetryDelay = 300ms, kQuietPeriod = 200ms;
 constexpr std::uint8_t kMaxFastRetries = 20;  // then it is repeated
 constexpr auto kSlowRetryDelay = 3s;
 
-constexpr std::chrono::milliseconds kFastCheckInterval = 100ms, kCheckInterval = 5s;  // interval of the check of all clients
+constexpr std::chrono::milliseconds kFastCheckInterval = 100ms,
+                                    kCheckInterval = 5s;  // interval of the check of all clients
 
-// Clients send something every 5 s. After kProbeAfterIdle without a message the client is asked; it is disconnected at kIdleTimeout.
+// Clients send something every 5 s. After kProbeAfterIdle without a message the client is asked; it is disconnected at
+// kIdleTimeout.
 constexpr auto kProbeAfterIdle = 20s, kIdleTimeout = 40s;
 
 // After this time, plus a random part of the same length, a client is redirected to any other node, so that restarted
@@ -76,7 +78,8 @@ Subscriber::Subscriber(SubscriptionRegistry& registry, grpc::Peer& peer, Instanc
       instance_(std::move(instance)),
       memory_reservation_(registry.services_.watch_memory),
       last_contact_(registry.services_.clock.now()) {
-  redirect_at_ = last_contact_ + (registry.is_draining_ ? SteadyTime::duration(kDrainWindow) : kMinConnectionAge + jitter(this, kMinConnectionAge));
+  redirect_at_ = last_contact_ + (registry.is_draining_ ? SteadyTime::duration(kDrainWindow)
+                                                        : kMinConnectionAge + jitter(this, kMinConnectionAge));
   registry_.subscribers_.push_back(*this);
   if (++registry_.client_count_ == 1) registry_.schedule_check(kCheckInterval);
 }
@@ -96,7 +99,8 @@ bool Subscriber::send(std::string_view type, std::string_view json) {
   return peer_.send(encode_payload(type, json));
 }
 
-Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& config_id, const ConfigAddress& address) {
+Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& config_id,
+                            const ConfigAddress& address) {
   session_ = session;
   Topic& topic = registry_.get_or_create_topic(config_id, address);
   const auto [it, is_new] = subscriptions_.try_emplace(&topic);
@@ -117,7 +121,8 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& 
 // The configs are checked only when the session has a new caller: after a change of users, keys or roles.
 bool Subscriber::can_read_all_topics() {
   if (subscriptions_.empty()) return true;
-  const auto& caller = session_->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time());
+  const auto& caller =
+      session_->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time());
   if (!caller) return false;
   if (*caller == authorized_caller_) return true;
   for (const auto& subscription : subscriptions_) {
@@ -149,7 +154,7 @@ void Subscriber::record_wait(const service::Requester& requester, const ConfigId
   if (subscription == nullptr) return;
   service::InstanceWait wait;
   wait.track(registry_.services_, requester, registry_.topics_.at(config_id)->address,
-           {.kind = service::PollRequest::Kind::subscription, .known_revision = client_revision});
+             {.kind = service::PollRequest::Kind::subscription, .known_revision = client_revision});
   wait.set_response_pending(true);
   subscription->instance_wait.set_response_pending(false);
   subscription->instance_wait = std::move(wait);
@@ -193,7 +198,8 @@ void Subscriber::schedule_push(const ConfigId& config_id) {
 
 // --- Subscriptions ---
 
-SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services) : services_(services), check_timer_(services.io) {}
+SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services)
+    : services_(services), check_timer_(services.io) {}
 
 SubscriptionRegistry::~SubscriptionRegistry() = default;
 
@@ -224,7 +230,8 @@ void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) 
     std::string text = address ? address->to_string() : "";
     if (text == topic->address) continue;
     for (Subscription& subscription : topic->subscriptions) {
-      subscription.subscriber->memory_reservation_.grow(subscription.subscriber->session_->owner(), service::WatchMemoryBudget::estimate_bytes(text));
+      subscription.subscriber->memory_reservation_.grow(subscription.subscriber->session_->owner(),
+                                                        service::WatchMemoryBudget::estimate_bytes(text));
       subscription.subscriber->memory_reservation_.shrink(service::WatchMemoryBudget::estimate_bytes(topic->address));
       subscription.subscriber->authorized_caller_.reset();
       subscription.instance_wait.set_response_pending(false);
@@ -249,11 +256,13 @@ void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) 
 }
 
 void SubscriptionRegistry::register_waiter(Topic& topic) {
-  const view::WatchKey watch_key{.address = topic.address, .is_prefix = false, .after_revision = services_.view.revision()};
+  const view::WatchKey watch_key{
+      .address = topic.address, .is_prefix = false, .after_revision = services_.view.revision()};
   const auto wake = [this, &topic] {
     topic.wake_revision = services_.view.revision();
     changed_topics_.push_back(&topic);
-    if (changed_topics_.size() == 1) push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
+    if (changed_topics_.size() == 1)
+      push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
   };
   services_.view.wait_for_change(topic.waiter, {&watch_key, 1}, wake, kAnyInstance);
 }
@@ -294,7 +303,8 @@ void SubscriptionRegistry::push_changes() {
     topic->md5 = std::move(md5);
     const std::string push = encode_push(*topic);
     for (Subscription& subscription : topic->subscriptions) {
-      if (topic->was_gray && view::effective_revision(*services_.view.find_packed(topic->address), subscription.subscriber->instance_) <= seen)
+      if (topic->was_gray && view::effective_revision(*services_.view.find_packed(topic->address),
+                                                      subscription.subscriber->instance_) <= seen)
         continue;
       subscription.subscriber->mark_pending(subscription);
       // If it is not sent, check_client() repeats it or disconnects the client.
@@ -331,16 +341,20 @@ void SubscriptionRegistry::check_clients() {
 
 void SubscriptionRegistry::check_client(Subscriber& subscriber, SteadyTime now) {
   const SteadyTime::duration idle = now - subscriber.last_contact_;
-  if ((idle >= kIdleTimeout && subscriber.probe_sent_) || !subscriber.can_read_all_topics()) return subscriber.peer_.close();
+  if ((idle >= kIdleTimeout && subscriber.probe_sent_) || !subscriber.can_read_all_topics())
+    return subscriber.peer_.close();
   if (idle >= kProbeAfterIdle && !subscriber.probe_sent_)
-    subscriber.probe_sent_ = subscriber.send("ClientDetectionRequest",
-                              fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_request_id()));
+    subscriber.probe_sent_ =
+        subscriber.send("ClientDetectionRequest",
+                        fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_request_id()));
   if (now >= subscriber.redirect_at_) {
     subscriber.redirect_at_ = now + kMinConnectionAge;
     if (!services_.cluster->is_single_node()) subscriber.send("ConnectResetRequest", kConnectResetJson);
   }
-  const auto repeat_after = subscriber.push_retries_ < kMaxFastRetries ? std::chrono::milliseconds(kRetryDelay) : kSlowRetryDelay;
-  if (subscriber.pending_push_count_ == 0 || idle < kQuietPeriod || now - subscriber.notified_at_ < repeat_after) return;
+  const auto repeat_after =
+      subscriber.push_retries_ < kMaxFastRetries ? std::chrono::milliseconds(kRetryDelay) : kSlowRetryDelay;
+  if (subscriber.pending_push_count_ == 0 || idle < kQuietPeriod || now - subscriber.notified_at_ < repeat_after)
+    return;
   subscriber.notified_at_ = now;
   if (subscriber.push_retries_ < kMaxFastRetries) ++subscriber.push_retries_;
   for (const auto& [topic, subscription] : subscriber.subscriptions_) {

@@ -21,8 +21,8 @@
 
 #include "net/grpc/server.h"
 #include "server/api/nacos/name_mapping.h"
-#include "server/service/instances/instance_tracking.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_tracking.h"
 #include "store/view/config_view.h"
 
 namespace cc::api::nacos {
@@ -36,7 +36,7 @@ using ListHook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<bo
 // The subscription of one client to one config.
 struct Subscription : ListHook {
   Subscriber* subscriber = nullptr;
-  bool is_push_pending = false;                    // changed, and not fetched since
+  bool is_push_pending = false;           // changed, and not fetched since
   service::InstanceWait instance_wait{};  // the end of the connection breaks it off
 };
 
@@ -61,7 +61,7 @@ class Subscriber : public ListHook {
   // subscription.
   void record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision);
   bool needs_wait_record(const ConfigId& config_id);  // it has subscribed before the config existed
-  // The client has the newest content, or has just received it, or may not read it.
+  // The client has the latest content, or has just received it, or may not read it.
   void mark_fetched(const ConfigId& config_id);
   // Pushes the config soon, unless the client fetches it first.
   void schedule_push(const ConfigId& config_id);
@@ -82,7 +82,7 @@ class Subscriber : public ListHook {
   InstanceIdentity instance_;
   service::WatchMemoryBudget::Reservation memory_reservation_;
   std::map<Topic*, Subscription> subscriptions_;
-  service::SessionPtr session_;    // set if there are subscriptions
+  service::SessionPtr session_;            // set if there are subscriptions
   identity::CallerPtr authorized_caller_;  // the last caller that was found to have all permissions
   SteadyTime last_contact_, notified_at_{},
       redirect_at_;  // `notified_at_`: when the first of the pending changes, or all of them, were pushed
@@ -126,7 +126,8 @@ class SubscriptionRegistry {
   boost::intrusive::list<Subscriber, boost::intrusive::constant_time_size<false>> subscribers_;
   std::size_t client_count_ = 0;
   std::uint64_t last_request_id_ = 0;
-  bool fast_check_scheduled_ = false;  // the timer is set for clients that have not fetched a change, or are being redirected
+  bool fast_check_scheduled_ =
+      false;  // the timer is set for clients that have not fetched a change, or are being redirected
   bool is_draining_ = false;
   asio::steady_timer check_timer_;
   const std::shared_ptr<SubscriptionRegistry*> self_ =

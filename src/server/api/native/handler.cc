@@ -9,9 +9,9 @@
 
 #include "base/text/text.h"
 #include "contract/errors.h"
+#include "model/encrypted_content.h"
 #include "model/gray.h"
 #include "model/quote.h"
-#include "model/encrypted_content.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
 #include "server/api/forwarding.h"
@@ -33,35 +33,39 @@ http::Response to_response(Result<http::Response> response, const http::Request&
   return rejection;
 }
 
-Task<http::Response> run_action(service::ServiceContext& services, const RouteHandler& route_handler, service::RequestContext ctx, http::Request& request) {
+Task<http::Response> run_action(service::ServiceContext& services, const RouteHandler& route_handler,
+                                service::RequestContext ctx, http::Request& request) {
   http::Response response = to_response(co_await route_handler(services, std::move(ctx), request), request);
   if (!is_read_request(request)) mark_if_stale(services, response);  // not the health checks
   co_return response;
 }
 
-Task<http::Response> run_write_action(service::ServiceContext& services, const RouteHandler& route_handler, contract::AuthPolicy auth_policy,
-                                   FingerprintSource fingerprint_source, http::Request& request) {
+Task<http::Response> run_write_action(service::ServiceContext& services, const RouteHandler& route_handler,
+                                      contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source,
+                                      http::Request& request) {
   const Result<Authorization> authorization = extract_authorization(services, request);
   const auto current = co_await service::ensure_fresh_state(
-      services,
-      {.authorization = authorization ? authorization->view() : std::string_view(), .client_ip = request.remote_address});
+      services, {.authorization = authorization ? authorization->view() : std::string_view(),
+                 .client_ip = request.remote_address});
   if (!current) co_return http::Response::error(current.error(), request.request_id);
-  Result<service::RequestContext> ctx =
-      auth_policy == contract::AuthPolicy::none ? make_anonymous_context(services, request) : authenticate(services, request, fingerprint_source);
+  Result<service::RequestContext> ctx = auth_policy == contract::AuthPolicy::none
+                                            ? make_anonymous_context(services, request)
+                                            : authenticate(services, request, fingerprint_source);
   if (!ctx) co_return http::Response::error(ctx.error(), request.request_id);
   current->attach_to(*ctx);
   co_return to_response(co_await route_handler(services, *std::move(ctx), request), request);
 }
 
-Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services, service::RequestContext ctx,
-                                                   const http::Request& request) {
+Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services,
+                                                             service::RequestContext ctx,
+                                                             const http::Request& request) {
   CO_TRY(const service::ReadConsistency requested, parse_consistency(request));
   CO_TRY(const Authorization authorization, extract_authorization(services, request));
   co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.view(), requested);
 }
 
-Task<http::Response> run_read_action(service::ServiceContext& services, const RouteHandler& route_handler, service::RequestContext ctx,
-                                 http::Request& request) {
+Task<http::Response> run_read_action(service::ServiceContext& services, const RouteHandler& route_handler,
+                                     service::RequestContext ctx, http::Request& request) {
   Result<http::Response> result;
   if (!request.query_param(kConsistency) && !request.query_param(kMinRevision)) {
     result = co_await route_handler(services, std::move(ctx), request);
@@ -116,7 +120,8 @@ Result<> check_user_header(const http::Request& request, std::string_view caller
 
 }  // namespace
 
-Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request, FingerprintSource fingerprint_source) {
+Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
+                                             FingerprintSource fingerprint_source) {
   TRY(const Authorization authorization, extract_authorization(services, request));
   TRY(service::RequestContext ctx, api::authenticate(services, request, authorization.view(), fingerprint_source));
   TRYV(check_user_header(request, ctx.caller->name));
@@ -132,8 +137,10 @@ http::Handler make_authenticated_handler(service::ServiceContext& services, Rout
   };
 }
 
-http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler, contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source) {
-  return with_voter_forwarding(services, [&services, route_handler = std::move(route_handler), auth_policy, fingerprint_source](http::Request& request) {
+http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler,
+                                 contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source) {
+  return with_voter_forwarding(services, [&services, route_handler = std::move(route_handler), auth_policy,
+                                          fingerprint_source](http::Request& request) {
     return run_write_action(services, route_handler, auth_policy, fingerprint_source, request);
   });
 }
@@ -199,7 +206,8 @@ Result<> validate_query_names(const http::Request& request, std::initializer_lis
   return validate_query(request, {allowed_names.begin(), allowed_names.size()});
 }
 
-Result<> validate_read_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
+Result<> validate_read_query_names(const http::Request& request,
+                                   std::initializer_list<std::string_view> allowed_names) {
   std::vector<std::string_view> names(allowed_names);
   names.insert(names.end(), {kConsistency, kMinRevision});
   return validate_query(request, names);

@@ -25,28 +25,30 @@ namespace cc::api::native {
 
 namespace json = boost::json;
 
-// api::authenticate() with the Authorization header or the console's cookie. For handlers that keep their own frames small;
-// the others use make_authenticated_handler().
+// api::authenticate() with the Authorization header or the console's cookie. For handlers that keep their own frames
+// small; the others use make_authenticated_handler().
 Result<service::RequestContext> authenticate(service::ServiceContext& services, const http::Request& request,
-                              FingerprintSource fingerprint_source = FingerprintSource::request);
+                                             FingerprintSource fingerprint_source = FingerprintSource::request);
 
 // A call without a credential and without permissions.
 service::RequestContext make_anonymous_context(const service::ServiceContext& services, const http::Request& request);
 
-using RouteHandler = std::function<Task<Result<http::Response>>(service::ServiceContext&, service::RequestContext, http::Request&)>;
+using RouteHandler =
+    std::function<Task<Result<http::Response>>(service::ServiceContext&, service::RequestContext, http::Request&)>;
 
-// A handler that authenticates (a failure is returned and audited), runs `route_handler`, and converts its Error to a response,
-// which shows whether it may be stale. For GET and HEAD, it applies ?consistency= and ?min_revision= before `route_handler`.
-// `route_handler` cannot make a change.
+// A handler that authenticates (a failure is returned and audited), runs `route_handler`, and converts its Error to a
+// response, which shows whether it may be stale. For GET and HEAD, it applies ?consistency= and ?min_revision= before
+// `route_handler`. `route_handler` cannot make a change.
 http::Handler make_authenticated_handler(service::ServiceContext& services, RouteHandler route_handler);
 
 // The same without authentication: the call's caller is anonymous.
 http::Handler make_anonymous_handler(service::ServiceContext& services, RouteHandler route_handler);
 
-// A handler whose `route_handler` can make a change: it first waits until this node is current, and then authenticates, unless
-// the login is ignored. An observer forwards the request.
-http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler, contract::AuthPolicy auth_policy,
-                           FingerprintSource fingerprint_source = FingerprintSource::request);
+// A handler whose `route_handler` can make a change: it first waits until this node is current, and then authenticates,
+// unless the login is ignored. An observer forwards the request.
+http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler,
+                                 contract::AuthPolicy auth_policy,
+                                 FingerprintSource fingerprint_source = FingerprintSource::request);
 
 // Of a route with the captures env, app, cluster and name.
 Result<ConfigAddress> parse_config_address(const http::Request& request);

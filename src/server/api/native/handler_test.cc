@@ -89,8 +89,8 @@ TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
 TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
   TestApi api;
   service::ServiceContext& services = api.node.services();
-  services.user_directory = std::make_shared<const identity::UserDirectory>(identity::UserDirectory::Data{},
-                                                                      identity::AuthPolicy{.allow_anonymous_read = true});
+  services.user_directory = std::make_shared<const identity::UserDirectory>(
+      identity::UserDirectory::Data{}, identity::AuthPolicy{.allow_anonymous_read = true});
   EXPECT_TRUE(admit_large_body(services, upload(), ""));
   EXPECT_FALSE(admit_large_body(services, upload(), "Bearer nonsense"));
 }

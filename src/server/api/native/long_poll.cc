@@ -45,8 +45,8 @@ std::string next_chunk(service::Watch& watch) {
   return changes.releases.empty() ? std::string(":\n\n") : format_events(changes.releases);
 }
 
-Task<> stream_events(service::ServiceContext& services, std::shared_ptr<service::Watch> watch, SteadyTime::duration heartbeat_interval, SteadyTime end,
-            http::StreamWriter& writer) {
+Task<> stream_events(service::ServiceContext& services, std::shared_ptr<service::Watch> watch,
+                     SteadyTime::duration heartbeat_interval, SteadyTime end, http::StreamWriter& writer) {
   while (services.clock.now() < end) {
     const SteadyTime next_heartbeat = watch->clamp_deadline(std::min(end, services.clock.now() + heartbeat_interval));
     while (watch->prepare_wait(next_heartbeat))
@@ -54,7 +54,8 @@ Task<> stream_events(service::ServiceContext& services, std::shared_ptr<service:
     if (watch->is_stopping() || watch->error()) co_return;
     {
       std::string chunk = next_chunk(*watch);
-      if (!service::is_fully_propagated(services)) co_await service::await_propagation(services, services.view.revision());
+      if (!service::is_fully_propagated(services))
+        co_await service::await_propagation(services, services.view.revision());
       if (!co_await writer.write(std::move(chunk))) co_return;
     }
     // A client that reads as fast as possible must not block the thread for others.
@@ -67,17 +68,20 @@ http::Response event_stream(service::ServiceContext& services, WatchParams param
                                                 std::move(params.watch_keys), std::move(params.instance_wait));
   http::Response response(200);
   // A later event can have the checksums of a secret.
-  response.add_header("Content-Type", "text/event-stream").add_header("Cache-Control", "no-cache, no-store, no-transform");
+  response.add_header("Content-Type", "text/event-stream")
+      .add_header("Cache-Control", "no-cache, no-store, no-transform");
   mark_if_stale(services, response);
   set_purged_revision_header(services, response);
-  response.set_body_producer([&services, watch = std::move(watch), heartbeat_interval = params.heartbeat_interval, end = params.deadline](
-                      http::StreamWriter& writer) { return stream_events(services, watch, heartbeat_interval, end, writer); });
+  response.set_body_producer([&services, watch = std::move(watch), heartbeat_interval = params.heartbeat_interval,
+                              end = params.deadline](http::StreamWriter& writer) {
+    return stream_events(services, watch, heartbeat_interval, end, writer);
+  });
   return response;
 }
 
 // A coroutine of its own, so that its variables are not part of the frame of a waiting client.
-Task<http::Response> respond_to_watcher(service::ServiceContext& services, http::Request& request, service::Watch& watch,
-                                        ResponseBuilder build_response) {
+Task<http::Response> respond_to_watcher(service::ServiceContext& services, http::Request& request,
+                                        service::Watch& watch, ResponseBuilder build_response) {
   if (watch.error()) co_return http::Response::error(*watch.error(), request.request_id);
   const Revision revision = services.view.revision();
   http::Response response = co_await build_response(services, request, watch);
@@ -94,7 +98,8 @@ Task<http::Response> wait_and_respond(service::ServiceContext& services, http::R
   params.deadline = watch.clamp_deadline(params.deadline);
   for (;;) {
     const SteadyTime deadline =
-        params.required_revision ? std::min<SteadyTime>(params.deadline, services.clock.now() + kStalenessCheckInterval) : params.deadline;
+        params.required_revision ? std::min<SteadyTime>(params.deadline, services.clock.now() + kStalenessCheckInterval)
+                                 : params.deadline;
     while (watch.prepare_wait(deadline))
       co_await watch.async_wait();
     if (deadline == params.deadline || services.clock.now() < deadline || watch.error()) break;
@@ -107,7 +112,8 @@ Task<http::Response> wait_and_respond(service::ServiceContext& services, http::R
 Task<Result<>> catch_up(service::ServiceContext& services, const http::Request& request, const WatchParams& params) {
   const SteadyTime deadline = services.clock.now() + services.request_timeout;
   CO_TRYV(co_await service::await_consistency(services, params.session, deadline, params.consistency));
-  CO_TRY(identity::CallerPtr caller, params.session->resolve_caller(services.user_directory, services.clock.wall_time()));
+  CO_TRY(identity::CallerPtr caller,
+         params.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   co_return service::authorize_watch(services,
                                      {.caller = std::move(caller),
                                       .client_ip = request.remote_address,
@@ -133,7 +139,8 @@ void start_stream(const service::ServiceContext& services, http::Request& reques
   const SteadyTime now = services.clock.now();
   const auto allowed = http::proxy_long_poll_limit(request);
   params.deadline = allowed ? now + *allowed : SteadyTime::max();
-  params.heartbeat_interval = std::max<SteadyTime::duration>(request.start_long_poll(now + kHeartbeatInterval) - now, kMinHeartbeatInterval);
+  params.heartbeat_interval =
+      std::max<SteadyTime::duration>(request.start_long_poll(now + kHeartbeatInterval) - now, kMinHeartbeatInterval);
 }
 
 void record_wait(service::ServiceContext& services, const http::Request& request, bool is_stream, WatchParams& params) {
@@ -142,7 +149,7 @@ void record_wait(service::ServiceContext& services, const http::Request& request
   if (!caller || params.has_timeline_mismatch) return;
   const Kind kind = is_stream ? Kind::subscription : params.is_long_poll ? Kind::long_poll : Kind::immediate;
   params.instance_wait.track(services, make_requester(request, **caller, kNativeProtocol, params.instance),
-                            params.watch_keys, kind);
+                             params.watch_keys, kind);
 }
 
 }  // namespace
@@ -170,8 +177,8 @@ Result<Revision> parse_last_event_id(const http::Request& request) {
   return parse_uint(id, "Last-Event-ID");
 }
 
-Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
-                                    ResponseBuilder build_response) {
+Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request,
+                                    Result<WatchParams> params, ResponseBuilder build_response) {
   if (!params) return make_ready_task(http::Response::error(params.error(), request.request_id));
   const bool is_stream = accepts_event_stream(request);
   record_wait(services, request, is_stream, *params);
@@ -180,7 +187,8 @@ Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Req
   } else {
     params->deadline = request.start_long_poll(params->deadline, {kConfigValuesHeader});
   }
-  if (params->consistency.is_requested()) return catch_up_and_wait(services, request, *std::move(params), build_response, is_stream);
+  if (params->consistency.is_requested())
+    return catch_up_and_wait(services, request, *std::move(params), build_response, is_stream);
   if (is_stream) return make_ready_task(event_stream(services, *std::move(params)));
   return wait_and_respond(services, request, *std::move(params), build_response);
 }

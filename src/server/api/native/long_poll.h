@@ -36,20 +36,20 @@ struct WatchParams {
   // stale, or does not have that revision.
   std::optional<Revision> required_revision{};
   bool is_long_poll = false;                  // the client has given a time to wait
-  bool has_timeline_mismatch = false;      // the revisions of `watch_keys` are
-  service::InstanceWait instance_wait{};  // set by wait_or_stream()
-  SteadyTime::duration heartbeat_interval{};                 // likewise, for a stream: the time between heartbeats
+  bool has_timeline_mismatch = false;         // the revisions of `watch_keys` are
+  service::InstanceWait instance_wait{};      // set by wait_or_stream()
+  SteadyTime::duration heartbeat_interval{};  // likewise, for a stream: the time between heartbeats
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
 using ResponseBuilder = Task<http::Response> (*)(service::ServiceContext& services, http::Request& request,
-                                               service::Watch& watch);
+                                                 service::Watch& watch);
 
-// Waits, and builds the response with `build_response`. A client that accepts events gets each config's newest release or
-// tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects, the
-// node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
+// Waits, and builds the response with `build_response`. A client that accepts events gets each config's latest release
+// or tombstone in the order of their revisions, first the existing ones and then the new ones, until it disconnects,
+// the node stops, its session ends, or a proxy would end it. A release that was replaced before it could be sent is
 // skipped, so a slow client needs no queue.
-Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
-                                    ResponseBuilder build_response);
+Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request,
+                                    Result<WatchParams> params, ResponseBuilder build_response);
 
 // Tells a client that continues from an old revision which deletions it can have missed.
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response);

@@ -90,9 +90,9 @@ std::string type_violation(const json::object& schema, const json::value& value)
   const json::value* type = schema.if_contains("type");
   if (type == nullptr) return "";
   const json::array single{*type};
-  const bool holds = std::ranges::any_of(type->is_array() ? type->get_array() : single, [&](const json::value& expected) {
-    return has_type(value, expected.as_string());
-  });
+  const bool holds =
+      std::ranges::any_of(type->is_array() ? type->get_array() : single,
+                          [&](const json::value& expected) { return has_type(value, expected.as_string()); });
   return holds ? "" : fmt::format("{} is not a {}", json::serialize(value), json::serialize(*type));
 }
 
@@ -216,7 +216,8 @@ TEST(OpenApi, DescribesTheParametersOfEveryPath) {
         const json::object& parameter = resolve(entry);
         const std::string name(parameter.at("name").as_string()), where(parameter.at("in").as_string());
         EXPECT_TRUE(seen.emplace(where, name).second) << operation.name() << " has " << name << " twice";
-        EXPECT_TRUE(parameter.contains("description") && parameter.contains("schema")) << operation.name() << " " << name;
+        EXPECT_TRUE(parameter.contains("description") && parameter.contains("schema"))
+            << operation.name() << " " << name;
         if (where == "path") described.insert(name);
         if (where == "path") EXPECT_TRUE(parameter.at("required").as_bool()) << operation.name() << " " << name;
       }
@@ -244,8 +245,9 @@ TEST(OpenApi, DescribesTheResponsesOfEveryOperationIncludingErrors) {
     const json::value* security = operation.operation->if_contains("security");
     const bool open = security != nullptr && security->as_array().empty();
     if (!open) EXPECT_TRUE(responses.contains("401")) << operation.name();
-    const bool changes = operation.method != "get" && operation.method != "head" && !open && operation.path != "/v1/watch" &&
-                         operation.path != "/v1/encrypt/{env}/{app}" && operation.path != "/v1/decrypt/{env}/{app}";
+    const bool changes = operation.method != "get" && operation.method != "head" && !open &&
+                         operation.path != "/v1/watch" && operation.path != "/v1/encrypt/{env}/{app}" &&
+                         operation.path != "/v1/decrypt/{env}/{app}";
     if (changes) EXPECT_TRUE(responses.contains("504")) << operation.name() << " waits for the log";
   }
 }

@@ -143,7 +143,8 @@ TEST_F(ReadConsistencyTest, KeepsAWatchWaitingThatIsAheadOfTheNode) {
   const auto response = api.get(kRead + "?after=" + ahead);
   EXPECT_EQ(response.status, 304u);
   EXPECT_EQ(response.header("X-Config-Revision"), ahead);
-  const auto watched = api.post("/v1/watch", R"({"items":[{"address":"dev/shop/default/a","revision":)" + ahead + "}]}");
+  const auto watched =
+      api.post("/v1/watch", R"({"items":[{"address":"dev/shop/default/a","revision":)" + ahead + "}]}");
   EXPECT_EQ(std::to_string(json_body(watched).at("revision").to_number<Revision>()), ahead);
 }
 

@@ -41,8 +41,8 @@ std::string_view format_header_lines(Format format) {
   static const auto kLines = [] {
     std::array<std::string, kFormatNames.size()> lines;
     for (const auto& [known_format, name] : kFormatNames) {
-      lines.at(static_cast<std::size_t>(known_format)) =
-          fmt::format("Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(known_format), kSandboxHeaderLine, name);
+      lines.at(static_cast<std::size_t>(known_format)) = fmt::format(
+          "Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(known_format), kSandboxHeaderLine, name);
     }
     return lines;
   }();
@@ -98,10 +98,11 @@ http::Response content_response(const http::Request& request, ReleasePtr release
   return response;
 }
 
-http::Response config_not_found_response(const http::Request& request, std::string_view address, const ReleasePtr& release) {
+http::Response config_not_found_response(const http::Request& request, std::string_view address,
+                                         const ReleasePtr& release) {
   if (!release) return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
-  http::Response response =
-      http::Response::error(errors::ConfigWasDeleted{.key = address, .revision = release->revision}, request.request_id);
+  http::Response response = http::Response::error(
+      errors::ConfigWasDeleted{.key = address, .revision = release->revision}, request.request_id);
   response.add_header("X-Config-Revision", Digits(release->revision)).add_header("X-Config-Deleted", "true");
   if (release->secret) response.add_header("X-Config-Secret", "true");
   return response;

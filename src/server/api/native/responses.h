@@ -15,7 +15,8 @@ namespace cc::api::native {
 // The published content, not copied; 304 when the request's If-None-Match matches.
 http::Response content_response(const http::Request& request, ReleasePtr release);
 // 404; for a tombstone with its revision. `release` may be null.
-http::Response config_not_found_response(const http::Request& request, std::string_view address, const ReleasePtr& release);
+http::Response config_not_found_response(const http::Request& request, std::string_view address,
+                                         const ReleasePtr& release);
 
 // The status and the headers of a change of published configs.
 ReplyHead make_publish_reply_head(const service::PublishResult& result);

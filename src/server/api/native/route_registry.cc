@@ -21,8 +21,9 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
   if ((operation.features & contract::kDryRun) != 0) known.emplace_back("dry_run");
   TRYV(validate_query(request, known));
   if ((operation.features & contract::kDryRun) != 0) {
-    const contract::FieldDescriptor dry_run{
-        .presence = contract::FieldDescriptor::Presence::omit_empty, .name = "dry_run", .codec = &contract::default_codec<bool>()};
+    const contract::FieldDescriptor dry_run{.presence = contract::FieldDescriptor::Presence::omit_empty,
+                                            .name = "dry_run",
+                                            .codec = &contract::default_codec<bool>()};
     TRYV(contract::decode_parameter({dry_run, &ctx.dry_run}, request.query_param(dry_run.name)));
   }
   for (const auto& field : parameters)
@@ -42,7 +43,7 @@ const std::string& find_capture(const http::Request& request, std::string_view p
 }  // namespace
 
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
-                      void* out, service::RequestContext& ctx) {
+                        void* out, service::RequestContext& ctx) {
   const contract::RecordDescriptor& table = operation.request_descriptor();
   TRYV(read_query(operation, request, out, ctx));
   for (const auto& field : bind_fields(In::path, table, out))
@@ -58,8 +59,8 @@ Result<> decode_request(const contract::OperationInfo& operation, const http::Re
   return run_validators(table, out);
 }
 
-http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx, const void* body,
-                              const ReplyHead& head) {
+http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
+                               const void* body, const ReplyHead& head) {
   const bool omit_body = ctx.dry_run && !head.send_body_on_dry_run && (operation.features & contract::kDryRun) != 0;
   const unsigned status = omit_body ? 204 : head.status != 0 ? head.status : operation.responses.front().status;
   http::Response response = status == 204 || status == 304 || operation.response_codec == nullptr
@@ -71,7 +72,8 @@ http::Response encode_response(const contract::OperationInfo& operation, const s
   return response;
 }
 
-void RouteRegistry::register_handler(const contract::OperationInfo& operation, const RouteOptions& options, RouteHandler route_handler) {
+void RouteRegistry::register_handler(const contract::OperationInfo& operation, const RouteOptions& options,
+                                     RouteHandler route_handler) {
   http::Handler handler;
   if (contract::requires_up_to_date_node(operation)) {
     handler = make_write_handler(services_, std::move(route_handler), operation.auth, options.fingerprint_source);
@@ -84,7 +86,8 @@ void RouteRegistry::register_handler(const contract::OperationInfo& operation, c
   add_raw_route(operation, std::move(handler), options.cost);
 }
 
-void RouteRegistry::add_raw_route(const contract::OperationInfo& operation, http::Handler handler, http::HandlerCost cost) {
+void RouteRegistry::add_raw_route(const contract::OperationInfo& operation, http::Handler handler,
+                                  http::HandlerCost cost) {
   add_to_openapi(operation);
   router_.add(operation.method, std::string(operation.path), std::move(handler), cost);
 }

@@ -35,13 +35,13 @@ ReplyHead make_reply_head(const T& result) {
   return {.status = result.created ? 201U : 0U, .replayed = result.replayed};
 }
 
-// Fills `out`, a request of this operation, and RequestContext::dry_run. Errors: invalid_argument for unknown, repeated or
-// invalid parameters and members; exhausted for a JSON body above the limits.
+// Fills `out`, a request of this operation, and RequestContext::dry_run. Errors: invalid_argument for unknown, repeated
+// or invalid parameters and members; exhausted for a JSON body above the limits.
 Result<> decode_request(const contract::OperationInfo& operation, const http::Request& request, JsonLimits limits,
-                      void* out, service::RequestContext& ctx);
+                        void* out, service::RequestContext& ctx);
 // `body`: a response of this operation. After a dry run it is ignored, and the status is 204.
-http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx, const void* body,
-                              const ReplyHead& head);
+http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx,
+                               const void* body, const ReplyHead& head);
 
 struct RouteOptions {
   JsonLimits json_limits{};
@@ -56,14 +56,16 @@ class RouteRegistry {
  public:
   RouteRegistry(http::Router& router, service::ServiceContext& services) : router_(router), services_(services) {}
 
-  // `handler` is called as handle(context, call, request), or with the http_request::Request as a fourth argument; all live
-  // until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult of
-  // that, or a finished http_request::Response.
+  // `handler` is called as handle(context, call, request), or with the http_request::Request as a fourth argument; all
+  // live until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult
+  // of that, or a finished http_request::Response.
   template <class Request, class Response, class Handler>
   void add_route(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
-    register_handler(operation, options, [&operation, handler, options](auto& context, service::RequestContext ctx, auto& http_request) {
-      return invoke_handler(operation, handler, options.json_limits, context, std::move(ctx), http_request);
-    });
+    register_handler(operation, options,
+                     [&operation, handler, options](auto& context, service::RequestContext ctx, auto& http_request) {
+                       return invoke_handler(operation, handler, options.json_limits, context, std::move(ctx),
+                                             http_request);
+                     });
   }
 
   // For the read path, whose handlers authenticate and read their requests themselves.
@@ -76,16 +78,19 @@ class RouteRegistry {
   const std::vector<const contract::OperationInfo*>& operations() const { return operations_; }
 
  private:
-  void register_handler(const contract::OperationInfo& operation, const RouteOptions& options, RouteHandler route_handler);
+  void register_handler(const contract::OperationInfo& operation, const RouteOptions& options,
+                        RouteHandler route_handler);
 
   template <class Request, class Response, class Handler>
-  static Task<Result<http::Response>> invoke_handler(const contract::Operation<Request, Response>& operation, Handler handler,
-                                          JsonLimits limits, service::ServiceContext& services, service::RequestContext ctx,
-                                          http::Request& http_request) {
+  static Task<Result<http::Response>> invoke_handler(const contract::Operation<Request, Response>& operation,
+                                                     Handler handler, JsonLimits limits,
+                                                     service::ServiceContext& services, service::RequestContext ctx,
+                                                     http::Request& http_request) {
     Request request{};
     CO_TRYV(decode_request(operation, http_request, limits, &request, ctx));
     const auto start = [&] {
-      if constexpr (std::invocable<Handler, service::ServiceContext&, service::RequestContext&, Request, http::Request&>) {
+      if constexpr (std::invocable<Handler, service::ServiceContext&, service::RequestContext&, Request,
+                                   http::Request&>) {
         return handler(services, ctx, std::move(request), http_request);
       } else {
         return handler(services, ctx, std::move(request));
@@ -100,7 +105,7 @@ class RouteRegistry {
 
   template <class Request, class Response, class T>
   static Result<http::Response> to_http_response(const contract::Operation<Request, Response>& operation,
-                                        const service::RequestContext& ctx, Result<T> result) {
+                                                 const service::RequestContext& ctx, Result<T> result) {
     if (!result) return fail(std::move(result).error());
     if constexpr (std::same_as<T, http::Response>) {
       return *std::move(result);

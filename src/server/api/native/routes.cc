@@ -53,10 +53,11 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_node_routes(routes);
   std::vector<const contract::OperationInfo*> operations = routes.operations();
   operations.push_back(&contract::kReadOpenApi);
-  routes.add_route(contract::kReadOpenApi,
-               [operations](service::ServiceContext& service_context, const service::RequestContext&, contract::Empty, http::Request& request) {
-                 return make_cached_response(service_context, request, http::Response::json(200, {}), openapi_body(operations));
-               });
+  routes.add_route(
+      contract::kReadOpenApi, [operations](service::ServiceContext& service_context, const service::RequestContext&,
+                                           contract::Empty, http::Request& request) {
+        return make_cached_response(service_context, request, http::Response::json(200, {}), openapi_body(operations));
+      });
 }
 
 }  // namespace cc::api::native

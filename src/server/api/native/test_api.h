@@ -46,15 +46,16 @@ class TestApi {
   }
 
   // Starts a request that runs while the test continues.
-  PendingResponse start_request(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
-                const std::string& token = "admin") {
+  PendingResponse start_request(http::Method method, std::string target, std::string body = {},
+                                const Headers& headers = {}, const std::string& token = "admin") {
     auto request = std::make_shared<http::Request>();
     request->method = method;
     request->target = std::move(target);
     request->body = std::move(body);
     request->remote_address = "10.0.0.1";
     request->request_id = random_id();
-    if (!token.empty()) request->add_header("Authorization", token == "admin" ? node.make_bearer_token("admin") : token);
+    if (!token.empty())
+      request->add_header("Authorization", token == "admin" ? node.make_bearer_token("admin") : token);
     for (const auto& [name, value] : headers) {
       if (name == "X-Request-Id") request->request_id = value;
       request->add_header(name, value);
@@ -62,7 +63,9 @@ class TestApi {
     return node.start(dispatch(std::move(request)));
   }
   // The same for a request that the test owns.
-  PendingResponse start_request(http::Request& request) { return node.start(dispatch({std::shared_ptr<void>(), &request})); }
+  PendingResponse start_request(http::Request& request) {
+    return node.start(dispatch({std::shared_ptr<void>(), &request}));
+  }
 
  private:
   Task<http::Response> dispatch(std::shared_ptr<http::Request> request) {

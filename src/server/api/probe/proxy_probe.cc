@@ -43,7 +43,8 @@ class ProxyProbe {
     if (slots_.use_count() > kMaxWaitingProbes)
       co_return http::Response::error(errors::TooManyProxyProbes{}, request.request_id);
     std::shared_ptr<const void> slot = slots_;
-    const SteadyTime deadline = request.start_long_poll(streams ? services_.clock.now() + kStreamTime : SteadyTime::max());
+    const SteadyTime deadline =
+        request.start_long_poll(streams ? services_.clock.now() + kStreamTime : SteadyTime::max());
     if (streams) co_return stream_until(deadline, std::move(slot));
     if (co_await sleep_until(services_, deadline)) co_return respond(std::move(report));
     co_return http::Response::error(errors::ProxyProbeInterrupted{}, request.request_id);
@@ -54,11 +55,13 @@ class ProxyProbe {
     boost::json::array headers;
     for (const auto& header : request.all_headers())
       headers.emplace_back(to_ascii_lower(header.first));
-    const bool knows_client = request.has_proxy_header || (request.from_trusted_proxy && http::has_forwarded_header(request));
+    const bool knows_client =
+        request.has_proxy_header || (request.from_trusted_proxy && http::has_forwarded_header(request));
     const bool is_client = request.has_proxy_header || request.remote_address != peer_ip(request);
-    const auto period = parse_duration(request.query_param("checked").value_or("")).value_or(std::chrono::milliseconds(0));
-    const auto checks =
-        tracker_.checks_since(services_.clock.now() - std::min<std::chrono::milliseconds>(period, kCheckRetention), request);
+    const auto period =
+        parse_duration(request.query_param("checked").value_or("")).value_or(std::chrono::milliseconds(0));
+    const auto checks = tracker_.checks_since(
+        services_.clock.now() - std::min<std::chrono::milliseconds>(period, kCheckRetention), request);
     const std::string from = request.query_param("from").value_or("");
     return {
         {"nonce", random_id()},
@@ -77,7 +80,8 @@ class ProxyProbe {
         {"max_body", options_.max_body_bytes},
         {"max_wait_ms", options_.max_wait.count()},
         {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_wait).count()},
-        {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::ServerLimits().max_streams)) : ""}};
+        {"grpc_settings",
+         options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::ServerLimits().max_streams)) : ""}};
   }
 
   static http::Response respond(std::string report) {
@@ -103,7 +107,8 @@ class ProxyProbe {
 
   http::Response stream_until(SteadyTime deadline, std::shared_ptr<const void> slot) const {
     http::Response response(200);
-    response.add_header("Content-Type", "text/event-stream").add_header("Cache-Control", "no-cache, no-store, no-transform");
+    response.add_header("Content-Type", "text/event-stream")
+        .add_header("Cache-Control", "no-cache, no-store, no-transform");
     response.set_body_producer([&services = services_, deadline, slot = std::move(slot)](http::StreamWriter& writer) {
       return send_one_event(services, deadline, writer);
     });
@@ -123,10 +128,12 @@ void HealthCheckTracker::record(const http::Request& request, SteadyTime now) {
   std::string address = peer_ip(request);
   const MutexLock lock(mutex_);
   std::erase_if(last_check_at_, [now](const auto& entry) { return now - entry.second > kCheckRetention; });
-  if (last_check_at_.size() < kMaxCheckers || last_check_at_.contains(address)) last_check_at_[std::move(address)] = now;
+  if (last_check_at_.size() < kMaxCheckers || last_check_at_.contains(address))
+    last_check_at_[std::move(address)] = now;
 }
 
-HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime since, const http::Request& request) const {
+HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime since,
+                                                                  const http::Request& request) const {
   const std::string peer = peer_ip(request);
   RecentChecks checks;
   const MutexLock lock(mutex_);

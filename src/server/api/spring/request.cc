@@ -12,11 +12,11 @@
 namespace cc::api::spring {
 
 service::PropertySourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
-                                           std::string_view profiles, std::string_view label) {
+                                                     std::string_view profiles, std::string_view label) {
   service::PropertySourcesRequest request{.environment = std::string(environment),
-                                  .applications = service::parse_name_list(applications),
-                                  .cluster = std::string(label),
-                                  .profiles = service::parse_name_list(profiles)};
+                                          .applications = service::parse_name_list(applications),
+                                          .cluster = std::string(label),
+                                          .profiles = service::parse_name_list(profiles)};
   constexpr std::string_view kSlash = "(_)";
   for (std::size_t at = 0; (at = request.cluster.find(kSlash, at)) != std::string::npos; ++at)
     request.cluster.replace(at, kSlash.size(), "/");
@@ -41,7 +41,8 @@ Result<bool> should_resolve_placeholders(const http::Request& request) {
   const auto is_value = [&value](std::string_view word) { return equals_ignore_case(trim(value), word); };
   if (std::ranges::any_of(std::array{"", "true", "on", "yes", "1"}, is_value)) return true;
   if (std::ranges::any_of(std::array{"false", "off", "no", "0"}, is_value)) return false;
-  return fail(Code::invalid_argument, fmt::format("resolvePlaceholders is {}. Use true or false", quote_for_message(value)));
+  return fail(Code::invalid_argument,
+              fmt::format("resolvePlaceholders is {}. Use true or false", quote_for_message(value)));
 }
 
 std::optional<std::string> file_to_config_name(std::string_view file, std::string_view application) {

@@ -14,7 +14,7 @@ namespace cc::api::spring {
 
 // "shop,other", "dev,b", "feature(_)x": clients send a '/' in a label as "(_)".
 service::PropertySourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
-                                           std::string_view profiles, std::string_view label);
+                                                     std::string_view profiles, std::string_view label);
 
 // "shop-dev.yml": the last '-' separates application and profiles. nullopt when it is not such a name.
 struct MergedFileName {

@@ -26,7 +26,8 @@ TEST(SpringMergedFile, SplitsAMergedFileNameAtItsLastHyphen) {
 }
 
 TEST(SpringFile, PrefersTheFileOfAProfile) {
-  EXPECT_THAT(candidate_file_names("logback.xml", {"dev", "b"}), ElementsAre("logback-dev.xml", "logback-b.xml", "logback.xml"));
+  EXPECT_THAT(candidate_file_names("logback.xml", {"dev", "b"}),
+              ElementsAre("logback-dev.xml", "logback-b.xml", "logback.xml"));
   EXPECT_EQ(candidate_file_names("logback.xml", {"default", "b"}).front(), "logback.xml");
   EXPECT_THAT(candidate_file_names("v1.0/ca", {"dev"}), ElementsAre("v1.0/ca-dev", "v1.0/ca"));
   EXPECT_THAT(candidate_file_names("ca", {"dev"}), ElementsAre("ca-dev", "ca"));

@@ -42,7 +42,7 @@ service::RequestedNames names_with_label(const PropertySourcesRequest& query) {
 
 // Replaces the label in `query` by its cluster.
 Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
-                                         PropertySourcesRequest& query) {
+                                                   PropertySourcesRequest& query) {
   const std::string authorization = extract_authorization(request);
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   CO_TRYV(service::authorize_sources(services, ctx, query));
@@ -115,20 +115,22 @@ std::string environment_json(std::string_view applications, std::string_view pro
   return text;
 }
 
-Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query) {
+Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request,
+                                              PropertySourcesRequest query) {
   const std::string &applications = request.path_params.at(1), &profiles = request.path_params.at(2);
   const std::string label = query.cluster;
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+    co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring environment"),
-                  .owner = ctx.owner(),
-                  .estimated_bytes = service::estimate_merge_bytes(*found, false),
-                  .build_body = [&] { return environment_json(applications, profiles, label, *found); }};
+                      .owner = ctx.owner(),
+                      .estimated_bytes = service::estimate_merge_bytes(*found, false),
+                      .build_body = [&] { return environment_json(applications, profiles, label, *found); }};
   body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_sources(found->cache_key);
   http::Response response(200);
   response.add_header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
@@ -157,20 +159,21 @@ Result<std::string> render_merged_file(const PropertySources& sources, std::stri
   return format == "properties" ? format_properties(keys) : to_nested_yaml(keys);
 }
 
-Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query,
-                                         std::string_view format) {
+Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request,
+                                         PropertySourcesRequest query, std::string_view format) {
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+    co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring merged"),
-                  .owner = ctx.owner(),
-                  .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
-                  .build_body = [&] { return render_merged_file(found->sources, format, resolve); }};
+                      .owner = ctx.owner(),
+                      .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
+                      .build_body = [&] { return render_merged_file(found->sources, format, resolve); }};
   body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").add_sources(found->cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -179,8 +182,8 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, http
 // --- one config as text ---
 
 // Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
-ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx, const PropertySourcesRequest& query,
-                     std::string_view file) {
+ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx,
+                     const PropertySourcesRequest& query, std::string_view file) {
   const std::array<std::string_view, 1> label{query.cluster};
   const auto clusters = service::cluster_search_order(label);
   const auto find = [&](const std::string& application, std::string_view name) {
@@ -189,7 +192,8 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
   };
   std::vector<std::string> applications = query.applications;
   const std::string& shared = services.user_directory->policy().shared_application;
-  if (!shared.empty() && ctx.caller->has_permission(Permission::read, query.environment, shared)) applications.push_back(shared);
+  if (!shared.empty() && ctx.caller->has_permission(Permission::read, query.environment, shared))
+    applications.push_back(shared);
   for (const std::string& application : applications) {
     if (ReleasePtr release = find(application, file)) return release;
   }
@@ -208,11 +212,12 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
   return nullptr;
 }
 
-Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query,
-                                       std::string_view file) {
+Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request,
+                                       PropertySourcesRequest query, std::string_view file) {
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background())
+    co_return http::Response();
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   ReleasePtr release = find_file(services, ctx, query, file);
   if (!service::is_fully_propagated(services))
@@ -230,11 +235,13 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CachedBodySpec body{
-      .cache_key = service::ResponseCacheKey("spring file"), .owner = ctx.owner(), .estimated_bytes = service::kLargeResponseBytes, .build_body = [&] {
-        return resolve_text_placeholders(content, service::merge_sources(found->sources));
-      }};
+      .cache_key = service::ResponseCacheKey("spring file"),
+      .owner = ctx.owner(),
+      .estimated_bytes = service::kLargeResponseBytes,
+      .build_body = [&] { return resolve_text_placeholders(content, service::merge_sources(found->sources)); }};
   body.cache_key.add_source(release.get()).add_sources(found->cache_key);
-  co_return co_await make_cached_response(services, request, make_empty_content_response(release->format), std::move(body));
+  co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),
+                                          std::move(body));
 }
 
 // --- dispatch by the form of the path ---
@@ -282,8 +289,7 @@ void add_routes(http::Router& router, service::ServiceContext& services, const R
 }
 
 constexpr Protocol kProtocol{.name = "spring",
-                             .add_routes = [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
-                               add_routes(router, services);
-                             }};
+                             .add_routes = [](http::Router& router, service::ServiceContext& services,
+                                              const ProtocolOptions&) { add_routes(router, services); }};
 
 }  // namespace cc::api::spring

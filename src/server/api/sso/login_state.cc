@@ -28,8 +28,8 @@ LoginState make_login_state(std::string return_path, Timestamp now) {
 
 std::string sign_login_state(const LoginState& state, std::string_view secret) {
   const std::string text = to_base64url(boost::json::serialize(
-      boost::json::array{state.state, state.nonce, state.code_verifier, state.return_path, state.expires_at.time_since_epoch().count(),
-                         state.cli_challenge, state.cli_port}));
+      boost::json::array{state.state, state.nonce, state.code_verifier, state.return_path,
+                         state.expires_at.time_since_epoch().count(), state.cli_challenge, state.cli_port}));
   return text + "." + compute_state_signature(text, secret);
 }
 
@@ -37,7 +37,8 @@ std::optional<LoginState> verify_login_state(std::string_view signed_state, std:
   const std::size_t dot = signed_state.find('.');
   if (dot == std::string_view::npos) return std::nullopt;
   const std::string_view content = signed_state.substr(0, dot);
-  if (!constant_time_equals(signed_state.substr(dot + 1), compute_state_signature(content, secret))) return std::nullopt;
+  if (!constant_time_equals(signed_state.substr(dot + 1), compute_state_signature(content, secret)))
+    return std::nullopt;
   // This installation has signed it, so the format is known.
   const boost::json::array parts = boost::json::parse(from_base64url(content).value_or("[]")).as_array();
   const auto part = [&](std::size_t index) { return std::string(parts.at(index).as_string()); };
@@ -58,7 +59,9 @@ std::string sanitize_return_path(std::string_view requested_path) {
   const std::string path = percent_decode(requested_path.substr(0, requested_path.find_first_of("?#"))).value_or("..");
   const bool goes_up =
       path.contains('\\') || std::ranges::any_of(split(path, '/'), [](std::string_view part) { return part == ".."; });
-  return std::string(is_plain && !goes_up && requested_path.starts_with(kConsolePath) && requested_path.size() <= 2000 ? requested_path : kConsolePath);
+  return std::string(is_plain && !goes_up && requested_path.starts_with(kConsolePath) && requested_path.size() <= 2000
+                         ? requested_path
+                         : kConsolePath);
 }
 
 }  // namespace cc::api::sso

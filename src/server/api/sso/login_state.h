@@ -16,7 +16,7 @@ constexpr std::chrono::minutes kLoginTimeout{10};  // maximum time for the login
 
 struct LoginState {
   std::string state, nonce, code_verifier;  // random; the verifier is that of PKCE (RFC 7636)
-  std::string return_path;                    // the console page to open after the login
+  std::string return_path;                  // the console page to open after the login
   Timestamp expires_at{};
   // Of a login for the command line: server/identity/login_code.h.
   std::string cli_challenge{};  // empty: the login is for the console

@@ -15,7 +15,7 @@ namespace {
 namespace json = boost::json;
 using namespace std::chrono_literals;
 
-constexpr auto kMetadataTtl = 1h;         // how long the provider's metadata is cached
+constexpr auto kMetadataTtl = 1h;               // how long the provider's metadata is cached
 constexpr auto kMinJwksRefreshInterval = 1min;  // minimum interval between requests for its keys
 constexpr auto kTimeout = 10s;
 constexpr auto kFailureBackoff = 5s;  // after a failure, other logins fail immediately for this time
@@ -33,8 +33,8 @@ Result<std::string> fetch(const OidcOptions& options, const std::string& url, cu
       curl::Client().send(request, {.ca_file = options.ca_file, .timeout = kTimeout, .max_body_bytes = kMaxBody}));
   if (response.status == 200) return std::move(response.body);
   const Code code = response.status >= 500 ? Code::unavailable : Code::unauthenticated;
-  return fail(code,
-              errors::ProviderAnswered{.url = url, .status = response.status, .body = escape_unprintable(trim(response.body), 200)});
+  return fail(code, errors::ProviderAnswered{
+                        .url = url, .status = response.status, .body = escape_unprintable(trim(response.body), 200)});
 }
 
 Result<json::object> fetch_json(const OidcOptions& options, const std::string& url, curl::Request request) {

@@ -93,20 +93,20 @@ http::Response cli_login_page(unsigned status, std::string_view html) {
 http::Response deliver_login_code(const LoginState& state, const std::string& code, const http::Request& request) {
   if (state.cli_port != 0) return redirect_to_cli(state, "code", code);
   return cli_login_page(
-      200,
-      fmt::format(R"({}<pre style="user-select:all;white-space:pre-wrap;word-break:break-all">{}</pre><b>{}</b>)",
-                  render_paragraph(errors::LoginPagePasteCode{.minutes = identity::kLoginCodeLifetime.count()}, request),
-                  code, render_paragraph(errors::LoginPageWarning{}, request)));
+      200, fmt::format(
+               R"({}<pre style="user-select:all;white-space:pre-wrap;word-break:break-all">{}</pre><b>{}</b>)",
+               render_paragraph(errors::LoginPagePasteCode{.minutes = identity::kLoginCodeLifetime.count()}, request),
+               code, render_paragraph(errors::LoginPageWarning{}, request)));
 }
 
-http::Response reject_login(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
-                      const LoginState& state, const Error& error) {
+http::Response reject_login(service::ServiceContext& services, const service::RequestContext& ctx,
+                            const http::Request& request, const LoginState& state, const Error& error) {
   service::audit_sso_failure(services, ctx, error);
   if (state.cli_challenge.empty()) return redirect_with_error(request, login_error_code(error));
   if (state.cli_port != 0) return redirect_to_cli(state, "error", login_error_code(error));
   return cli_login_page(403, error.is<errors::SecondFactorMissing>()
-                                   ? render_paragraph(errors::LoginPageSecondFactor{}, request)
-                                   : render_paragraph(errors::LoginPageFailed{}, request));
+                                 ? render_paragraph(errors::LoginPageSecondFactor{}, request)
+                                 : render_paragraph(errors::LoginPageFailed{}, request));
 }
 
 std::string state_cookie_name(std::string_view state) {
@@ -114,7 +114,8 @@ std::string state_cookie_name(std::string_view state) {
 }
 
 std::string browser_base_url(const SsoRefs& sign_on, const http::Request& request) {
-  std::string base = request.forwarding_info != nullptr ? request.forwarding_info->external_url : sign_on.options.console_url;
+  std::string base =
+      request.forwarding_info != nullptr ? request.forwarding_info->external_url : sign_on.options.console_url;
   if (base.empty()) base = http::resolve_external_url(request).to_string();
   while (base.ends_with('/'))
     base.pop_back();
@@ -144,11 +145,12 @@ std::string acr_parameter(const Options& options) {
   return "&acr_values=" + percent_encode(fmt::to_string(fmt::join(options.required_acr, " ")));
 }
 
-Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::ServiceContext& services, service::RequestContext ctx,
-                                   http::Request& request) {
+Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::ServiceContext& services,
+                                          service::RequestContext ctx, http::Request& request) {
   CO_TRY(const LoginState state, parse_login_request(request, services.clock.wall_time()));
-  const auto endpoint = co_await service::run_on_worker(
-      services, ctx, service::WorkKind::sso, [&](const Deadline&) { return sign_on.provider.authorization_endpoint(); });
+  const auto endpoint = co_await service::run_on_worker(services, ctx, service::WorkKind::sso, [&](const Deadline&) {
+    return sign_on.provider.authorization_endpoint();
+  });
   if (!endpoint) co_return reject_login(services, ctx, request, state, endpoint.error());
   http::Response response = redirect(
       fmt::format("{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
@@ -157,10 +159,11 @@ Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::Servi
                   percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.state,
                   state.nonce, identity::compute_code_challenge(state.code_verifier), acr_parameter(sign_on.options)));
   // Lax: the provider redirects the browser from another site.
-  response.add_header("Set-Cookie", fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}",
-                                            state_cookie_name(state.state), sign_login_state(state, services.jwt_secret),
-                                            external_path(request, "/v1/sso/"), std::chrono::seconds(kLoginTimeout).count(),
-                                            http::is_https_request(request) ? "; Secure" : ""));
+  response.add_header(
+      "Set-Cookie",
+      fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}", state_cookie_name(state.state),
+                  sign_login_state(state, services.jwt_secret), external_path(request, "/v1/sso/"),
+                  std::chrono::seconds(kLoginTimeout).count(), http::is_https_request(request) ? "; Secure" : ""));
   co_return response;
 }
 
@@ -170,7 +173,7 @@ std::string first_text(const json::object& claims, std::string_view name) {
 }
 
 Result<service::SsoIdentity> extract_identity(const json::object& claims, const SsoRefs& sign_on,
-                                         const service::ServiceContext& services) {
+                                              const service::ServiceContext& services) {
   TRYV(identity::check_second_factor(claims, "acr", sign_on.options.required_acr));
   TRYV(identity::check_second_factor(claims, "amr", sign_on.options.required_amr));
   const bool needs_groups =
@@ -191,18 +194,19 @@ Result<service::SsoIdentity> extract_identity(const json::object& claims, const 
 }
 
 // The console gets a session. The command line gets a code, and the browser no session.
-Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::ServiceContext& services, const service::RequestContext& ctx,
-                                              const http::Request& request, const LoginState& state) {
+Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::ServiceContext& services,
+                                              const service::RequestContext& ctx, const http::Request& request,
+                                              const LoginState& state) {
   if (const auto error = request.query_param("error")) {
     const std::string reason = request.query_param("error_description").value_or("");
     co_return fail(errors::ProviderReportsError{.error = *error, .description = reason});
   }
   const CodeExchangeRequest exchange{.code = request.query_param("code").value_or(""),
-                              .code_verifier = state.code_verifier,
-                              .redirect_uri = callback_url(sign_on, request),
-                              .nonce = state.nonce};
-  const auto claims = co_await service::run_on_worker(services, ctx, service::WorkKind::sso,
-                                                  [&](const Deadline&) { return sign_on.provider.exchange_code(exchange); });
+                                     .code_verifier = state.code_verifier,
+                                     .redirect_uri = callback_url(sign_on, request),
+                                     .nonce = state.nonce};
+  const auto claims = co_await service::run_on_worker(
+      services, ctx, service::WorkKind::sso, [&](const Deadline&) { return sign_on.provider.exchange_code(exchange); });
   if (!claims) co_return fail(claims.error());
   CO_TRY(service::SsoIdentity person, extract_identity(*claims, sign_on, services));
   if (!state.cli_challenge.empty()) {
@@ -211,17 +215,19 @@ Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::S
                                    .user = user.name,
                                    .token_epoch = user.token_epoch,
                                    .issued_at = services.clock.wall_time()};
-    co_return deliver_login_code(state, identity::sign_login_code(code, state.cli_challenge, services.jwt_secret), request);
+    co_return deliver_login_code(state, identity::sign_login_code(code, state.cli_challenge, services.jwt_secret),
+                                 request);
   }
   CO_TRY(const contract::LoginResponse login, co_await service::log_in_with_sso(services, ctx, std::move(person)));
   http::Response response = redirect(external_path(request, state.return_path));
-  response.add_header("Set-Cookie", make_session_cookie(services, request, login.token,
-                                                   std::chrono::floor<std::chrono::seconds>(services.token_lifetime)));
+  response.add_header("Set-Cookie",
+                      make_session_cookie(services, request, login.token,
+                                          std::chrono::floor<std::chrono::seconds>(services.token_lifetime)));
   co_return response;
 }
 
-Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::ServiceContext& services, service::RequestContext ctx,
-                                       http::Request& request) {
+Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::ServiceContext& services,
+                                             service::RequestContext ctx, http::Request& request) {
   const std::string state_parameter = request.query_param("state").value_or("");
   const std::string name = state_cookie_name(state_parameter);
   const auto cookie = find_cookie(request.header("Cookie"), name);
@@ -236,7 +242,8 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
 }
 
 // Answers as POST /v1/login does.
-Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx,
+                                               http::Request& request) {
   CO_TRYV(native::validate_query_names(request, {}));
   CO_TRY(const json::object body, native::parse_json_body(request));
   CO_TRY(const contract::LoginResponse login,
@@ -254,10 +261,14 @@ void add_routes(http::Router& router, service::ServiceContext& services, SsoCont
   const auto unavailable = [](const Error& error, const http::Request& request) {
     return redirect_with_error(request, login_error_code(error));
   };
-  router.add(http::Method::get, "/v1/sso/login",
-             with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_login, sign_on)), unavailable));
-  router.add(http::Method::get, "/v1/sso/callback",
-             with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_callback, sign_on)), unavailable));
+  router.add(
+      http::Method::get, "/v1/sso/login",
+      with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_login, sign_on)),
+                            unavailable));
+  router.add(
+      http::Method::get, "/v1/sso/callback",
+      with_voter_forwarding(
+          services, native::make_anonymous_handler(services, std::bind_front(handle_callback, sign_on)), unavailable));
   router.add(http::Method::post, "/v1/sso/token",
              with_voter_forwarding(services, native::make_anonymous_handler(services, redeem_login_code)));
 }

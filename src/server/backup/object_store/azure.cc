@@ -37,7 +37,8 @@ bool has_md5_mismatch(const HttpResponse& response, std::string_view expected) {
 
 class AzureStorage final : public Storage {
  public:
-  AzureStorage(AzureOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+  AzureStorage(AzureOptions options, const Clock& clock)
+      : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
     if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
   }
 
@@ -82,7 +83,7 @@ class AzureStorage final : public Storage {
 
   Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
     return upload_file(*this, name, source_file, on_progress,
-                        [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, on_progress); });
+                       [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, on_progress); });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
@@ -94,7 +95,8 @@ class AzureStorage final : public Storage {
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .blob = object_key(name)}));
-    if (!response.is_success() && response.status != 404) return http_response_error(response, errors::StoreRemoval{.place = location(name)});
+    if (!response.is_success() && response.status != 404)
+      return http_response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
@@ -122,7 +124,8 @@ class AzureStorage final : public Storage {
     } else if (account.shared_key.empty()) {
       query += (query.empty() ? "" : "&") + account.sas_token;
     } else {
-      request.headers.emplace_back("authorization", build_azure_authorization_header(request, account.name, account.shared_key));
+      request.headers.emplace_back("authorization",
+                                   build_azure_authorization_header(request, account.name, account.shared_key));
     }
     return HttpRequest{.method = operation.method,
                        .url = fmt::format("{}://{}{}{}{}", account.endpoint.scheme, account.endpoint.authority,
@@ -148,20 +151,23 @@ class AzureStorage final : public Storage {
     return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
   }
 
-  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
+  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes,
+                         const ProgressCallback& on_progress) {
     std::string list;
     // Unique for this upload, so that concurrent uploads of the same name do not interfere.
     const std::string id = to_hex(random_bytes(8));
     std::uint64_t count = 0;
-    TRYV(for_each_file_part(from, compute_part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
-      const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
-      TRYV(put_body(
-          name,
-          {.method = "PUT", .blob = object_key(name), .query = {{"comp", "block"}, {"blockid", block}}, .body = part}));
-      list += fmt::format("<Latest>{}</Latest>", block);
-      if (on_progress) on_progress(offset + part.size(), bytes);
-      return {};
-    }));
+    TRYV(for_each_file_part(from, compute_part_size(bytes, kMaxBlocks),
+                            [&](std::uint64_t offset, std::string_view part) -> Result<> {
+                              const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
+                              TRYV(put_body(name, {.method = "PUT",
+                                                   .blob = object_key(name),
+                                                   .query = {{"comp", "block"}, {"blockid", block}},
+                                                   .body = part}));
+                              list += fmt::format("<Latest>{}</Latest>", block);
+                              if (on_progress) on_progress(offset + part.size(), bytes);
+                              return {};
+                            }));
     const std::string body = fmt::format("<?xml version=\"1.0\" encoding=\"utf-8\"?><BlockList>{}</BlockList>", list);
     TRYV(put_body(name, {.method = "PUT", .blob = object_key(name), .query = {{"comp", "blocklist"}}, .body = body}));
     TRY(const HttpResponse head, send({.method = "HEAD", .blob = object_key(name)}));
@@ -198,7 +204,7 @@ Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::s
   if (url.empty()) {
     const std::string &protocol = fields["DefaultEndpointsProtocol"], &suffix = fields["EndpointSuffix"];
     url = fmt::format("{}://{}.blob.{}", protocol.empty() ? "https" : protocol, out.name,
-                     suffix.empty() ? "core.windows.net" : suffix);
+                      suffix.empty() ? "core.windows.net" : suffix);
   }
   TRY(out.endpoint, parse_endpoint(url));
   if (out.name.empty()) out.name = extract_azure_account_name(out.endpoint);  // for a shared access signature

@@ -17,9 +17,9 @@ namespace cc::backup {
 
 struct AzureAccount {
   std::string name;
-  Endpoint endpoint;  // https://ACCOUNT.blob.core.windows.net by default
-  std::string shared_key;    // 64 bytes; empty if `sas_token` is set
-  std::string sas_token;    // "sv=…&sig=…", added to the query of each request
+  Endpoint endpoint;       // https://ACCOUNT.blob.core.windows.net by default
+  std::string shared_key;  // 64 bytes; empty if `sas_token` is set
+  std::string sas_token;   // "sv=…&sig=…", added to the query of each request
 };
 // From "https://ACCOUNT.blob.core.windows.net" or "http://host/ACCOUNT".
 std::string extract_azure_account_name(const Endpoint& endpoint);

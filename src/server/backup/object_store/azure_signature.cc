@@ -38,8 +38,10 @@ std::string build_azure_string_to_sign(const AzureRequest& request, std::string_
   return out;
 }
 
-std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name, std::string_view shared_key) {
-  return fmt::format("SharedKey {}:{}", account_name, to_base64(hmac_sha256(shared_key, build_azure_string_to_sign(request, account_name))));
+std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name,
+                                             std::string_view shared_key) {
+  return fmt::format("SharedKey {}:{}", account_name,
+                     to_base64(hmac_sha256(shared_key, build_azure_string_to_sign(request, account_name))));
 }
 
 }  // namespace cc::backup

@@ -20,6 +20,7 @@ struct AzureRequest {
 
 std::string build_azure_string_to_sign(const AzureRequest& request, std::string_view account_name);
 // The value of the header "authorization"; `shared_key`: 64 bytes, decoded from Base64.
-std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name, std::string_view shared_key);
+std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name,
+                                             std::string_view shared_key);
 
 }  // namespace cc::backup

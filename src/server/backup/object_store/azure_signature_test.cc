@@ -40,9 +40,10 @@ TEST(ConnectionString, IsParsedAsShownInThePortal) {
           .value();
   EXPECT_EQ(shared.name, "shop");
   EXPECT_EQ(shared.sas_token, "sv=2021&sig=a%2Bb");
-  EXPECT_EQ(
-      parse_azure_connection_string("AccountName=shop;AccountKey=a2V5", "http://127.0.0.1:10000/shop").value().endpoint.path,
-      "/shop");
+  EXPECT_EQ(parse_azure_connection_string("AccountName=shop;AccountKey=a2V5", "http://127.0.0.1:10000/shop")
+                .value()
+                .endpoint.path,
+            "/shop");
   EXPECT_FALSE(parse_azure_connection_string("shop a2V5", ""));
 }
 

@@ -10,7 +10,8 @@ TEST(Endpoint, ParsesAHostWithOrWithoutAPath) {
   const Endpoint local = parse_endpoint("http://127.0.0.1:10000/account").value();
   EXPECT_EQ(local.authority, "127.0.0.1:10000");
   EXPECT_EQ(local.path, "/account");
-  for (const char* parse_error : {"", "store.example.com", "ftp://store", "https://", "https://user@store", "https://s/?a=b"})
+  for (const char* parse_error :
+       {"", "store.example.com", "ftp://store", "https://", "https://user@store", "https://s/?a=b"})
     EXPECT_FALSE(parse_endpoint(parse_error)) << parse_error;
 }
 

@@ -41,7 +41,8 @@ std::string string_or_empty(const boost::json::object& object, std::string_view 
 
 class GcsStorage final : public Storage {
  public:
-  GcsStorage(GcsOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+  GcsStorage(GcsOptions options, const Clock& clock)
+      : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
     if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
   }
 
@@ -74,7 +75,8 @@ class GcsStorage final : public Storage {
 
   Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     const auto make_request = [&](std::string range) {
-      return make_authorized_request({.path = object_path(name), .query = {{"alt", "media"}}, .headers = {{"range", std::move(range)}}});
+      return make_authorized_request(
+          {.path = object_path(name), .query = {{"alt", "media"}}, .headers = {{"range", std::move(range)}}});
     };
     TRY(HttpResponse response, http_.get_range(make_request, offset, size));
     if (response.status == 401 && discard_token()) {
@@ -96,20 +98,23 @@ class GcsStorage final : public Storage {
 
   Result<> put_text(const std::string& name, const std::string& text) override {
     const auto checksum = to_base64(md5(text));
-    const auto has_mismatch = [&](const HttpResponse& response) { return response.is_success() && !response.body.contains(checksum); };
+    const auto has_mismatch = [&](const HttpResponse& response) {
+      return response.is_success() && !response.body.contains(checksum);
+    };
     TRY(const HttpResponse response, send({.method = "POST",
-                                         .path = objects_path("/upload/storage/v1"),
-                                         .query = {{"uploadType", "media"}, {"name", object_key(name)}},
-                                         .headers = {{"content-type", "application/octet-stream"}},
-                                         .body = text},
-                                        has_mismatch));
+                                           .path = objects_path("/upload/storage/v1"),
+                                           .query = {{"uploadType", "media"}, {"name", object_key(name)}},
+                                           .headers = {{"content-type", "application/octet-stream"}},
+                                           .body = text},
+                                          has_mismatch));
     if (!response.is_success()) return http_response_error(response, location(name));
     return verify_upload(name, response, text.size(), checksum);
   }
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .path = object_path(name)}));
-    if (!response.is_success() && response.status != 404) return http_response_error(response, errors::StoreRemoval{.place = location(name)});
+    if (!response.is_success() && response.status != 404)
+      return http_response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
@@ -133,7 +138,8 @@ class GcsStorage final : public Storage {
     if (!token_.empty() && clock_.wall_time() < token_expires_at_) return token_;
     const auto make_request = [&]() -> Result<HttpRequest> {
       TRY(const std::string claim, make_jwt_assertion(options_.account, clock_.wall_time()));
-      token_request_body_ = encode_canonical_query({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
+      token_request_body_ =
+          encode_canonical_query({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
       return HttpRequest{.method = "POST",
                          .url = options_.account.token_uri,
                          .headers = {{"content-type", "application/x-www-form-urlencoded"}},
@@ -177,21 +183,23 @@ class GcsStorage final : public Storage {
     return response;
   }
 
-  Result<> put_resumable(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
+  Result<> put_resumable(const std::string& name, const Path& from, std::uint64_t bytes,
+                         const ProgressCallback& on_progress) {
     TRY(const HttpResponse started, send({.method = "POST",
-                                        .path = objects_path("/upload/storage/v1"),
-                                        .query = {{"uploadType", "resumable"}, {"name", object_key(name)}},
-                                        .headers = {{"x-upload-content-length", std::to_string(bytes)}}}));
+                                          .path = objects_path("/upload/storage/v1"),
+                                          .query = {{"uploadType", "resumable"}, {"name", object_key(name)}},
+                                          .headers = {{"x-upload-content-length", std::to_string(bytes)}}}));
     if (!started.is_success()) return http_response_error(started, location(name));
     const std::string upload(started.header("location"));  // this URL grants write access
     Md5 checksum;
     HttpResponse last;
-    TRYV(for_each_file_part(from, compute_part_size(bytes, bytes), [&](std::uint64_t offset, std::string_view chunk) -> Result<> {
-      checksum.update(chunk);
-      TRY(last, put_chunk(name, upload, offset, chunk, bytes));
-      if (on_progress) on_progress(offset + chunk.size(), bytes);
-      return {};
-    }));
+    TRYV(for_each_file_part(from, compute_part_size(bytes, bytes),
+                            [&](std::uint64_t offset, std::string_view chunk) -> Result<> {
+                              checksum.update(chunk);
+                              TRY(last, put_chunk(name, upload, offset, chunk, bytes));
+                              if (on_progress) on_progress(offset + chunk.size(), bytes);
+                              return {};
+                            }));
     return verify_upload(name, last, bytes, to_base64(checksum.finish()));
   }
 
@@ -229,9 +237,11 @@ class GcsStorage final : public Storage {
     }
   }
 
-  Result<> verify_upload(const std::string& name, const HttpResponse& response, std::uint64_t bytes, std::string_view checksum) {
+  Result<> verify_upload(const std::string& name, const HttpResponse& response, std::uint64_t bytes,
+                         std::string_view checksum) {
     TRY(const boost::json::object metadata, parse_response_object(response, location(name)));
-    if (string_or_empty(metadata, "size") == std::to_string(bytes) && string_or_empty(metadata, "md5Hash") == checksum) return {};
+    if (string_or_empty(metadata, "size") == std::to_string(bytes) && string_or_empty(metadata, "md5Hash") == checksum)
+      return {};
     TRYV(remove(name));
     return fail(errors::UploadChecksumWrong{.place = location(name)});
   }

@@ -47,9 +47,9 @@ Result<GcsServiceAccount> parse_service_account(std::string_view json) {
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
   };
   GcsServiceAccount out{.email = text("client_email"),
-                     .key_id = text("private_key_id"),
-                     .private_key = text("private_key"),
-                     .token_uri = text("token_uri")};
+                        .key_id = text("private_key_id"),
+                        .private_key = text("private_key"),
+                        .token_uri = text("token_uri")};
   if (out.email.empty() || out.private_key.empty()) return fail(errors::ServiceAccountIncomplete{});
   if (out.token_uri.empty()) out.token_uri = kTokenUri;
   TRYV(sign_rs256(out.private_key, ""));

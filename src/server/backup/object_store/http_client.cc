@@ -33,16 +33,17 @@ std::string strip_query(std::string_view url) {
 }
 
 bool is_permanent_failure(curl::TransferFailure failure) {
-  return failure == curl::TransferFailure::untrusted_certificate || failure == curl::TransferFailure::unreadable_ca_file ||
-         failure == curl::TransferFailure::invalid_url;
+  return failure == curl::TransferFailure::untrusted_certificate ||
+         failure == curl::TransferFailure::unreadable_ca_file || failure == curl::TransferFailure::invalid_url;
 }
 
-std::unexpected<Error> transport_error(const curl::TransferResult& transfer, const std::string& url, const curl::TransferOptions& options) {
+std::unexpected<Error> transport_error(const curl::TransferResult& transfer, const std::string& url,
+                                       const curl::TransferOptions& options) {
   if (transfer.failure == curl::TransferFailure::unreadable_ca_file)
     return fail(errors::StoreCaFileUnreadable{.url = strip_query(url), .file = options.ca_file});
   const Code code = transfer.failure == curl::TransferFailure::untrusted_certificate ? Code::permission_denied
-                    : is_permanent_failure(transfer.failure)              ? Code::invalid_argument
-                                                             : Code::unavailable;
+                    : is_permanent_failure(transfer.failure)                         ? Code::invalid_argument
+                                                                                     : Code::unavailable;
   return fail(code, errors::StoreUnreachable{.url = strip_query(url), .cause = transfer.error_message});
 }
 
@@ -93,7 +94,8 @@ Result<HttpResponse> HttpClient::send(const RequestFactory& make_request, const 
     if (options_.stop.stop_requested()) return fail(errors::StopRequested{});
     HttpResponse& response = transfer.response;
     const bool complete = transfer.failure == curl::TransferFailure::none;
-    const bool retryable = !complete || is_retryable_status(response.status) || (should_retry && should_retry(response));
+    const bool retryable =
+        !complete || is_retryable_status(response.status) || (should_retry && should_retry(response));
     if (!retryable) return std::move(response);
     if (!complete && (is_permanent_failure(transfer.failure) || attempt == kMaxAttempts))
       return transport_error(transfer, request.url, options_);
@@ -103,7 +105,7 @@ Result<HttpResponse> HttpClient::send(const RequestFactory& make_request, const 
 }
 
 Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request,
-                                     std::uint64_t offset, std::size_t max_bytes) {
+                                           std::uint64_t offset, std::size_t max_bytes) {
   Backoff backoff;
   std::optional<HttpResponse> out;
   for (int attempt = 1;; ++attempt) {
@@ -136,12 +138,13 @@ std::unexpected<Error> http_response_error(const HttpResponse& response, const E
   std::string message = parse_xml_error_message(response.body);
   if (message.empty()) message = parse_json_error_message(response.body);
   message = message.substr(0, message.find('\n'));
-  const Code code = response.status == 404                           ? Code::not_found
+  const Code code = response.status == 404                             ? Code::not_found
                     : response.status == 401 || response.status == 403 ? Code::permission_denied
-                                                                   : Code::unavailable;
+                                                                       : Code::unavailable;
   if (message.empty()) return fail(code, errors::StoreRefused{.what = subject, .status = response.status});
   return fail(code,
-              errors::StoreRefusedWithText{.what = subject, .status = response.status, .text = escape_unprintable(message, kMaxMessageBytes)});
+              errors::StoreRefusedWithText{
+                  .what = subject, .status = response.status, .text = escape_unprintable(message, kMaxMessageBytes)});
 }
 
 }  // namespace cc::backup

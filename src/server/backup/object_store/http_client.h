@@ -37,10 +37,10 @@ class HttpClient {
   // a retry, if the server's certificate is not trusted.
   Result<HttpResponse> send(const RequestFactory& make_request, const RetryPredicate& should_retry = {});
 
-  // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues where it
-  // stopped. The result has all bytes, with the status of the first part; 416 means none.
-  Result<HttpResponse> get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request, std::uint64_t offset,
-                           std::size_t max_bytes);
+  // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues
+  // where it stopped. The result has all bytes, with the status of the first part; 416 means none.
+  Result<HttpResponse> get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request,
+                                 std::uint64_t offset, std::size_t max_bytes);
 
  private:
   curl::TransferOptions options_;

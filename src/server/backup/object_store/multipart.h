@@ -22,9 +22,11 @@ inline std::uint64_t compute_part_size(std::uint64_t file_bytes, std::uint64_t m
   return std::max(kMinPartBytes, (min_size + kMinPartBytes - 1) / kMinPartBytes * kMinPartBytes);
 }
 
-// Uploads a file in one request if it is not larger than one part. For a larger file, calls `upload_multipart` with its size.
-inline Result<> upload_file(Storage& storage, const std::string& name, const Path& source, const ProgressCallback& on_progress,
-                             const std::function<Result<>(std::uint64_t file_bytes)>& upload_multipart) {
+// Uploads a file in one request if it is not larger than one part. For a larger file, calls `upload_multipart` with its
+// size.
+inline Result<> upload_file(Storage& storage, const std::string& name, const Path& source,
+                            const ProgressCallback& on_progress,
+                            const std::function<Result<>(std::uint64_t file_bytes)>& upload_multipart) {
   std::error_code error;
   const std::uint64_t file_bytes = std::filesystem::file_size(source, error);
   if (error) return fail(errors::BackupFileNotRead{.file = source.string(), .cause = error.message()});
@@ -36,8 +38,9 @@ inline Result<> upload_file(Storage& storage, const std::string& name, const Pat
 }
 
 // Calls `callback` for each part, with its offset. All parts except the last have this size.
-inline Result<> for_each_file_part(const Path& file, std::uint64_t part_bytes,
-                         const std::function<Result<>(std::uint64_t offset, std::string_view part)>& callback) {
+inline Result<> for_each_file_part(
+    const Path& file, std::uint64_t part_bytes,
+    const std::function<Result<>(std::uint64_t offset, std::string_view part)>& callback) {
   TRY(FileReader source, FileReader::open(file));
   std::string part;
   for (std::uint64_t offset = 0;; offset += part.size()) {

@@ -33,9 +33,9 @@ std::optional<PodIdentity> aws_identity(const std::string& region) {
                        .credentials_url = getenv_or("AWS_ENDPOINT_URL_STS", regional),
                        .token_file = token,
                        .form_fields = {{"Action", "AssumeRoleWithWebIdentity"},
-                                {"Version", "2011-06-15"},
-                                {"RoleArn", role},
-                                {"RoleSessionName", getenv_or("AWS_ROLE_SESSION_NAME", "config-center")}}};
+                                       {"Version", "2011-06-15"},
+                                       {"RoleArn", role},
+                                       {"RoleSessionName", getenv_or("AWS_ROLE_SESSION_NAME", "config-center")}}};
   }
   PodIdentity agent{.kind = PodIdentity::Kind::aws_agent,
                     .credentials_url = getenv_or("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
@@ -50,13 +50,14 @@ std::optional<PodIdentity> azure_identity() {
   if (token.empty() || tenant.empty() || client.empty()) return std::nullopt;
   std::string host = getenv_or("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com");
   if (host.ends_with('/')) host.pop_back();
-  return PodIdentity{.kind = PodIdentity::Kind::azure,
-                     .credentials_url = fmt::format("{}/{}/oauth2/v2.0/token", host, percent_encode(tenant)),
-                     .token_file = token,
-                     .form_fields = {{"grant_type", "client_credentials"},
-                              {"client_id", client},
-                              {"scope", "https://storage.azure.com/.default"},
-                              {"client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"}}};
+  return PodIdentity{
+      .kind = PodIdentity::Kind::azure,
+      .credentials_url = fmt::format("{}/{}/oauth2/v2.0/token", host, percent_encode(tenant)),
+      .token_file = token,
+      .form_fields = {{"grant_type", "client_credentials"},
+                      {"client_id", client},
+                      {"scope", "https://storage.azure.com/.default"},
+                      {"client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"}}};
 }
 
 // GKE sets no variable of its own. Outside of a pod, missing credentials stay an error at the start.
@@ -64,8 +65,9 @@ std::optional<PodIdentity> google_identity() {
   const bool is_pod = !getenv_or("KUBERNETES_SERVICE_HOST").empty();
   const std::string host = getenv_or("GCE_METADATA_HOST", is_pod ? "metadata.google.internal" : "");
   if (host.empty()) return std::nullopt;
-  return PodIdentity{.kind = PodIdentity::Kind::google,
-                     .credentials_url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
+  return PodIdentity{
+      .kind = PodIdentity::Kind::google,
+      .credentials_url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
 }
 
 bool is_local_endpoint(PodIdentity::Kind kind) {
@@ -118,8 +120,11 @@ std::optional<PodIdentity> find_pod_identity(const StorageOptions& options) {
   return std::nullopt;
 }
 
-PodCredentialsProvider::PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock)
-    : identity_(std::move(identity)), http_(identity_http_options(std::move(http_options), identity_.kind)), clock_(clock) {}
+PodCredentialsProvider::PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options,
+                                               const Clock& clock)
+    : identity_(std::move(identity)),
+      http_(identity_http_options(std::move(http_options), identity_.kind)),
+      clock_(clock) {}
 
 Result<TemporaryCredentials> PodCredentialsProvider::get_credentials() {
   if (cached_ && clock_.wall_time() + kCredentialsRefreshMargin < cached_->expires_at) return *cached_;
@@ -149,14 +154,17 @@ Result<TemporaryCredentials> PodCredentialsProvider::fetch() {
                        .body = body};
   };
   // STS could not reach the issuer of the token.
-  const auto should_retry = [](const HttpResponse& response) { return response.body.contains("IDPCommunicationError"); };
+  const auto should_retry = [](const HttpResponse& response) {
+    return response.body.contains("IDPCommunicationError");
+  };
   TRY(const HttpResponse response, http_.send(make_request, should_retry));
   if (!response.is_success())
     return fail(response.status < 500 ? Code::permission_denied : Code::unavailable,
                 http_response_error(response, identity_.credentials_url).error());
   TemporaryCredentials credentials = parse_credentials(response.body, kind, clock_.wall_time());
   // They become headers of requests.
-  if (credentials.token.empty() || escape_unprintable(credentials.access_key_id + credentials.token) != credentials.access_key_id + credentials.token)
+  if (credentials.token.empty() || escape_unprintable(credentials.access_key_id + credentials.token) !=
+                                       credentials.access_key_id + credentials.token)
     return fail(errors::StoreGivesNoCredentials{.url = identity_.credentials_url});
   return credentials;
 }

@@ -17,7 +17,7 @@ namespace cc::backup {
 struct PodIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
   std::string credentials_url;
-  std::string token_file{};                                 // the pod's own token; empty for google
+  std::string token_file{};                                        // the pod's own token; empty for google
   std::vector<std::pair<std::string, std::string>> form_fields{};  // beside that token
 };
 // By the variables that each cloud sets in a pod, and that its own programs read. Nothing if they are not set.

@@ -33,9 +33,10 @@ std::string_view reported_md5(const HttpResponse& response) {
   std::string_view tag = response.header("etag");
   if (tag.starts_with('"') && tag.ends_with('"') && tag.size() >= 2) tag = tag.substr(1, tag.size() - 2);
   const bool encrypted = response.header("x-amz-server-side-encryption").starts_with("aws:") ||
-                      !response.header("x-amz-server-side-encryption-customer-algorithm").empty();
+                         !response.header("x-amz-server-side-encryption-customer-algorithm").empty();
   const std::string_view checksum = tag.substr(0, tag.find('-'));
-  const bool is_md5 = checksum.size() == kMd5HexLength && checksum.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+  const bool is_md5 =
+      checksum.size() == kMd5HexLength && checksum.find_first_not_of("0123456789abcdef") == std::string_view::npos;
   return encrypted || !is_md5 ? std::string_view() : tag;
 }
 
@@ -70,17 +71,18 @@ std::optional<Timestamp> upload_start_time(std::string_view initiated, std::stri
   if (const auto listed = parse_timestamp(initiated)) return *listed;
   constexpr std::size_t kTimeInName = 16;
   if (name.size() < kTimeInName) return std::nullopt;
-  const auto named = parse_timestamp(fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
-                                            name.substr(11, 2), name.substr(13, 3)));
+  const auto named = parse_timestamp(fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2),
+                                                 name.substr(6, 5), name.substr(11, 2), name.substr(13, 3)));
   return named ? std::optional(*named) : std::nullopt;
 }
 
 class S3Storage final : public Storage {
  public:
-  S3Storage(S3Options options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+  S3Storage(S3Options options, const Clock& clock)
+      : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
     if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
-    authority_ =
-        options_.use_virtual_host ? options_.bucket.name + "." + options_.endpoint.authority : options_.endpoint.authority;
+    authority_ = options_.use_virtual_host ? options_.bucket.name + "." + options_.endpoint.authority
+                                           : options_.endpoint.authority;
   }
 
   std::string location(const std::string& name) const override {
@@ -119,7 +121,7 @@ class S3Storage final : public Storage {
 
   Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
     return upload_file(*this, name, source_file, on_progress,
-                        [&](std::uint64_t bytes) { return put_multipart(name, source_file, bytes, on_progress); });
+                       [&](std::uint64_t bytes) { return put_multipart(name, source_file, bytes, on_progress); });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
@@ -133,7 +135,8 @@ class S3Storage final : public Storage {
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .key = object_key(name)}));
-    if (!response.is_success() && response.status != 404) return s3_error(response, errors::StoreRemoval{.place = location(name)});
+    if (!response.is_success() && response.status != 404)
+      return s3_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
@@ -160,17 +163,21 @@ class S3Storage final : public Storage {
   Result<S3SigningKey> current_key() {
     if (!pod_credentials_) return options_.signing_key;
     TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
-    return S3SigningKey{.access_key_id = credentials.access_key_id, .secret_access_key = credentials.secret_access_key, .session_token = credentials.token, .region = options_.signing_key.region};
+    return S3SigningKey{.access_key_id = credentials.access_key_id,
+                        .secret_access_key = credentials.secret_access_key,
+                        .session_token = credentials.token,
+                        .region = options_.signing_key.region};
   }
 
   Result<HttpRequest> make_signed_request(const S3Operation& operation) {
     TRY(const S3SigningKey key, current_key());
     const Timestamp now = clock_.wall_time();
-    SignableRequest to_sign{.method = operation.method,
-                   .path = options_.use_virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
-                   .query = operation.query,
-                   .headers = operation.headers,
-                   .payload_sha256 = sha256_hex(operation.body)};
+    SignableRequest to_sign{
+        .method = operation.method,
+        .path = options_.use_virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
+        .query = operation.query,
+        .headers = operation.headers,
+        .payload_sha256 = sha256_hex(operation.body)};
     if (operation.key.empty() && !options_.use_virtual_host) to_sign.path.pop_back();
     to_sign.path += percent_encode(operation.key, true);
     to_sign.headers.insert(
@@ -194,11 +201,13 @@ class S3Storage final : public Storage {
   Result<HttpResponse> send_body(S3Operation operation, const std::string& checksum) {
     const std::string hex = to_hex(checksum);
     operation.headers.emplace_back("content-md5", to_base64(checksum));
-    return send(operation,
-                [&](const HttpResponse& response) { return has_etag_mismatch(response, hex) || is_transmission_error(response); });
+    return send(operation, [&](const HttpResponse& response) {
+      return has_etag_mismatch(response, hex) || is_transmission_error(response);
+    });
   }
 
-  Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
+  Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes,
+                         const ProgressCallback& on_progress) {
     const std::string key = object_key(name);
     TRY(const HttpResponse started, send({.method = "POST", .key = key, .query = {{"uploads", ""}}}));
     if (!started.is_success()) return s3_error(started, location(name));
@@ -220,26 +229,30 @@ class S3Storage final : public Storage {
                      const ProgressCallback& on_progress) {
     std::string parts, checksums;
     std::uint64_t count = 0;
-    TRYV(for_each_file_part(from, compute_part_size(bytes, kMaxParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
-      const std::string checksum = md5(part);
-      TRY(const HttpResponse response,
-          send_body({.method = "PUT",
-                     .key = object_key(name),
-                     .query = {{"partNumber", std::to_string(++count)}, {"uploadId", upload}},
-                     .body = part},
-                    checksum));
-      if (!response.is_success()) return s3_error(response, location(name));
-      if (has_etag_mismatch(response, to_hex(checksum))) return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
-      checksums += checksum;
-      parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, response.header("etag"));
-      if (on_progress) on_progress(offset + part.size(), bytes);
-      return {};
-    }));
+    TRYV(for_each_file_part(
+        from, compute_part_size(bytes, kMaxParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+          const std::string checksum = md5(part);
+          TRY(const HttpResponse response,
+              send_body({.method = "PUT",
+                         .key = object_key(name),
+                         .query = {{"partNumber", std::to_string(++count)}, {"uploadId", upload}},
+                         .body = part},
+                        checksum));
+          if (!response.is_success()) return s3_error(response, location(name));
+          if (has_etag_mismatch(response, to_hex(checksum)))
+            return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+          checksums += checksum;
+          parts +=
+              fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, response.header("etag"));
+          if (on_progress) on_progress(offset + part.size(), bytes);
+          return {};
+        }));
     const std::string list = fmt::format(
         "<CompleteMultipartUpload xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">{}</CompleteMultipartUpload>",
         parts);
     TRY(const HttpResponse completed,
-        send({.method = "POST", .key = object_key(name), .query = {{"uploadId", upload}}, .body = list}, has_error_body));
+        send({.method = "POST", .key = object_key(name), .query = {{"uploadId", upload}}, .body = list},
+             has_error_body));
     // If the response to the first attempt was lost, the upload no longer exists.
     if (!completed.is_success() && completed.status != 404) return s3_error(completed, location(name));
     if (has_error_body(completed)) return s3_error(completed, location(name));
@@ -247,7 +260,8 @@ class S3Storage final : public Storage {
   }
 
   // Amazon reports the checksum of the parts' checksums, rclone that of the whole content.
-  Result<> verify_upload(const std::string& name, const Path& from, std::uint64_t bytes, std::string_view multipart_etag) {
+  Result<> verify_upload(const std::string& name, const Path& from, std::uint64_t bytes,
+                         std::string_view multipart_etag) {
     TRY(const HttpResponse response, send({.method = "HEAD", .key = object_key(name)}));
     if (!response.is_success()) return s3_error(response, location(name));
     bool differs = has_etag_mismatch(response, multipart_etag);
@@ -262,11 +276,13 @@ class S3Storage final : public Storage {
 
   Result<> abort(const std::string& key, const std::string& upload) {
     TRY(const HttpResponse response, send({.method = "DELETE", .key = key, .query = {{"uploadId", upload}}}));
-    if (!response.is_success() && response.status != 404) return s3_error(response, errors::StoreUploadRemoval{.place = location("")});
+    if (!response.is_success() && response.status != 404)
+      return s3_error(response, errors::StoreUploadRemoval{.place = location("")});
     return {};
   }
 
-  Result<pugi::xml_node> parse_xml_root(pugi::xml_document& document, const HttpResponse& response, const char* name) const {
+  Result<pugi::xml_node> parse_xml_root(pugi::xml_document& document, const HttpResponse& response,
+                                        const char* name) const {
     if (document.load_buffer(response.body.data(), response.body.size())) {
       if (const pugi::xml_node root = document.child(name)) return root;
     }

@@ -163,20 +163,22 @@ const std::vector<TestVector> kSuite = {
 
 TEST(SigV4, PassesTheTestSuiteOfAmazon) {
   const S3SigningKey key{.access_key_id = "AKIDEXAMPLE",
-                       .secret_access_key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY",
-                       .region = "us-east-1",
-                       .service = "service"};
+                         .secret_access_key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY",
+                         .region = "us-east-1",
+                         .service = "service"};
   const Timestamp time = parse_timestamp("2015-08-30T12:36:00.000Z").value();
   for (const TestVector& example : kSuite) {
     SignableRequest request{.method = std::string(example.method),
-                   .path = percent_encode(example.path, true),
-                   .query = example.query,
-                   .headers = example.headers,
-                   .payload_sha256 = sha256_hex(example.body)};
+                            .path = percent_encode(example.path, true),
+                            .query = example.query,
+                            .headers = example.headers,
+                            .payload_sha256 = sha256_hex(example.body)};
     request.headers.emplace_back("Host", "example.amazonaws.com");
     request.headers.emplace_back("X-Amz-Date", format_amz_date(time));
     if (!example.token.empty()) request.headers.emplace_back("X-Amz-Security-Token", example.token);
-    EXPECT_THAT(build_s3_authorization_header(key, request, time), EndsWith("Signature=" + std::string(example.signature))) << example.name;
+    EXPECT_THAT(build_s3_authorization_header(key, request, time),
+                EndsWith("Signature=" + std::string(example.signature)))
+        << example.name;
   }
 }
 
@@ -185,19 +187,20 @@ class S3Examples : public testing::Test {
  protected:
   std::string authorized(std::string method, std::string path, Fields query, Fields headers,
                          std::string_view body = "") {
-    const S3SigningKey key{
-        .access_key_id = "AKIAIOSFODNN7EXAMPLE", .secret_access_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", .region = "us-east-1"};
+    const S3SigningKey key{.access_key_id = "AKIAIOSFODNN7EXAMPLE",
+                           .secret_access_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
+                           .region = "us-east-1"};
     const Timestamp time = parse_timestamp("2013-05-24T00:00:00.000Z").value();
     headers.emplace_back("Host", "examplebucket.s3.amazonaws.com");
     headers.emplace_back("x-amz-content-sha256", sha256_hex(body));
     headers.emplace_back("x-amz-date", format_amz_date(time));
     return build_s3_authorization_header(key,
-                         {.method = std::move(method),
-                          .path = std::move(path),
-                          .query = std::move(query),
-                          .headers = std::move(headers),
-                          .payload_sha256 = sha256_hex(body)},
-                         time);
+                                         {.method = std::move(method),
+                                          .path = std::move(path),
+                                          .query = std::move(query),
+                                          .headers = std::move(headers),
+                                          .payload_sha256 = sha256_hex(body)},
+                                         time);
   }
 };
 

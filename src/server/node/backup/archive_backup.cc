@@ -28,8 +28,8 @@ backup::ArchiveSummary make_history_reference(const Settings& settings) {
 Result<> check_archive_cluster(const std::string& cluster_id, const archive::ArchiveInfo& extent) {
   if (extent.cluster_id.empty()) return fail(errors::BackupArchiveNotCreated{.server = extent.primary_endpoint});
   if (extent.cluster_id == cluster_id) return {};
-  return fail(
-      errors::BackupArchiveOfOtherCluster{.server = extent.primary_endpoint, .found = extent.cluster_id, .cluster = cluster_id});
+  return fail(errors::BackupArchiveOfOtherCluster{
+      .server = extent.primary_endpoint, .found = extent.cluster_id, .cluster = cluster_id});
 }
 
 // The reason why the archive does not belong to this cluster; "" if it does.
@@ -76,31 +76,34 @@ std::unexpected<Error> history_not_included_error(Error error) {
 }
 
 Result<HistoryCollector> make_history_collector(const Settings& settings, const Path& state_file, const Clock& clock,
-                                       const std::stop_token& stop) {
+                                                const std::stop_token& stop) {
   if (settings.database.host.empty()) return HistoryCollector();
   if (settings.backup.archive != "included") {
-    return HistoryCollector([settings, &clock](const Path& copy, const Path&) { return read_history_reference(settings, copy, clock); });
+    return HistoryCollector(
+        [settings, &clock](const Path& copy, const Path&) { return read_history_reference(settings, copy, clock); });
   }
   const archive::ArchiveOptions options = make_archive_options(settings);
   auto first = archive::ArchiveSnapshot::acquire(options, clock);
   if (!first) return history_not_included_error(std::move(first).error());
   const auto snapshot = std::make_shared<archive::ArchiveSnapshot>(*std::move(first));
   await_state(state::ChangeFeed(state_file), snapshot->info().position, clock, stop);
-  return HistoryCollector(
-      [settings, options, snapshot, stop, &clock](const Path& copy, const Path& dump) -> Result<backup::ArchiveSummary> {
-        TRY(const auto local, state::ChangeFeed(copy).read_head({}));
-        // Nodes delete history that is archived. They may have deleted changes since then that this dump would lack.
-        if (is_behind(snapshot->info().position, local.archive_position)) {
-          auto refreshed = archive::ArchiveSnapshot::acquire(options, clock);
-          if (!refreshed) return history_not_included_error(std::move(refreshed).error());
-          *snapshot = *std::move(refreshed);
-        }
-        if (auto matches = check_archive_cluster(local.cluster_id, snapshot->info()); !matches) return history_not_included_error(std::move(matches).error());
-        if (auto dumped = snapshot->write_dump(dump, stop); !dumped) return history_not_included_error(std::move(dumped).error());
-        backup::ArchiveSummary out = make_history_reference(settings);
-        set_history_position(out, snapshot->info());
-        return out;
-      });
+  return HistoryCollector([settings, options, snapshot, stop, &clock](
+                              const Path& copy, const Path& dump) -> Result<backup::ArchiveSummary> {
+    TRY(const auto local, state::ChangeFeed(copy).read_head({}));
+    // Nodes delete history that is archived. They may have deleted changes since then that this dump would lack.
+    if (is_behind(snapshot->info().position, local.archive_position)) {
+      auto refreshed = archive::ArchiveSnapshot::acquire(options, clock);
+      if (!refreshed) return history_not_included_error(std::move(refreshed).error());
+      *snapshot = *std::move(refreshed);
+    }
+    if (auto matches = check_archive_cluster(local.cluster_id, snapshot->info()); !matches)
+      return history_not_included_error(std::move(matches).error());
+    if (auto dumped = snapshot->write_dump(dump, stop); !dumped)
+      return history_not_included_error(std::move(dumped).error());
+    backup::ArchiveSummary out = make_history_reference(settings);
+    set_history_position(out, snapshot->info());
+    return out;
+  });
 }
 
 }  // namespace
@@ -118,29 +121,31 @@ archive::ArchiveOptions make_archive_options(const Settings& settings) {
           .max_connection_lifetime = database.max_lifetime};
 }
 
-Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file, const Clock& clock,
-                                 const std::stop_token& stop) {
+Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file,
+                                                        const Clock& clock, const std::stop_token& stop) {
   TRY(auto history, make_history_collector(settings, state_file, clock, stop));
   return backup::CreateBackupOptions{.state_file = state_file,
-                        .scratch_dir = settings.temp_dir,
-                        .node_id = settings.raft.node_id,
-                        .dump_archive = std::move(history),
-                        .stop = stop};
+                                     .scratch_dir = settings.temp_dir,
+                                     .node_id = settings.raft.node_id,
+                                     .dump_archive = std::move(history),
+                                     .stop = stop};
 }
 
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view encryption_key,
-                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& on_progress,
-                                       const std::stop_token& stop) {
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file,
+                                       std::string_view encryption_key, const Path& scratch_dir, const Clock& clock,
+                                       const backup::ProgressCallback& on_progress, const std::stop_token& stop) {
   const auto restore = [&](const backup::Manifest& manifest, const Path& dump) -> Result<> {
     Result<> result = fail(errors::VerifyNeedsDatabase{});
     if (!settings.database.host.empty()) {
-      result = archive::verify_dump(
-          make_archive_options(settings), {.file = dump, .cluster_id = manifest.state_summary.position.cluster_id}, clock, stop);
+      result =
+          archive::verify_dump(make_archive_options(settings),
+                               {.file = dump, .cluster_id = manifest.state_summary.position.cluster_id}, clock, stop);
     }
     if (result) return result;
     return fail(std::move(result).error().with_context(errors::BackupHistoryNotVerified{.file = file.location()}));
   };
-  return backup::verify_backup(file, encryption_key, backup::VerifyLevel::rows, scratch_dir, on_progress, restore, stop);
+  return backup::verify_backup(file, encryption_key, backup::VerifyLevel::rows, scratch_dir, on_progress, restore,
+                               stop);
 }
 
 ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster_id, const Clock& clock) {
@@ -158,7 +163,7 @@ ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster
 }
 
 Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
-                               const Clock& clock) {
+                                   const Clock& clock) {
   TRYV(backup::require_archive_dump(manifest, manifest.backup_name()));
   if (settings.database.host.empty()) {
     return fail(errors::HistoryRestoreNeedsDatabase{});
@@ -168,25 +173,29 @@ Result<> check_can_restore_history(const Settings& settings, const backup::Manif
 }
 
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
-                                             const Path& dump_file, bool replace_existing, const Clock& clock) {
+                                                  const Path& dump_file, bool replace_existing, const Clock& clock) {
   TRY(const auto result,
       archive::restore_dump(make_archive_options(settings),
-                            {.file = dump_file, .cluster_id = manifest.state_summary.position.cluster_id}, replace_existing, clock));
-  kBackupLog.info(
-      "restored the history into the archive",
-      {{"server", result.info.primary_endpoint}, {"revision", result.info.revision}, {"set_aside", result.previous_archive.name}});
-  return HistoryRestoreResult{
-      .location = format_archive_location(result.info, settings), .revision = result.info.revision, .previous_history = result.previous_archive};
+                            {.file = dump_file, .cluster_id = manifest.state_summary.position.cluster_id},
+                            replace_existing, clock));
+  kBackupLog.info("restored the history into the archive", {{"server", result.info.primary_endpoint},
+                                                            {"revision", result.info.revision},
+                                                            {"set_aside", result.previous_archive.name}});
+  return HistoryRestoreResult{.location = format_archive_location(result.info, settings),
+                              .revision = result.info.revision,
+                              .previous_history = result.previous_archive};
 }
 
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace_existing,
-                                        const Clock& clock, const backup::ProgressCallback& on_progress) {
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file,
+                                             bool replace_existing, const Clock& clock,
+                                             const backup::ProgressCallback& on_progress) {
   TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest stored_manifest, backup::read_manifest(file, key));
   TRYV(check_can_restore_history(settings, stored_manifest, replace_existing, clock));
   if (const auto state_file = find_state_file(settings)) {
     TRY(const auto local, state::ChangeFeed(*state_file).read_head({}));
-    if (const std::string& backup_cluster_id = stored_manifest.state_summary.position.cluster_id; local.cluster_id != backup_cluster_id) {
+    if (const std::string& backup_cluster_id = stored_manifest.state_summary.position.cluster_id;
+        local.cluster_id != backup_cluster_id) {
       return fail(errors::HistoryRestoreOfOtherCluster{
           .folder = settings.data_dir.string(), .cluster = local.cluster_id, .backup_cluster = backup_cluster_id});
     }

@@ -22,19 +22,20 @@ archive::ArchiveOptions make_archive_options(const Settings& settings);
 // configured archive there is none. With "referenced", an unreachable archive is no error; the manifest records it.
 // With "included", a snapshot of the archive is held from this call on. It is not newer than the state in the backup,
 // so a restored node has all changes that the snapshot lacks. The clock must outlive the result.
-Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file, const Clock& clock,
-                                 const std::stop_token& stop = {});
+Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file,
+                                                        const Clock& clock, const std::stop_token& stop = {});
 
 // As backup::verify() with Level::rows. If the backup includes the history, it is restored into temporary tables of the
 // database in the settings: without that database, the backup is not verified.
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view encryption_key,
-                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& on_progress = {},
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file,
+                                       std::string_view encryption_key, const Path& scratch_dir, const Clock& clock,
+                                       const backup::ProgressCallback& on_progress = {},
                                        const std::stop_token& stop = {});
 
 // The current position of the archive that belongs to a backup of this cluster.
 struct ArchiveInfo {
   std::string location;  // "10.0.0.11:5432/config_center"
-  std::string error;  // why the archive is unreachable or unusable; "" if it is usable
+  std::string error;     // why the archive is unreachable or unusable; "" if it is usable
   Revision revision = 0;
   bool has_rows = false;
 };
@@ -48,12 +49,13 @@ struct HistoryRestoreResult {
 };
 // The errors that restore_history_dump() and restore_history() would return before they change anything.
 Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
-                               const Clock& clock);
+                                   const Clock& clock);
 // Restores the history from a dump that was extracted from the backup with this manifest; see archive::restore_dump().
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
-                                             const Path& dump_file, bool replace_existing, const Clock& clock);
+                                                  const Path& dump_file, bool replace_existing, const Clock& clock);
 // The same, directly from the backup. The state in the backup is not used.
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace_existing,
-                                        const Clock& clock, const backup::ProgressCallback& on_progress = {});
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file,
+                                             bool replace_existing, const Clock& clock,
+                                             const backup::ProgressCallback& on_progress = {});
 
 }  // namespace cc::node

@@ -32,8 +32,9 @@ std::string getenv_or_empty(const char* name) {
 // Reads the environment variables that the programs of each provider use.
 Result<std::string> read_credentials_from_env(std::string_view type) {
   if (type == "s3") {
-    return std::string(trim(fmt::format("{} {} {}", getenv_or_empty("AWS_ACCESS_KEY_ID"),
-                                        getenv_or_empty("AWS_SECRET_ACCESS_KEY"), getenv_or_empty("AWS_SESSION_TOKEN"))));
+    return std::string(
+        trim(fmt::format("{} {} {}", getenv_or_empty("AWS_ACCESS_KEY_ID"), getenv_or_empty("AWS_SECRET_ACCESS_KEY"),
+                         getenv_or_empty("AWS_SESSION_TOKEN"))));
   }
   if (type == "azure") return getenv_or_empty("AZURE_STORAGE_CONNECTION_STRING");
   const std::string file = type == "gcs" ? getenv_or_empty("GOOGLE_APPLICATION_CREDENTIALS") : "";
@@ -42,8 +43,8 @@ Result<std::string> read_credentials_from_env(std::string_view type) {
 }
 
 struct ClusterClone {
-  std::string timeline{};  // empty: there is none
-  Timestamp restored_at{};         // by the clock of the copy
+  std::string timeline{};   // empty: there is none
+  Timestamp restored_at{};  // by the clock of the copy
 };
 
 // The cluster of the latest backup, if that was restored from `local_timeline`.
@@ -59,7 +60,7 @@ ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, 
 }  // namespace
 
 Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
-                                                      const std::stop_token& stop) {
+                                                             const std::stop_token& stop) {
   const auto& config = settings.backup;
   backup::StorageOptions options{.type = config.type,
                                  .path = config.path,
@@ -77,7 +78,7 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
 }
 
 Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                 const std::stop_token& stop) {
+                                    const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
   if (is_file) return backup::make_local_file_ref(name);
@@ -91,7 +92,8 @@ Result<backup::FileRef> find_backup(const Settings& settings, const std::string&
 }
 
 Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& encryption_key, const Path& state_file, Timestamp now) {
+                                                                const std::string& encryption_key,
+                                                                const Path& state_file, Timestamp now) {
   TRY(auto backups, backup::list_backups(storage, encryption_key, now));
   TRY(const state::Timeline local_timeline, state::read_timeline_from_file(state_file));
   backup::filter_by_timeline(backups, local_timeline);
@@ -105,7 +107,9 @@ backup::RetentionPolicy make_backup_retention_policy(const Settings& settings) {
 backup::RevisionAgeFn make_revision_age_function(const Path& state_file) {
   auto ages = state::read_cluster_clock(state_file);
   if (!ages) kBackupLog.warn("cannot determine the age of backups: none is deleted by age", {{"reason", ages.error()}});
-  return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) { return ages.revision_age(revision); };
+  return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) {
+    return ages.revision_age(revision);
+  };
 }
 
 BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock)
@@ -114,7 +118,7 @@ BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_fil
       clock_(clock),
       refresh_thread_([this](const std::stop_token& stop) { run_refresh_loop(stop); }) {}
 
-// A backup in a local folder is known only to the node that has made it, which may no longer be the leader.
+// A backup in a local directory is known only to the node that has made it, which may no longer be the leader.
 void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
   const auto storage = open_backup_storage(settings_, clock_, stop);
   if (!storage) return;  // run() logs it
@@ -127,7 +131,7 @@ BackupScheduler::Status BackupScheduler::status() const {
   return status_;
 }
 
-// Lists the backups and sets the status from the newest verified one, also after a start. Ignores backups with a time
+// Lists the backups and sets the status from the latest verified one, also after a start. Ignores backups with a time
 // in the future, which were made while the clock was ahead: they would delay the next backup and the alert for
 // missing backups.
 Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(const StoragePtr& storage) {
@@ -152,7 +156,8 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
   const MutexLock lock(mutex_);
   if (number >= applied_refresh_sequence_) {  // otherwise the other thread has a newer list
     applied_refresh_sequence_ = number;
-    status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->created_at); });
+    status_.last_success_at =
+        latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->created_at); });
     status_.last_verified_at = latest([](const backup::StoredBackup& stored) { return stored.verified_at; });
     status_.last_size_bytes = best != backups.end() ? best->size_bytes : 0;
     newer_clone_timeline_ = std::move(clone.timeline);
@@ -175,7 +180,8 @@ bool BackupScheduler::should_supersede_clone() {
 }
 
 // A failed trial restore is logged and repeated with the next backup.
-void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBackup>& backups, const std::stop_token& stop) {
+void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBackup>& backups,
+                                           const std::stop_token& stop) {
   const auto interval = settings_.backup.restored_every;
   const auto latest = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
   const Timestamp now = clock_.wall_time();
@@ -206,7 +212,8 @@ void BackupScheduler::run_post_backup_tasks(const StoragePtr& storage, const std
   if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
   trial_restore_if_due(*backups, stop);
   if (stop.stop_requested()) return;
-  for (const backup::StoredBackup& old : backup::select_expired_backups(*backups, make_backup_retention_policy(settings_), make_revision_age_function(state_file_))) {
+  for (const backup::StoredBackup& old : backup::select_expired_backups(
+           *backups, make_backup_retention_policy(settings_), make_revision_age_function(state_file_))) {
     if (const auto removed = backup::remove_backup(old); !removed) {
       kBackupLog.warn("cannot delete an old backup", {{"reason", removed.error()}});
     } else {
@@ -219,7 +226,8 @@ void BackupScheduler::run_post_backup_tasks(const StoragePtr& storage, const std
 void BackupScheduler::remove_unless_verified(const StoragePtr& storage, const std::string& name) {
   const auto backups = refresh_backup_list(storage);
   if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
-  const auto old = std::ranges::find_if(*backups, [&](const backup::StoredBackup& stored) { return stored.file.name == name; });
+  const auto old =
+      std::ranges::find_if(*backups, [&](const backup::StoredBackup& stored) { return stored.file.name == name; });
   if (old == backups->end() || old->verified_at) return;
   if (const auto removed = backup::remove_backup(*old); !removed)
     kBackupLog.warn("cannot delete a backup that was not verified", {{"reason", removed.error()}});
@@ -230,7 +238,8 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
   const std::string& key = settings_.security.encryption_key;
   const auto create = [&]() -> Result<backup::CreateBackupResult> {
     TRY(const backup::CreateBackupOptions source, make_backup_options(settings_, state_file_, clock_, stop));
-    return backup::create_backup(source, storage, key, clock_.wall_time());  // releases the snapshot of the archive afterwards
+    return backup::create_backup(source, storage, key,
+                                 clock_.wall_time());  // releases the snapshot of the archive afterwards
   };
   TRY(const backup::CreateBackupResult created, create());
   // Otherwise each retry would leave a backup, until the disk is full.
@@ -264,9 +273,11 @@ void BackupScheduler::run(const std::stop_token& stop) {
     kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
                     {{"key_file", key.string()}});
   }
-  Timestamp since = clock_.wall_time();  // without backups the first one is made at the next scheduled time, not at each start
+  Timestamp since =
+      clock_.wall_time();  // without backups the first one is made at the next scheduled time, not at each start
   std::chrono::milliseconds retry = kMinBackupRetryDelay;
-  if (const auto found = refresh_backup_list(*storage); found && status().last_success_at) since = *status().last_success_at;
+  if (const auto found = refresh_backup_list(*storage); found && status().last_success_at)
+    since = *status().last_success_at;
   SteadyTime next_supersede_at = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
   const auto is_supersede_due = [&] { return should_supersede_clone() && clock_.now() >= next_supersede_at; };
   while (!stop.stop_requested()) {
@@ -289,7 +300,8 @@ void BackupScheduler::run(const std::stop_token& stop) {
       }
       // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
       const SteadyTime retry_at = clock_.now() + retry;
-      static_cast<void>(sleep_until_due(*cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
+      static_cast<void>(
+          sleep_until_due(*cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
       retry = std::min(2 * retry, kMaxBackupRetryDelay);
       continue;
     }

@@ -18,16 +18,17 @@
 
 namespace cc::node {
 
-// Opens the storage in backup.storage. A folder is backups/ under data_dir unless a path is configured. Credentials
+// Opens the storage in backup.storage. A directory is backups/ under data_dir unless a path is configured. Credentials
 // of an object store that are not configured are read from the environment variables of the provider's programs.
 Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
-                                                      const std::stop_token& stop = {});
+                                                             const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
 Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                 const std::stop_token& stop = {});
+                                    const std::stop_token& stop = {});
 // The backups in the storage of the timeline whose state is in the file `state_file`, and unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& encryption_key, const Path& state_file, Timestamp now);
+                                                                const std::string& encryption_key,
+                                                                const Path& state_file, Timestamp now);
 backup::RetentionPolicy make_backup_retention_policy(const Settings& settings);
 // The age of backups by the cluster clock in that state file; 0 for every revision if the file cannot be read.
 backup::RevisionAgeFn make_revision_age_function(const Path& state_file);
@@ -46,8 +47,8 @@ class BackupScheduler {
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
     std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;  // time of the last one
-    std::optional<Timestamp> last_restore_failure_at;             // time of the last failed trial restore
-    std::uint64_t last_size_bytes = 0;                         // size of the last verified backup
+    std::optional<Timestamp> last_restore_failure_at;  // time of the last failed trial restore
+    std::uint64_t last_size_bytes = 0;                 // size of the last verified backup
     std::chrono::milliseconds last_duration{};
     std::uint64_t success_count = 0, failure_count = 0;
   };

@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
-#include "server/node/backup/backup_scheduler.h"
-#include "server/node/state_quarantine.h"
 #include "server/node/logger.h"
+#include "server/node/state_quarantine.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -27,7 +27,8 @@ Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& sett
 Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
   const std::string& requested = settings.backup.restore_from;
   TRY(const auto backups, list_with_any_key(settings, clock, stop));
-  TRY(backup::FileRef file, requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
+  TRY(backup::FileRef file,
+      requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
   TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(check_backup_not_superseded(manifest, backups));
@@ -53,12 +54,15 @@ Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBac
   return latest.file;
 }
 
-Result<> check_backup_not_superseded(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups) {
-  if (backup::find_latest_backup(backups) == nullptr) return {};  // then `latest` is refused, and only a name can choose
+Result<> check_backup_not_superseded(const backup::Manifest& requested,
+                                     const std::vector<backup::StoredBackup>& backups) {
+  if (backup::find_latest_backup(backups) == nullptr)
+    return {};  // then `latest` is refused, and only a name can choose
   const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
     if (!stored.manifest) return false;
     const state::Timeline& backup_timeline = stored.manifest->state_summary.timeline;
-    return !backup_timeline.id.empty() && backup_timeline.id != requested.state_summary.timeline.id && backup::is_in_timeline_history(backup_timeline, requested);
+    return !backup_timeline.id.empty() && backup_timeline.id != requested.state_summary.timeline.id &&
+           backup::is_in_timeline_history(backup_timeline, requested);
   });
   if (later == backups.end()) return {};
   return fail(errors::RestoredSinceBackup{.backup = requested.backup_name(), .later = later->file.name});

@@ -19,9 +19,10 @@ Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBac
 
 // Fails if the latest backup was made after a restore, and the wanted one is from before it. Then the setting is
 // probably left from that restore, and would discard all that has happened since.
-Result<> check_backup_not_superseded(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups);
+Result<> check_backup_not_superseded(const backup::Manifest& requested,
+                                     const std::vector<backup::StoredBackup>& backups);
 
-// Restores the backup into a folder of its own, while the node runs without data. It may take long.
+// Restores the backup into a directory of its own, while the node runs without data. It may take long.
 Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop);
 
 // After the node has stopped: makes the prepared data those of the node, unless it has got a log in the meantime.

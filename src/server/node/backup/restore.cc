@@ -1,4 +1,4 @@
-// Steps of a restore in the data folder:
+// Steps of a restore in the data directory:
 //
 // 1. Create restoring/ with a new state and a new log.      After a crash: removed at the next start.
 // 2. Write restoring/ready with the target of the old data.  The restore is now decided.
@@ -18,11 +18,11 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/encrypted_content.h"
-#include "server/node/backup/errors.h"
 #include "server/node/backup/backup_scheduler.h"
-#include "server/node/state_quarantine.h"
+#include "server/node/backup/errors.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
+#include "server/node/state_quarantine.h"
 #include "store/consensus/log.h"
 #include "store/encryption/keyring.h"
 #include "store/state/sqlite/inspect_file.h"
@@ -88,17 +88,18 @@ Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restor
   const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
-  std::erase_if(matching_keys, [&](const std::string& key) { return !encryption::can_unwrap_keyring(access.wrapped_keyring, key); });
+  std::erase_if(matching_keys,
+                [&](const std::string& key) { return !encryption::can_unwrap_keyring(access.wrapped_keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
   access.wrapped_keyring = later->merged_with(*earlier).with_observer_grants({}).wrap(matching_keys);
   return {};
 }
 
-// The newest state of a cluster in the data folder whose position can be read.
+// The latest state of a cluster in the data directory whose position can be read.
 struct ReplacedState {
   Path file;
   state::AppliedPosition position;
-  bool quarantined = false;  // as damaged: the node may have had newer data afterwards
+  bool quarantined = false;  // as corrupt: the node may have had newer data afterwards
 };
 std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
   for (const bool quarantined : {false, true}) {
@@ -111,9 +112,9 @@ std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
   return std::nullopt;
 }
 
-// Empty if there is no state, if the pages that are needed are damaged, or if it is older or of another cluster.
+// Empty if there is no state, if the pages that are needed are corrupt, or if it is older or of another cluster.
 std::optional<state::ChangesSinceBackup> compare_replaced_data(const std::optional<ReplacedState>& replaced,
-                                                         const backup::Manifest& manifest, Timestamp now) {
+                                                               const backup::Manifest& manifest, Timestamp now) {
   if (!replaced) return std::nullopt;
   auto changes = state::compute_changes_since_backup(replaced->file, manifest.state_summary.position, now);
   if (!changes) return std::nullopt;
@@ -135,14 +136,14 @@ Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& sta
   return fail(errors::RestoreNeedsPreviousKey{});
 }
 
-// The dump is in the same folder as the state and the log that are created from the backup.
+// The dump is in the same directory as the state and the log that are created from the backup.
 Path archive_dump_path(const Path& directory) {
   return directory / "archive.dump";
 }
 
-// Creates a log and a state in a separate folder.
-Result<RestoreResult> stage_restore(const Settings& settings, const RestoreRequest& request, const Path& directory, const Clock& clock,
-                       const backup::ProgressCallback& on_progress) {
+// Creates a log and a state in a separate directory.
+Result<RestoreResult> stage_restore(const Settings& settings, const RestoreRequest& request, const Path& directory,
+                                    const Clock& clock, const backup::ProgressCallback& on_progress) {
   using LaterChanges = state::RestoreOptions::LaterChanges;
   TRYV(make_directories(directory, 0700));
   TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
@@ -150,7 +151,8 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   const Path state = directory / "state.db";
   RestoreResult out;
   const auto before = find_replaced_state(settings);
-  TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress, request.restore_archive ? archive_dump_path(directory) : Path()));
+  TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress,
+                                           request.restore_archive ? archive_dump_path(directory) : Path()));
   state::RestoreOptions options{.later_changes = request.later_changes,
                                 .known_changes = request.changes_since_backup,
                                 .backup_name = out.manifest.backup_name(),
@@ -158,7 +160,8 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                 .replaced_position = before ? before->position : state::AppliedPosition()};
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
     if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
-      options.later_changes = LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
+      options.later_changes =
+          LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
       options.known_changes = *std::move(changes);
     }
   }
@@ -206,12 +209,13 @@ Result<std::string> find_backup_encryption_key(const Settings& settings, const b
 }
 
 Path generated_encryption_key_path(const Settings& settings) {
-  const bool is_configured = settings.origin_by_setting.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
+  const bool is_configured =
+      settings.origin_by_setting.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
   return is_configured || settings.is_production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
 }
 
-Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
-                                const backup::ProgressCallback& on_progress) {
+Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
+                                                 const Clock& clock, const backup::ProgressCallback& on_progress) {
   TRY(const Path state, find_state_file(settings));
   TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
   TRY(const std::string key, select_backup_key(settings, encrypt));
@@ -219,7 +223,8 @@ Result<backup::CreateBackupResult> create_backup(const Settings& settings, const
 }
 
 Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
-                                           const backup::ProgressCallback& on_progress, const backup::ProgressCallback& on_upload_progress) {
+                                                            const backup::ProgressCallback& on_progress,
+                                                            const backup::ProgressCallback& on_upload_progress) {
   TRY(const Path state, find_state_file(settings));
   TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
   TRY(const std::string key, select_backup_key(settings, encrypt));
@@ -228,19 +233,22 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
 }
 
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
-                                                 const Clock& clock) {
+                                                            const Clock& clock) {
   TRY(const Path state, find_state_file(settings));
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
   return state::compute_changes_since_backup(state, manifest.state_summary.position, clock.wall_time());
 }
 
-RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const RestoreRequest& request, const backup::Manifest& manifest) {
+RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const RestoreRequest& request,
+                                             const backup::Manifest& manifest) {
   using LaterChanges = state::RestoreOptions::LaterChanges;
   using Coverage = RestoreCarryOverPlan::Coverage;
-  if (request.later_changes == LaterChanges::known) return {.revocation_coverage = Coverage::all, .includes_used_revisions = true};
+  if (request.later_changes == LaterChanges::known)
+    return {.revocation_coverage = Coverage::all, .includes_used_revisions = true};
   const auto replaced = find_replaced_state(settings);
-  RestoreCarryOverPlan carry_over{.revocation_coverage = Coverage::none, .includes_used_revisions = replaced && !replaced->quarantined};
+  RestoreCarryOverPlan carry_over{.revocation_coverage = Coverage::none,
+                                  .includes_used_revisions = replaced && !replaced->quarantined};
   // With none, data that are newer than the backup are refused.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
@@ -249,7 +257,7 @@ RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const Res
 }
 
 Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                              const backup::ProgressCallback& on_progress) {
+                                   const backup::ProgressCallback& on_progress) {
   TRYV(check_directory_owner(settings.data_dir));
   TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRYV(resolve_pending_restore(directory));
@@ -262,7 +270,7 @@ Result<RestoreResult> restore_data(const Settings& settings, const RestoreReques
 }
 
 Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                                 const backup::ProgressCallback& on_progress) {
+                                      const backup::ProgressCallback& on_progress) {
   const Path staging_dir = settings.data_dir / "restoring";
   const auto build_all = [&]() -> Result<RestoreResult> {
     if (request.restore_archive) {
@@ -272,7 +280,8 @@ Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreReq
     }
     TRY(RestoreResult result, stage_restore(settings, request, staging_dir, clock, on_progress));
     if (!request.restore_archive) return result;
-    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir), request.replace_existing, clock));
+    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir),
+                                             request.replace_existing, clock));
     TRYV(remove_tree(archive_dump_path(staging_dir)));
     return result;
   };

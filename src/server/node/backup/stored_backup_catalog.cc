@@ -11,7 +11,8 @@ namespace cc::node {
 namespace {
 
 contract::BackupInfo to_backup_info(const backup::StoredBackup& stored) {
-  contract::BackupInfo out{.name = stored.file.name, .size_bytes = stored.size_bytes, .outcome = "unreadable", .error = stored.read_error};
+  contract::BackupInfo out{
+      .name = stored.file.name, .size_bytes = stored.size_bytes, .outcome = "unreadable", .error = stored.read_error};
   if (!stored.manifest || !stored.read_error.empty()) return out;
   out.created_at = stored.manifest->created_at;
   out.timeline = stored.manifest->state_summary.timeline.id;
@@ -31,7 +32,8 @@ void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, con
   if (!local_timeline) return;
   std::vector<backup::StoredBackup> local, others;
   for (backup::StoredBackup& stored : backups)
-    (stored.manifest && backup::is_in_timeline_history(*local_timeline, *stored.manifest) ? local : others).push_back(std::move(stored));
+    (stored.manifest && backup::is_in_timeline_history(*local_timeline, *stored.manifest) ? local : others)
+        .push_back(std::move(stored));
   std::ranges::move(others, std::back_inserter(local));
   backups = std::move(local);
 }

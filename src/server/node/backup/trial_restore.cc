@@ -56,7 +56,8 @@ class StartupWaiter {
   }
   Result<Revision> wait(const std::stop_token& stop) {
     MutexLock lock(mutex_);
-    if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&]() REQUIRES(mutex_) { return outcome_.has_value(); })) return *outcome_;
+    if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&]() REQUIRES(mutex_) { return outcome_.has_value(); }))
+      return *outcome_;
     TRYV(check_not_stopped(stop));
     return fail(errors::TrialNodeNotReady{.minutes = kTrialRestoreTimeout.count()});
   }
@@ -81,12 +82,13 @@ Result<> check_node_ready(std::uint16_t port) {
 }
 
 Result<> run_trial_node(const Settings& settings, const backup::Manifest& manifest, const Clock& clock,
-                  const std::stop_token& stop) {
+                        const std::stop_token& stop) {
   StartupWaiter waiter;
   TRY(DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRY(const auto node, Node::start(settings, std::move(directory), clock, waiter.callbacks(), stop));
   TRY(const Revision revision, waiter.wait(stop));
-  if (revision < manifest.state_summary.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
+  if (revision < manifest.state_summary.position.revision)
+    return fail(errors::TrialNodeWrongRevision{.revision = revision});
   TRYV(check_node_ready(node->port()));
   node->stop();
   return {};
@@ -94,15 +96,17 @@ Result<> run_trial_node(const Settings& settings, const backup::Manifest& manife
 
 }  // namespace
 
-Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir, const Clock& clock,
-                       const backup::ProgressCallback& on_progress, const std::stop_token& stop) {
+Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir,
+                           const Clock& clock, const backup::ProgressCallback& on_progress,
+                           const std::stop_token& stop) {
   TRY(const backup::ScratchDirectory work_dir, backup::ScratchDirectory::create(scratch_dir));
   TRY(const Settings trial_settings, make_trial_settings(settings, work_dir.path() / "node"));
   kBackupLog.info("trial restore of a backup started", {{"file", backup.location()}});
   const auto trial_error = [&](Error error) {
     return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.location()}));
   };
-  const RestoreRequest request{.backup = backup, .later_changes = state::RestoreOptions::LaterChanges::none, .stop = stop};
+  const RestoreRequest request{
+      .backup = backup, .later_changes = state::RestoreOptions::LaterChanges::none, .stop = stop};
   auto restored = restore_data(trial_settings, request, clock, on_progress);
   if (!restored) return trial_error(std::move(restored).error());
   if (auto result = run_trial_node(trial_settings, restored->manifest, clock, stop); !result)

@@ -1,4 +1,4 @@
-// The most thorough verification of a backup: restores it into a temporary folder, starts a node on it, and sends it
+// The most thorough verification of a backup: restores it into a temporary directory, starts a node on it, and sends it
 // requests.
 #pragma once
 
@@ -12,10 +12,11 @@
 
 namespace cc::node {
 
-// requires: verify_backup() has succeeded. `scratch_dir`: a folder on a disk with room for three copies of the state. The
-// node needs as much memory as any other. It connects to no other node, database or cache, and listens on this machine
-// only. unavailable once `stop` is requested.
-Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir, const Clock& clock,
-                       const backup::ProgressCallback& on_progress = {}, const std::stop_token& stop = {});
+// requires: verify_backup() has succeeded. `scratch_dir`: a directory on a disk with room for three copies of the
+// state. The node needs as much memory as any other. It connects to no other node, database or cache, and listens on
+// this machine only. unavailable once `stop` is requested.
+Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir,
+                           const Clock& clock, const backup::ProgressCallback& on_progress = {},
+                           const std::stop_token& stop = {});
 
 }  // namespace cc::node

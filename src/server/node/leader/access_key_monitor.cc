@@ -12,12 +12,13 @@
 namespace cc::node {
 namespace {
 
-Result<> propose_key_command(const AccessKeyMonitorDependencies& dependencies, const log::Command& command, const std::stop_token& stop) {
+Result<> propose_key_command(const AccessKeyMonitorDependencies& dependencies, const log::Command& command,
+                             const std::stop_token& stop) {
   return propose_and_wait(dependencies.log, command.SerializeAsString(), std::chrono::seconds(10), stop);
 }
 
-Result<> store_key_usage(const AccessKeyMonitorDependencies& dependencies, const std::vector<state::AccessKeyTimes>& keys,
-                        const std::stop_token& stop) {
+Result<> store_key_usage(const AccessKeyMonitorDependencies& dependencies,
+                         const std::vector<state::AccessKeyTimes>& keys, const std::stop_token& stop) {
   std::vector<std::string> ids;
   ids.reserve(keys.size());
   for (const state::AccessKeyTimes& key : keys)

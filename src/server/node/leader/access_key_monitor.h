@@ -18,7 +18,8 @@ struct AccessKeyMonitorDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
-  std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)> query_last_used;  // service::query_cluster_key_usage()
+  std::function<std::vector<Timestamp>(const std::vector<std::string>& ids)>
+      query_last_used;  // service::query_cluster_key_usage()
 };
 
 // Stores the uses only if one of them is the first of its access key, or an hour later than the stored one.

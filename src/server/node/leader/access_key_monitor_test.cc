@@ -32,12 +32,14 @@ class AccessKeyMonitorTest : public testing::Test {
       return std::vector<Timestamp>(ids.size(), is_used ? clock_.wall_time() : Timestamp{});
     };
     ASSERT_TRUE(log_->flush());
-    ASSERT_TRUE(
-        check_access_keys({.log = *log_, .queries = queries_, .clock = clock_, .query_last_used = query_last_used}, {}));
+    ASSERT_TRUE(check_access_keys(
+        {.log = *log_, .queries = queries_, .clock = clock_, .query_last_used = query_last_used}, {}));
     ASSERT_TRUE(log_->flush());
   }
   Timestamp stored_use() { return queries_.get_access_key_last_used_times({"ck_1"}).value().at(0); }
-  std::vector<AuditRecord> warnings() { return queries_.list_audit_records({.action = "key.expiring"}, {}).value().items; }
+  std::vector<AuditRecord> warnings() {
+    return queries_.list_audit_records({.action = "key.expiring"}, {}).value().items;
+  }
 
   TempDirectory directory_;
   ManualClock clock_;

@@ -91,7 +91,8 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
   for (const Instance& instance : instances) {
     // Several applications on one machine can read a shared config with the same credential.
     const std::pair<std::string, std::string> track_id(
-        instance.name_or_ip(), subject_.is_shared ? instance.principal_name + '\n' + instance.identity.application : instance.principal_name);
+        instance.name_or_ip(),
+        subject_.is_shared ? instance.principal_name + '\n' + instance.identity.application : instance.principal_name);
     auto at = tracks_.find(track_id);
     if (at == tracks_.end()) at = tracks_.emplace(track_id, make_track(instance)).first;
     Track& track = at->second;
@@ -100,7 +101,8 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
     if (has_got_it) track.loop = restart_period(instance, instance.received_at);
     if (instance.content_id == subject_.content_id && (has_got_it || !track.exposed) && !track.is_lost)
       track.exposed = std::max(instance.received_at, track.started);
-    if (instance.first_seen_revision >= subject_.since_revision) first_newcomer_.try_emplace(instance.principal_name, instance.first_seen_at);
+    if (instance.first_seen_revision >= subject_.since_revision)
+      first_newcomer_.try_emplace(instance.principal_name, instance.first_seen_at);
     listed.emplace_back(&track, &instance);
   }
   update_shares();  // before the ends: an instance can get the content and end between two rounds
@@ -140,7 +142,8 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
   if (track.is_lost && is_back) {
     track.is_lost = false;
     track.is_witness = track.is_witness || instance.first_seen_revision < subject_.since_revision;
-    const bool has_gone_on = instance.last_unconditional_read_at < track.alive + kJitter && track.started < track.alive + kJitter;
+    const bool has_gone_on =
+        instance.last_unconditional_read_at < track.alive + kJitter && track.started < track.alive + kJitter;
     const bool has_ended = !track.ends.empty() && track.ends.back().at + kJitter > track.alive;
     if (has_gone_on && has_ended && track.ends.back().is_exposed) {
       track.exposed = track.ends.back().at - track.ends.back().lifetime;  // it was busy, or cut off
@@ -152,9 +155,11 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
     }
   }
   // A report is only in the memory of the node that got it.
-  const bool has_applied = track.last.content_id == instance.content_id && track.last.reported_state == ReportedApplyState::applied;
+  const bool has_applied =
+      track.last.content_id == instance.content_id && track.last.reported_state == ReportedApplyState::applied;
   track.last = instance;
-  if (has_applied && instance.reported_state == ReportedApplyState::pending) track.last.reported_state = ReportedApplyState::applied;
+  if (has_applied && instance.reported_state == ReportedApplyState::pending)
+    track.last.reported_state = ReportedApplyState::applied;
   track.alive = std::max(track.alive, alive);
   if (!has_content(track) || track.is_lost) return;
   if (!track.exposed) track.exposed = std::max(instance.received_at, track.started);
@@ -169,7 +174,8 @@ void CanaryAnalysis::record_restarts(Track& track, const Instance& instance) con
     if (!track.is_lost && !(is_usual && track.exposed)) add_termination(track, restart, false);
     track.started = restart;
     track.exposed.reset();
-    if (instance.content_id == subject_.content_id && !track.is_lost) track.exposed = std::max(restart, instance.received_at);
+    if (instance.content_id == subject_.content_id && !track.is_lost)
+      track.exposed = std::max(restart, instance.received_at);
   }
 }
 
@@ -189,7 +195,9 @@ void CanaryAnalysis::record_silence(Track& track) const {
 void CanaryAnalysis::add_termination(Track& track, Timestamp at, bool is_loss) const {
   // A restart that brings the content has not been caused by it.
   const bool is_exposed = track.exposed && (is_loss || *track.exposed < at - kJitter / 10);
-  if (has_other_gray(track) || (is_exposed && has_content(track) && at - track.last.received_at > round_.observation_window)) return;
+  if (has_other_gray(track) ||
+      (is_exposed && has_content(track) && at - track.last.received_at > round_.observation_window))
+    return;
   if (track.ends.size() == kMaxTerminationsPerInstance) track.ends.erase(track.ends.begin());
   track.ends.push_back({.at = at,
                         .lifetime = is_exposed ? at - *track.exposed : Span(0),
@@ -238,9 +246,11 @@ void CanaryAnalysis::discard_interrupted_reads() {
       const Instance& instance = track->last;
       if (!instance.is_watcher || track->is_lost) continue;
       const Termination* const end = track->ends.empty() ? nullptr : &track->ends.back();
-      const bool has_restarted = end != nullptr && end->is_exposed && !end->is_loss && end->at >= instance.last_disconnect_at;
+      const bool has_restarted =
+          end != nullptr && end->is_exposed && !end->is_loss && end->at >= instance.last_disconnect_at;
       // `received_at` is the time of the first read that has reached a node, which can be after the break.
-      const bool was_reading = instance.last_disconnect_at >= instance.received_at - instance.max_poll_gap && instance.last_disconnect_at <= instance.received_at + kQuiet;
+      const bool was_reading = instance.last_disconnect_at >= instance.received_at - instance.max_poll_gap &&
+                               instance.last_disconnect_at <= instance.received_at + kQuiet;
       // With the content, a break may be a crash, and crashes must not excuse each other.
       if (!has_content(*track) || (!was_reading && instance.is_waiting && !has_restarted)) {
         other_breaks.push_back(instance.last_disconnect_at);
@@ -266,10 +276,11 @@ void CanaryAnalysis::update_shares() {
   std::map<std::string_view, double> shares;  // by owner
   for (const Cohort& cohort : cohorts()) {
     const auto at_risk = std::ranges::count_if(cohort.witnesses, is_at_risk);
-    const auto exposed =
-        std::ranges::count_if(cohort.witnesses, [&](const Track* track) { return is_at_risk(track) && track->exposed; });
+    const auto exposed = std::ranges::count_if(cohort.witnesses,
+                                               [&](const Track* track) { return is_at_risk(track) && track->exposed; });
     for (const Track* const track : cohort.witnesses)
-      shares[track->last.principal_name] = at_risk == 0 ? 0 : static_cast<double>(exposed) / static_cast<double>(at_risk);
+      shares[track->last.principal_name] =
+          at_risk == 0 ? 0 : static_cast<double>(exposed) / static_cast<double>(at_risk);
   }
   for (auto& [id, track] : tracks_) {
     // The largest share since it was last alive: it may be silent because it has just got the content.
@@ -328,8 +339,10 @@ bool CanaryAnalysis::counts_as_proof(const Track& track) const {
 // Not the whole step: an instance needs a moment to get the content.
 bool CanaryAnalysis::is_proven(const Cohort& cohort) const {
   return round_.step_duration && std::ranges::any_of(cohort.witnesses, [&](const Track* track) {
-           return track->max_lifetime >= *round_.step_duration * 3 / 4 && std::ranges::none_of(track->ends, [&](const Termination& end) {
-                    return end.is_exposed && end.lifetime < *round_.step_duration * 2;  // it may only have taken that long to end
+           return track->max_lifetime >= *round_.step_duration * 3 / 4 &&
+                  std::ranges::none_of(track->ends, [&](const Termination& end) {
+                    return end.is_exposed &&
+                           end.lifetime < *round_.step_duration * 2;  // it may only have taken that long to end
                   });
          });
 }
@@ -344,7 +357,8 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
     const Instance& instance = track.last;
     const std::size_t count = witnesses[instance.principal_name];
     if (count == 0 && !instance.is_anonymous) continue;
-    Cohort& cohort = all_cohorts[{instance.is_anonymous, instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
+    Cohort& cohort = all_cohorts[{instance.is_anonymous,
+                                  instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
   }
   std::vector<Cohort> out;
@@ -408,7 +422,7 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_losses(const Coh
   const Span max_life = std::ranges::max(losses, {}, &Termination::lifetime).lifetime;
   const bool are_alike = max_life <= kQuiet || max_life - min_life <= std::max(2 * kJitter, max_life / 10);
   const bool resemble_crashes = !is_proven(cohort) && are_alike && first_newcomer > first.at + 2 * kJitter &&
-                                 (controls > 0 || max_life < 2 * kControlSilence);
+                                (controls > 0 || max_life < 2 * kControlSilence);
   // A deployment that has replaced two instances replaces the next one at the same pace.
   const Span interval = (last.at - first.at) * 5 / 4 / static_cast<Span::rep>(losses.size() - 1) + kQuiet + kJitter;
   finding.from = last.at + (resemble_crashes ? interval : std::max(std::min(interval, 5 * kLongGrace), kLongGrace));
@@ -475,7 +489,9 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure() const {
       has_credential = has_credential || !instance->is_anonymous;
       if (!instance->access_key_application.empty()) applications.insert(instance->access_key_application);
     }
-    if (!failure) failure = CanaryFailure{.summary = fmt::format("{} {}", instance_names(finding->instances), finding->description)};
+    if (!failure)
+      failure =
+          CanaryFailure{.summary = fmt::format("{} {}", instance_names(finding->instances), finding->description)};
   }
   if (failure) failure->is_conclusive = subject_.is_shared ? applications.size() >= 2 : has_credential;
   return failure;
@@ -504,7 +520,8 @@ bool CanaryAnalysis::are_all_exposed_lost() const {
 }
 
 bool CanaryAnalysis::is_failure_suspected() const {
-  return std::ranges::any_of(cohorts(), [&](const Cohort& cohort) { return evaluate_losses(cohort, false).has_value(); });
+  return std::ranges::any_of(cohorts(),
+                             [&](const Cohort& cohort) { return evaluate_losses(cohort, false).has_value(); });
 }
 
 // An instance that waits at a hung node comes to another one only when its request times out. It then gets its turn.
@@ -537,7 +554,8 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const GrayMatcher& rule,
     const ReportedApplyState report = track.last.reported_state;
     if (report == ReportedApplyState::applying || (report == ReportedApplyState::pending && !has_one_applied)) {
       return StepBlocker{.text = fmt::format("{} has not reported whether it works", instance_names({&track.last})),
-                      .is_long_running = report == ReportedApplyState::applying || round_.now - track.last.received_at < kLongGrace};
+                         .is_long_running = report == ReportedApplyState::applying ||
+                                            round_.now - track.last.received_at < kLongGrace};
     }
     // One that does not wait now may have just ended. One that has ended before must outlive that.
     Span needed = track.last.is_waiting ? *round_.step_duration * 3 / 4 : *round_.step_duration;
@@ -548,7 +566,8 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const GrayMatcher& rule,
   if (has_survivor) return std::nullopt;
   if (selects_any) return StepBlocker{.text = "no instance has run with it for a whole step"};
   // A small percentage of few instances can be none.
-  if (rule.has_slots() && (!is_promotion || std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return is_proven(cohort); })))
+  if (rule.has_slots() &&
+      (!is_promotion || std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return is_proven(cohort); })))
     return std::nullopt;
   return StepBlocker{.text = "it selects no running instance"};
 }
@@ -558,7 +577,8 @@ CanaryAnalysis::MemberState CanaryAnalysis::member_state(const std::string& name
   for (auto at = tracks_.lower_bound({name, ""}); at != tracks_.end() && at->first.first == name; ++at) {
     const Track& track = at->second;
     if (!track.is_witness) continue;
-    const bool ignores_it = track.last.is_watcher && !has_content(track) && round_.now - selected_at > 2 * track.last.max_poll_gap;
+    const bool ignores_it =
+        track.last.is_watcher && !has_content(track) && round_.now - selected_at > 2 * track.last.max_poll_gap;
     const bool is_gone = track.is_lost || ignores_it;
     // Other credentials can use the same name.
     if (track.is_lost && counts_as_proof(track) && std::ranges::any_of(track.ends, &Termination::is_exposed))
@@ -569,8 +589,8 @@ CanaryAnalysis::MemberState CanaryAnalysis::member_state(const std::string& name
 }
 
 std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule, std::size_t count,
-                                                const std::vector<std::string>& members,
-                                                const std::vector<std::string>& tried) const {
+                                                        const std::vector<std::string>& members,
+                                                        const std::vector<std::string>& tried) const {
   const bool needs_waiter = is_observable(rule);
   std::vector<const Track*> candidates;
   std::set<std::string_view> doubted;  // owners of lost members: only another instance of theirs can clear the doubt
@@ -585,7 +605,8 @@ std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule,
   // Scaling down removes the youngest instances, so the oldest is tried first. But while instances are being replaced,
   // the youngest has it behind it. After a loss, the other end is tried.
   bool takes_youngest = tried.empty() && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
-                          const Timestamp last_end = track.last.restart_times.empty() ? Timestamp{} : track.last.restart_times.back();
+                          const Timestamp last_end =
+                              track.last.restart_times.empty() ? Timestamp{} : track.last.restart_times.back();
                           const bool is_silent = track.last.is_watcher && !is_present(track);
                           return round_.now - (is_silent ? track.alive : last_end) < kLongGrace / 2;
                         });
@@ -600,8 +621,8 @@ std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule,
     const Span age = round_.now - track->started;
     return std::tuple(has_name(tried, track->last.name_or_ip()),
                       track->loop.has_value() || track->last.reported_state == ReportedApplyState::refused,
-                      !doubted.contains(track->last.principal_name), track->last.has_concurrent_watches, !track->last.is_waiting,
-                      takes_youngest ? age : -age, std::string_view(track->last.name_or_ip()));
+                      !doubted.contains(track->last.principal_name), track->last.has_concurrent_watches,
+                      !track->last.is_waiting, takes_youngest ? age : -age, std::string_view(track->last.name_or_ip()));
   });
   std::vector<std::string> chosen;
   for (const Track* const track : candidates) {

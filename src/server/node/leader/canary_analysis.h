@@ -46,15 +46,15 @@ class CanaryAnalysis {
   static constexpr std::chrono::minutes kObservationWindow{2};
 
   struct Subject {
-    Revision content_id = 0;    // Instance::content_id of those that have it
-    Revision since_revision = 0;      // the revision that introduced it
-    bool is_shared = false;  // the config is one of the shared application
+    Revision content_id = 0;      // Instance::content_id of those that have it
+    Revision since_revision = 0;  // the revision that introduced it
+    bool is_shared = false;       // the config is one of the shared application
   };
   struct Round {
     Timestamp now{};  // before the nodes were asked
     Duration observation_window = kObservationWindow;
     std::optional<Duration> step_duration{};  // the duration of a step, if steps are running
-    bool is_warming_up = false;         // the nodes may have forgotten since when they know the instances that come now
+    bool is_warming_up = false;  // the nodes may have forgotten since when they know the instances that come now
     bool has_missing_nodes = false;
     std::vector<Revision> gray_contents{};  // of all gray releases of the config
   };
@@ -76,7 +76,8 @@ class CanaryAnalysis {
   bool has_exposed_instances() const;
   // Whether all who got it are lost, before any has run with it for a step.
   bool are_all_exposed_lost() const;
-  // Whether the losses so far will be find_failure(), unless controls follow soon. No further instance may get the content.
+  // Whether the losses so far will be find_failure(), unless controls follow soon. No further instance may get the
+  // content.
   bool is_failure_suspected() const;
   // requires: is_observable(), and Round::step_duration was given. `is_promotion`: the next step is the promotion.
   std::optional<StepBlocker> find_blocker(const GrayMatcher& rule, bool is_promotion) const;
@@ -89,13 +90,14 @@ class CanaryAnalysis {
   // `selected_at`: when it became a member.
   MemberState member_state(const std::string& name, Timestamp selected_at) const;
   // The best `count` further members, or none if `members` has one that can show whether the content works.
-  std::vector<std::string> select_members(const GrayMatcher& rule, std::size_t count, const std::vector<std::string>& members,
-                                  const std::vector<std::string>& tried) const;
+  std::vector<std::string> select_members(const GrayMatcher& rule, std::size_t count,
+                                          const std::vector<std::string>& members,
+                                          const std::vector<std::string>& tried) const;
 
  private:
   struct Termination {
     Timestamp at{};
-    Duration lifetime{};   // with the content, if it was exposed
+    Duration lifetime{};  // with the content, if it was exposed
     double share = 0;  // of the exposed in its cohort at that time: the chance that an unrelated end hits one of them
     bool is_exposed = false, is_loss = false;
     Timestamp expires_at = Timestamp::max();  // of a control that has gone on without a restart
@@ -111,9 +113,9 @@ class CanaryAnalysis {
     bool is_lost = false;
     Timestamp alive{}, started{};
     std::optional<Timestamp> exposed{};  // since when, in this life
-    double share = 0;               // Termination::share, from when it was last alive
-    Duration max_lifetime{};        // with the content
-    std::vector<Termination> ends{};        // oldest first
+    double share = 0;                    // Termination::share, from when it was last alive
+    Duration max_lifetime{};             // with the content
+    std::vector<Termination> ends{};     // oldest first
   };
   struct Cohort;
   struct Finding;
@@ -148,7 +150,7 @@ class CanaryAnalysis {
   bool started_during_warmup_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
   std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::name_or_ip() and sender
-  std::map<std::string, Timestamp> first_newcomer_;                   // by owner
+  std::map<std::string, Timestamp> first_newcomer_;              // by owner
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };
 

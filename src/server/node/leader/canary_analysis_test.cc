@@ -67,7 +67,8 @@ class CanaryAnalysisTest : public testing::Test {
     end(i);
     pass(kPause + milliseconds(500));
   }
-  // The first `notified` instances get the content. Before they read it, the waits of the first `disconnected` break off.
+  // The first `notified` instances get the content. Before they read it, the waits of the first `disconnected` break
+  // off.
   void notify_and_disconnect(std::size_t notified, std::size_t disconnected) {
     pass(seconds(1));
     for (std::size_t i = 0; i < disconnected; ++i) {
@@ -299,7 +300,8 @@ TEST_F(CanaryAnalysisTest, TwoLossesAreNoHarmIfADeploymentReplacesTheThirdInstan
   add(1);
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(failure_);
-  EXPECT_THAT(analysis_.select_members(make_rule({}), 1, {}, {"shop-0", "shop-2"}), ElementsAre("shop-5")) << "a successor";
+  EXPECT_THAT(analysis_.select_members(make_rule({}), 1, {}, {"shop-0", "shop-2"}), ElementsAre("shop-5"))
+      << "a successor";
 }
 
 TEST_F(CanaryAnalysisTest, AnotherCredentialCannotHideLossesBehindItsOwn) {

@@ -11,7 +11,8 @@ namespace {
 constexpr std::chrono::milliseconds kVersionPollInterval{500};
 constexpr std::chrono::seconds kVersionUpgradeTimeout{10};
 
-Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, const Clock& clock, const std::stop_token& stop) {
+Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, const Clock& clock,
+                                 const std::stop_token& stop) {
   log::Command command;
   command.set_time_ms(clock.wall_time().time_since_epoch().count());
   command.set_actor("system");
@@ -24,12 +25,13 @@ Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, con
 
 }  // namespace
 
-void upgrade_cluster_version(consensus::Log& log, const Clock& clock, const std::function<std::string()>& get_cluster_id,
-                   const std::stop_token& stop) {
+void upgrade_cluster_version(consensus::Log& log, const Clock& clock,
+                             const std::function<std::string()>& get_cluster_id, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     const consensus::Status status = log.status();
     if (status.command_versions.active >= status.command_versions.supported) return;
-    if (const std::uint64_t next = status.max_common_command_version; next > status.command_versions.active && !get_cluster_id().empty()) {
+    if (const std::uint64_t next = status.max_common_command_version;
+        next > status.command_versions.active && !get_cluster_id().empty()) {
       if (const auto raised = propose_cluster_version(next, log, clock, stop); raised) {
         kLog.info("all nodes support newer commands: raised the command version of the cluster",
                   {{"version", next}, {"before", status.command_versions.active}});

@@ -11,8 +11,8 @@
 namespace cc::node {
 
 // Raises the version once there is a cluster, every member is connected, and all of them support a newer one. Returns
-// when the group uses the newest version of this node, or when a stop is requested.
-void upgrade_cluster_version(consensus::Log& log, const Clock& clock, const std::function<std::string()>& get_cluster_id,
-                   const std::stop_token& stop);
+// when the group uses the latest version of this node, or when a stop is requested.
+void upgrade_cluster_version(consensus::Log& log, const Clock& clock,
+                             const std::function<std::string()>& get_cluster_id, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -6,8 +6,8 @@
 #include "server/identity/password.h"
 #include "server/node/errors.h"
 #include "server/node/log_future.h"
-#include "store/proto/command.pb.h"
 #include "store/encryption/keyring.h"
+#include "store/proto/command.pb.h"
 #include "store/state/outcome_error.h"
 
 namespace cc::node {
@@ -60,7 +60,8 @@ Result<std::string> load_admin_password(const InitialAdminPassword& configured) 
 }
 
 // Lists show the environments in the order in which they are added.
-log::PutEnvironment& add_environment(log::InitializeCluster& operation, const std::string& name, const std::string& color) {
+log::PutEnvironment& add_environment(log::InitializeCluster& operation, const std::string& name,
+                                     const std::string& color) {
   operation.add_environments(name);
   log::PutEnvironment& details = *operation.add_environment_details();
   details.set_name(name);
@@ -69,7 +70,8 @@ log::PutEnvironment& add_environment(log::InitializeCluster& operation, const st
   return details;
 }
 
-Result<> propose_initialization(const CreateClusterOptions& options, const GeneratedPassword& credentials, const std::stop_token& stop) {
+Result<> propose_initialization(const CreateClusterOptions& options, const GeneratedPassword& credentials,
+                                const std::stop_token& stop) {
   log::Command command = make_system_command(options.clock.wall_time());
   auto& operation = *command.mutable_initialize_cluster();
   operation.set_cluster_id(credentials.cluster_id);
@@ -112,13 +114,15 @@ Result<> create_cluster(const CreateClusterOptions& options, const std::stop_tok
   if (!options.get_cluster_id().empty()) return {};
 
   GeneratedPassword credentials;
-  if (const InitialAdminPassword& configured = options.admin_password; configured.value.empty() && configured.file.empty()) {
+  if (const InitialAdminPassword& configured = options.admin_password;
+      configured.value.empty() && configured.file.empty()) {
     TRY(credentials, load_or_generate_password(options.data_dir));
   } else {
     remove_admin_password(options.data_dir);  // left by an interrupted first start
     auto password = load_admin_password(configured);
     if (!password) {
-      const char* const variable = configured.file.empty() ? InitialAdminPassword::kEnvVariable : InitialAdminPassword::kFileEnvVariable;
+      const char* const variable =
+          configured.file.empty() ? InitialAdminPassword::kEnvVariable : InitialAdminPassword::kFileEnvVariable;
       return fail(Code::invalid_argument, std::move(password).error().with_context(variable));
     }
     credentials = {.cluster_id = random_id(), .password = *std::move(password)};

@@ -20,8 +20,8 @@ struct CreateClusterOptions {
   Path data_dir;
   const Clock& clock;
   InitialAdminPassword admin_password;
-  std::function<std::string()> get_cluster_id;   // the cluster id in this node's state, or ""; thread-safe
-  std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
+  std::function<std::string()> get_cluster_id;  // the cluster id in this node's state, or ""; thread-safe
+  std::vector<std::string> encryption_keys;     // encrypt the keyring; at least one
   std::vector<Mapping> mappings;
   std::vector<std::string> token_keys{};
 };

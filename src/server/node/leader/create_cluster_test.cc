@@ -57,7 +57,8 @@ TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
   ASSERT_TRUE(create());
   ASSERT_NE(cluster_id(), "");
   EXPECT_EQ(state_->position().revision, 1u);
-  EXPECT_TRUE(encryption::Keyring::unwrap(state::read_keyring_from_file(directory_.path() / "state.db").value(), keys_));
+  EXPECT_TRUE(
+      encryption::Keyring::unwrap(state::read_keyring_from_file(directory_.path() / "state.db").value(), keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {

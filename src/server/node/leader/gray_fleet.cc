@@ -32,12 +32,14 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Dependencies& 
   for (const GrayRelease& release : group) {
     const auto known = before.find(release.address);
     const bool is_known = known != before.end() && known->second.content_revision == release.content_revision;
-    CanaryAnalysis analysis =
-        is_known ? std::move(known->second.analysis)
-                 : CanaryAnalysis({.content_id = release.content_id,
-                                   .since_revision = release.content_revision,
-                                   .is_shared = split_config_address(release.address).application == dependencies.shared_application});
-    CanaryAnalysis::Round round{.now = clock.wall_time(), .gray_contents = dependencies.gray_contents.at(release.address)};
+    CanaryAnalysis analysis = is_known
+                                  ? std::move(known->second.analysis)
+                                  : CanaryAnalysis({.content_id = release.content_id,
+                                                    .since_revision = release.content_revision,
+                                                    .is_shared = split_config_address(release.address).application ==
+                                                                 dependencies.shared_application});
+    CanaryAnalysis::Round round{.now = clock.wall_time(),
+                                .gray_contents = dependencies.gray_contents.at(release.address)};
     if (has_steps) round.step_duration = common_.steps.interval;
     if (has_steps && !common_.paused) round.observation_window = CanaryAnalysis::Duration::max();
     const service::FleetSnapshot fleet = dependencies.query_fleet(release.address);
@@ -46,15 +48,16 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Dependencies& 
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss_evidence();
     const bool can_return =
-        fleet.is_warming_up || fleet.has_missing_nodes || std::ranges::any_of(fleet.instances, [&](const Instance& instance) {
+        fleet.is_warming_up || fleet.has_missing_nodes ||
+        std::ranges::any_of(fleet.instances, [&](const Instance& instance) {
           return instance.is_watcher && !instance.is_waiting && now_ - instance.last_seen_at < kMaxReconnectTime;
         });
     can_return_ = can_return_ || (can_return && is_early);
     is_truncated_ = is_truncated_ || fleet.is_truncated;
     is_empty_ = is_empty_ && fleet.is_known_empty();
     configs_.emplace(release.address, Config{.content_revision = release.content_revision,
-                                         .analysis = std::move(analysis),
-                                         .rule = GrayMatcher(release.rule, release.address)});
+                                             .analysis = std::move(analysis),
+                                             .rule = GrayMatcher(release.rule, release.address)});
   }
   std::map<std::string, Timestamp> chosen;
   for (const std::string& member : common_.rule.members)
@@ -80,7 +83,8 @@ bool GrayFleet::is_observable() const {
 
 std::optional<StepBlocker> GrayFleet::find_blocker(bool is_promotion) const {
   // Otherwise a caller could hide refusals behind many instances of its own.
-  if (is_truncated_) return StepBlocker{.text = "a node does not list all its instances in time", .is_long_running = true};
+  if (is_truncated_)
+    return StepBlocker{.text = "a node does not list all its instances in time", .is_long_running = true};
   const bool is_for_some = common_.rule.has_audience() || (common_.steps.instances == 0 && !selected_at_.empty());
   for (const auto& [key, config] : configs_) {
     if (config.analysis.is_observable(config.rule)) {

@@ -55,12 +55,12 @@ class GrayFleet {
   };
   bool should_keep(const std::string& member) const;
 
-  std::map<std::string, Config> configs_;  // by key
-  GrayRelease common_{};                   // one of the group, for what all have in common
-  std::map<std::string, Timestamp> selected_at_;     // since when it is known to be a member
+  std::map<std::string, Config> configs_;         // by key
+  GrayRelease common_{};                          // one of the group, for what all have in common
+  std::map<std::string, Timestamp> selected_at_;  // since when it is known to be a member
   Timestamp started_at_{}, now_{};
   bool is_empty_ = false;
-  bool is_truncated_ = false;      // see service::FleetSnapshot
+  bool is_truncated_ = false;    // see service::FleetSnapshot
   bool can_return_ = false;      // instances that are not listed as running
   bool has_taken_over_ = false;  // from another leader
 };

@@ -20,7 +20,8 @@ notifications::OutboundOptions make_guard_options(const notifications::Options& 
   notifications::OutboundOptions options = notification_options.outbound;
   options.timeout = kGuardTimeout;
   // A listed host can be this machine, for example with the Prometheus of a small deployment.
-  if (!trim(notification_options.allowed_guard_hosts).empty()) options.address_policy = notifications::AddressPolicy::allow_loopback;
+  if (!trim(notification_options.allowed_guard_hosts).empty())
+    options.address_policy = notifications::AddressPolicy::allow_loopback;
   return options;
 }
 
@@ -41,14 +42,14 @@ GuardClient::GuardClient(const notifications::Options& options)
     : allowed_hosts_(options.allowed_guard_hosts), outgoing_(make_guard_options(options)) {}
 
 Result<GuardVerdict> GuardClient::query(const GrayRelease& release, const service::GuardCredentials& guard,
-                                 const std::stop_token& stop) {
+                                        const std::stop_token& stop) {
   TRYV(service::check_guard_host(allowed_hosts_, guard.url));  // the list may have changed since the steps were set
   return release.steps.prometheus_url.empty() ? query_webhook(release, guard, stop)
-                                          : query_prometheus(release.steps, guard, stop);
+                                              : query_prometheus(release.steps, guard, stop);
 }
 
 Result<GuardVerdict> GuardClient::query_prometheus(const GraySteps& steps, const service::GuardCredentials& guard,
-                                            const std::stop_token& stop) {
+                                                   const std::stop_token& stop) {
   TRY(const OutboundResponse response, outgoing_.get(query_url(guard.url, steps.query), stop, guard.token));
   if (response.status != 200) return fail(errors::GuardPrometheusBadStatus{.status = response.status});
   boost::system::error_code parse_error;
@@ -69,12 +70,13 @@ Result<GuardVerdict> GuardClient::query_prometheus(const GraySteps& steps, const
     return fail(errors::GuardResultHasWarnings{});
   if (series == 0) return GuardVerdict{};
   return GuardVerdict{.unhealthy = true,
-                 .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
+                      .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
 }
 
 Result<GuardVerdict> GuardClient::query_webhook(const GrayRelease& release, const service::GuardCredentials& guard,
-                                         const std::stop_token& stop) {
-  json::object body{{"key", release.address}, {"name", release.name}, {"percent", format_slot_percent(release.rule.slot_count())}};
+                                                const std::stop_token& stop) {
+  json::object body{
+      {"key", release.address}, {"name", release.name}, {"percent", format_slot_percent(release.rule.slot_count())}};
   if (release.rule.group != 0) body["change_request"] = release.rule.group;
   if (!release.steps.shares.empty()) body["next_percent"] = format_slot_percent(release.steps.shares.front());
   notifications::PostRequest request{

@@ -6,8 +6,8 @@
 
 #include "base/result.h"
 #include "model/gray.h"
-#include "server/notifications/outbound_client.h"
 #include "server/notifications/options.h"
+#include "server/notifications/outbound_client.h"
 #include "server/service/gray/gray_guard.h"
 
 namespace cc::node {
@@ -25,13 +25,14 @@ class GuardClient {
 
   // Returns an error if there is no valid response within 5 seconds, or if the guard's address is not allowed.
   // requires: steps.has_guard()
-  Result<GuardVerdict> query(const GrayRelease& release, const service::GuardCredentials& guard, const std::stop_token& stop);
+  Result<GuardVerdict> query(const GrayRelease& release, const service::GuardCredentials& guard,
+                             const std::stop_token& stop);
 
  private:
   Result<GuardVerdict> query_prometheus(const GraySteps& steps, const service::GuardCredentials& guard,
-                                 const std::stop_token& stop);
+                                        const std::stop_token& stop);
   Result<GuardVerdict> query_webhook(const GrayRelease& release, const service::GuardCredentials& guard,
-                              const std::stop_token& stop);
+                                     const std::stop_token& stop);
 
   const std::string allowed_hosts_;
   notifications::OutboundClient outgoing_;

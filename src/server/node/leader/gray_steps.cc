@@ -23,10 +23,11 @@ constexpr std::chrono::seconds kGuardPollInterval{10};
 constexpr std::chrono::seconds kMaxVerdictAge{2};  // maximum age of a guard's response when a step is due
 constexpr std::chrono::seconds kStepRetryDelay{10}, kStepTimeout{10};
 constexpr std::size_t kMaxGuardQueries = 50;  // at the same time; each has a thread
-constexpr std::size_t kMaxRetries = 10;    // with other members, in a first step
+constexpr std::size_t kMaxRetries = 10;       // with other members, in a first step
 // A step that is due shows after the first time what it waits for. After the others it pauses, but not before three
 // steps have passed.
-constexpr std::chrono::milliseconds kBlockerReportDelay{5'000}, kBlockedTimeout{30'000}, kLongBlockedTimeout = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kBlockerReportDelay{5'000}, kBlockedTimeout{30'000},
+    kLongBlockedTimeout = std::chrono::minutes(15);
 
 // The same for all gray releases that change together.
 std::string rollout_id(const GrayRelease& release) {
@@ -41,7 +42,8 @@ bool is_rejection(const Error& error) {
 
 }  // namespace
 
-GrayStepper::GrayStepper(const GrayStepperDependencies& dependencies, const std::stop_token& stop) : dependencies_(dependencies), stop_(stop) {}
+GrayStepper::GrayStepper(const GrayStepperDependencies& dependencies, const std::stop_token& stop)
+    : dependencies_(dependencies), stop_(stop) {}
 
 void GrayStepper::run_once() {
   auto releases = dependencies_.queries.list_all_gray_releases();
@@ -104,9 +106,10 @@ bool GrayStepper::stop_if_failing(const GrayRelease& release, const GrayFleet& f
   if (failure->is_conclusive) {
     static_cast<void>(propose_end(release, false, failure->summary));
   } else {
-    static_cast<void>(propose_step(release, {.hold = true,
-                                     .problem = failure->summary + ". Anonymous callers, and one application that reads "
-                                                                "a shared config, can only pause it"}));
+    static_cast<void>(
+        propose_step(release, {.hold = true,
+                               .problem = failure->summary + ". Anonymous callers, and one application that reads "
+                                                             "a shared config, can only pause it"}));
   }
   return true;
 }
@@ -114,7 +117,8 @@ bool GrayStepper::stop_if_failing(const GrayRelease& release, const GrayFleet& f
 bool GrayStepper::adjust_members(const GrayRelease& release, const GrayFleet& fleet, RolloutState& rollout) {
   if (!release.steps.has_next_step()) return false;
   // Taking it back is a command of its own, because no freeze time or permission may prevent it.
-  if (auto remaining = fleet.remaining_members()) return propose_step(release, {.members = std::move(remaining)}).has_value();
+  if (auto remaining = fleet.remaining_members())
+    return propose_step(release, {.members = std::move(remaining)}).has_value();
   if (rollout.last_attempt_at && dependencies_.clock.now() - *rollout.last_attempt_at < kStepRetryDelay) return false;
   const GraySteps& steps = release.steps;
   const bool has_started = !release.rule.slots.empty() || !release.rule.members.empty() || !steps.tried_members.empty();
@@ -144,7 +148,9 @@ bool GrayStepper::update(const GrayRelease& release, const GrayFleet& fleet) {
   const bool tries = is_due && (!rollout.last_attempt_at || now - *rollout.last_attempt_at >= kStepRetryDelay);
   if (release.steps.has_guard()) {
     poll_guard_response(release, rollout);
-    if (!rollout.guard_responded_at || now - *rollout.guard_responded_at >= (tries ? kMaxVerdictAge : kGuardPollInterval)) return false;
+    if (!rollout.guard_responded_at ||
+        now - *rollout.guard_responded_at >= (tries ? kMaxVerdictAge : kGuardPollInterval))
+      return false;
   } else {
     rollout.guard_passed = true;
   }
@@ -172,15 +178,16 @@ bool GrayStepper::is_blocked(const GrayRelease& release, const GrayFleet& fleet,
   const SteadyTime now = dependencies_.clock.now();
   if (!rollout.blocked_since) rollout.blocked_since = now;
   if (can_take_long) rollout.excused_at = now;
-  const auto waited = now - *rollout.blocked_since, unexcused = now - std::max(*rollout.blocked_since, rollout.excused_at);
+  const auto waited = now - *rollout.blocked_since,
+             unexcused = now - std::max(*rollout.blocked_since, rollout.excused_at);
   if (blocker && waited >= kBlockerReportDelay) rollout.fleet_problem = "waiting: " + blocker->text;
   const auto three_steps = 3 * release.steps.interval;
   if (waited < std::max(three_steps, kLongBlockedTimeout) && unexcused < std::max(three_steps, kBlockedTimeout))
     return blocker.has_value();
   // Not the refusal itself, which can quote a value: messages carry the reason for a pause.
   const std::string reason = is_rejected ? "its next step is refused: " + rollout.public_step_problem
-                          : blocker ? blocker->text
-                                     : "the guard does not respond";
+                             : blocker   ? blocker->text
+                                         : "the guard does not respond";
   static_cast<void>(propose_step(release, {.hold = true, .problem = reason}));
   return true;
 }
@@ -193,18 +200,21 @@ void GrayStepper::store_problem(const GrayRelease& release, RolloutState& rollou
   if (release.problem == problem) return;
   const bool is_new = !cause.empty() && !rollout.reported.contains(cause);
   const std::string description = cause == "checks" ? "checks: " + rollout.public_step_problem : cause;
-  const auto stored = propose_step(release, {.wait = true, .problem = problem, .wait_reason = is_new ? description : ""});
+  const auto stored =
+      propose_step(release, {.wait = true, .problem = problem, .wait_reason = is_new ? description : ""});
   if (stored && is_new) rollout.reported.insert(cause);
 }
 
 void GrayStepper::query_guards(std::vector<const GrayRelease*> releases) {
   // If there are too many, those that have waited for the longest time are the first.
-  std::ranges::sort(releases, {}, [&](const GrayRelease* release) { return rollouts_.at(rollout_id(*release)).guard_responded_at; });
+  std::ranges::sort(releases, {},
+                    [&](const GrayRelease* release) { return rollouts_.at(rollout_id(*release)).guard_responded_at; });
   for (const GrayRelease* const release : releases) {
     if (guard_queries_.size() >= kMaxGuardQueries) return;
     std::string id = rollout_id(*release);
     if (guard_queries_.contains(id)) continue;  // the guard has not responded yet
-    auto response = std::async(std::launch::async, [this, queried = *release] { return dependencies_.query_guard(queried); });
+    auto response =
+        std::async(std::launch::async, [this, queried = *release] { return dependencies_.query_guard(queried); });
     guard_queries_.emplace(std::move(id), GuardQuery{.revision = release->revision, .response = std::move(response)});
   }
 }
@@ -218,7 +228,8 @@ void GrayStepper::poll_guard_response(const GrayRelease& release, RolloutState& 
   if (is_current) handle_verdict(verdict, release, rollout);
 }
 
-void GrayStepper::handle_verdict(const Result<GuardVerdict>& verdict, const GrayRelease& release, RolloutState& rollout) {
+void GrayStepper::handle_verdict(const Result<GuardVerdict>& verdict, const GrayRelease& release,
+                                 RolloutState& rollout) {
   rollout.guard_responded_at = dependencies_.clock.now();
   rollout.guard_passed = verdict && !verdict->unhealthy;
   rollout.guard_problem =
@@ -233,7 +244,8 @@ void GrayStepper::handle_verdict(const Result<GuardVerdict>& verdict, const Gray
   }
 }
 
-void GrayStepper::take_step(const GrayRelease& release, RolloutState& rollout, const std::string& promotion, StepOptions options) {
+void GrayStepper::take_step(const GrayRelease& release, RolloutState& rollout, const std::string& promotion,
+                            StepOptions options) {
   const auto take = [&]() -> Result<> {
     const Result<Revision> schemas = dependencies_.check_step(release);
     if (!schemas && schemas.error().code == Code::permission_denied)
@@ -263,11 +275,13 @@ Result<> GrayStepper::propose_step(const GrayRelease& release, const StepOptions
   operation.set_problem(options.problem);
   operation.set_waits_for(options.wait_reason);
   operation.set_schema_revision(options.schemas);
-  if (options.members) operation.mutable_members()->mutable_names()->Add(options.members->begin(), options.members->end());
+  if (options.members)
+    operation.mutable_members()->mutable_names()->Add(options.members->begin(), options.members->end());
   return check_and_propose(std::move(command));
 }
 
-Result<> GrayStepper::propose_end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas) {
+Result<> GrayStepper::propose_end(const GrayRelease& release, bool promote, const std::string& reason,
+                                  Revision schemas) {
   log::Command command;
   log::EndGrayRelease& operation = *command.mutable_end_gray_release();
   service::to_proto(ConfigAddress::from_parts(split_config_address(release.address)), *operation.mutable_address());

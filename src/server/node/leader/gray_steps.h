@@ -30,7 +30,7 @@ struct GrayStepperDependencies {
   std::function<Result<GuardVerdict>(const GrayRelease&)> query_guard;
   // service::check_gray_step(). Blocks.
   std::function<Result<Revision>(const GrayRelease&)> check_step;
-  GrayFleet::FleetQuery query_fleet;                                   // service::query_fleet()
+  GrayFleet::FleetQuery query_fleet;                          // service::query_fleet()
   std::function<std::vector<std::string>()> changed_configs;  // service::query_changed_configs()
   std::string shared_application{};
 };
@@ -55,17 +55,18 @@ class GrayStepper {
  private:
   // What this leader remembers about a gray release in addition to the state. Reset when the gray release changes.
   struct RolloutState {
-    Revision revision = 0;          // revision of the gray release
-    Timestamp due{};                     // changes without a revision at the end of the last step
-    std::optional<SteadyTime> guard_responded_at{};    // time of the last response of the guard
-    std::optional<SteadyTime> last_attempt_at{};    // time of the last attempt of a step
+    Revision revision = 0;                           // revision of the gray release
+    Timestamp due{};                                 // changes without a revision at the end of the last step
+    std::optional<SteadyTime> guard_responded_at{};  // time of the last response of the guard
+    std::optional<SteadyTime> last_attempt_at{};     // time of the last attempt of a step
     std::optional<SteadyTime> blocked_since{};  // since when the instances or a silent guard hold up a step that is due
-    SteadyTime excused_at{};                 // when that was last expected to take long
-    bool is_frozen = false;         // `step_problem` is a freeze time, which ends by itself
-    bool guard_passed = false;           // the last response of the guard
+    SteadyTime excused_at{};                    // when that was last expected to take long
+    bool is_frozen = false;                     // `step_problem` is a freeze time, which ends by itself
+    bool guard_passed = false;                  // the last response of the guard
     std::string guard_problem{}, step_problem{}, fleet_problem{};
     std::string public_step_problem{};  // `step_problem` without values of the config
-    std::set<std::string> reported{};  // values of StepOptions::wait_reason: a guard that comes and goes is reported once a step
+    std::set<std::string>
+        reported{};  // values of StepOptions::wait_reason: a guard that comes and goes is reported once a step
   };
   // A request to a guard.
   struct GuardQuery {
@@ -107,8 +108,8 @@ class GrayStepper {
   const std::stop_token& stop_;
   std::map<std::string, RolloutState> rollouts_;     // by id_of()
   std::map<std::string, GuardQuery> guard_queries_;  // by id_of()
-  std::map<std::string, GrayFleet> fleets_;    // by id_of()
-  std::set<std::string> changed_;              // GrayStepperDependencies::changed_configs
+  std::map<std::string, GrayFleet> fleets_;          // by id_of()
+  std::set<std::string> changed_;                    // GrayStepperDependencies::changed_configs
   std::optional<SteadyTime> changed_at_;
 };
 

@@ -95,17 +95,17 @@ class GrayStepperTest : public testing::Test {
   std::shared_future<void> responded_ = responds_.get_future().share();
   std::stop_token stop_;
   const GrayStepperDependencies stepping_{.log = *log_,
-                               .queries = queries_,
-                               .clock = clock_,
-                               .query_guard =
-                                   [this](const GrayRelease& release) {
-                                     if (release.steps.webhook_url == "http://hangs/") responded_.wait();
-                                     ++guard_calls_;
-                                     return verdict_;
-                                   },
-                               .check_step = [this](const GrayRelease&) { return checked_; },
-                               .query_fleet = [this](const std::string&) { return fleet_; },
-                               .changed_configs = [] { return std::vector<std::string>(); }};
+                                          .queries = queries_,
+                                          .clock = clock_,
+                                          .query_guard =
+                                              [this](const GrayRelease& release) {
+                                                if (release.steps.webhook_url == "http://hangs/") responded_.wait();
+                                                ++guard_calls_;
+                                                return verdict_;
+                                              },
+                                          .check_step = [this](const GrayRelease&) { return checked_; },
+                                          .query_fleet = [this](const std::string&) { return fleet_; },
+                                          .changed_configs = [] { return std::vector<std::string>(); }};
   GrayStepper stepper_{stepping_, stop_};
 };
 
@@ -119,7 +119,8 @@ TEST_F(GrayStepperTest, GoesByTimeAndSaysSoIfNoInstanceCanBeWatched) {
   start({.promote = true});
   run();
   EXPECT_FALSE(canary());
-  EXPECT_THAT(queries_.list_audit_records({.action = "gray.promote"}, {}).value().items.at(0).after_json, HasSubstr("not watched"));
+  EXPECT_THAT(queries_.list_audit_records({.action = "gray.promote"}, {}).value().items.at(0).after_json,
+              HasSubstr("not watched"));
 }
 
 TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
@@ -134,7 +135,8 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
 }
 
 TEST_F(GrayStepperTest, KeepsTheStepsIfAllInstancesAreLost) {
-  fleet_.instances = {{.config_address = state::kAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
+  fleet_.instances = {
+      {.config_address = state::kAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
   start(GraySteps::defaults());
   run();
   EXPECT_TRUE(canary());
@@ -151,7 +153,10 @@ TEST_F(GrayStepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
 }
 
 TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
-  fleet_.instances = {{.config_address = state::kAddress, .name = "shop-1", .identity = make_instance_identity("shop-1", "", ""), .principal_name = "key:1"}};
+  fleet_.instances = {{.config_address = state::kAddress,
+                       .name = "shop-1",
+                       .identity = make_instance_identity("shop-1", "", ""),
+                       .principal_name = "key:1"}};
   Instance& instance = fleet_.instances.front();
   instance.is_watcher = instance.is_waiting = true;
   start(GraySteps::defaults());
@@ -184,7 +189,8 @@ TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   freeze();
   run();
   EXPECT_THAT(canary()->problem, HasReason("environment_frozen"));
-  EXPECT_THAT(queries_.list_audit_records({.action = "gray.wait"}, {}).value().items.at(0).after_json, HasReason("environment_frozen"));
+  EXPECT_THAT(queries_.list_audit_records({.action = "gray.wait"}, {}).value().items.at(0).after_json,
+              HasReason("environment_frozen"));
   const std::uint64_t before = log_entries();
   for (int round = 0; round < 10; ++round)
     run(seconds(10));
@@ -305,8 +311,8 @@ TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
   operation.set_revision(queries_.get_change_request(1).value().revision);
   operation.mutable_gray()->set_name("canary");
   operation.mutable_gray()->set_share(1000);
-  operation.mutable_gray()->set_steps(
-      serialize(GraySteps{.shares = {5000}, .interval = minutes(1), .webhook_url = "http://guard/", .abandon_on_failure = true}));
+  operation.mutable_gray()->set_steps(serialize(
+      GraySteps{.shares = {5000}, .interval = minutes(1), .webhook_url = "http://guard/", .abandon_on_failure = true}));
   propose(publish);
 
   clock_.advance(minutes(2));

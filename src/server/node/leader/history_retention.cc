@@ -20,7 +20,8 @@ constexpr std::chrono::minutes kClusterClockInterval{10};
 // The cluster clock: the last value in the state plus the time that this leader has measured since.
 class ElapsedTimeTracker {
  public:
-  ElapsedTimeTracker(const Clock& clock, milliseconds interval) : clock_(clock), interval_(interval), since_(clock.now()) {}
+  ElapsedTimeTracker(const Clock& clock, milliseconds interval)
+      : clock_(clock), interval_(interval), since_(clock.now()) {}
 
   // The current value; nothing if the difference is too small for a command.
   std::optional<milliseconds> pending_update(milliseconds stored) {
@@ -40,7 +41,8 @@ class ElapsedTimeTracker {
   std::optional<milliseconds> stored_;
 };
 
-log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived, Timestamp now) {
+log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived,
+                                Timestamp now) {
   log::Command command;
   command.set_time_ms(now.time_since_epoch().count());
   command.set_actor("system");
@@ -63,7 +65,8 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
 }
 
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
-Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor, const std::stop_token& stop) {
+Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor,
+                         const std::stop_token& stop) {
   const Timestamp now = options.clock.wall_time();
   TRY(auto expired, options.queries.find_purge_candidates(options.policy, now, kPurgeBatchSize, cursor));
   cursor = expired.next_address;
@@ -78,8 +81,9 @@ Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTrac
       std::erase_if(*ids, [&](std::uint64_t id) { return id > archive_position.release_id; });
     expired.max_audit_id = std::min(expired.max_audit_id, archive_position.audit_id);
   }
-  const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() && expired.change_request_numbers.empty() &&
-                       expired.max_audit_id == 0 && expired.revoked_token_ids.empty() && expired.access_key_ids.empty();
+  const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() &&
+                        expired.change_request_numbers.empty() && expired.max_audit_id == 0 &&
+                        expired.revoked_token_ids.empty() && expired.access_key_ids.empty();
   const auto clock_update = elapsed.pending_update(expired.cluster_elapsed);
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 

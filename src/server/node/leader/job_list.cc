@@ -4,19 +4,19 @@
 #include <chrono>
 
 #include "base/system/thread_priority.h"
-#include "server/node/leader/ldap_user_sync.h"
+#include "server/node/leader/access_key_monitor.h"
 #include "server/node/leader/cluster_version.h"
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/leader/keyring_job.h"
-#include "server/node/leader/timeline_id.h"
+#include "server/node/leader/ldap_user_sync.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/leader/publish_watcher.h"
 #include "server/node/leader/scheduled_changes.h"
+#include "server/node/leader/timeline_id.h"
 #include "server/node/leader/token_key_sync.h"
 #include "server/node/log_future.h"
-#include "server/node/leader/access_key_monitor.h"
 #include "server/service/access/key_usage.h"
 #include "server/service/gray/gray_guard.h"
 #include "store/encryption/keyring.h"
@@ -24,9 +24,11 @@
 namespace cc::node {
 namespace {
 
-Result<GuardVerdict> query_release_guard(const LeaderJobContext& context, const GrayRelease& release, const std::stop_token& stop) {
+Result<GuardVerdict> query_release_guard(const LeaderJobContext& context, const GrayRelease& release,
+                                         const std::stop_token& stop) {
   const encryption::KeyringPtr keyring = context.get_keyring();
-  TRY(const service::GuardCredentials guard, service::decrypt_guard(keyring ? *keyring : encryption::Keyring(), release.steps));
+  TRY(const service::GuardCredentials guard,
+      service::decrypt_guard(keyring ? *keyring : encryption::Keyring(), release.steps));
   return GuardClient(make_notification_options(context.settings)).query(release, guard, stop);
 }
 
@@ -57,15 +59,15 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   }
   jobs.add("forget history", [context](const std::stop_token& stop, consensus::Term) {
     run_history_retention({.log = context.log,
-                    .queries = context.queries,
-                    .archive = context.archive,
-                    .clock = context.clock,
-                    .policy = {.max_releases_per_config = context.settings.history.releases,
-                             .audit_ttl = context.settings.history.audit,
-                             .history_ttl = context.settings.history.age,
-                             .revoked_token_ttl = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
-                                                                           std::chrono::hours(24))}},
-                   stop);
+                           .queries = context.queries,
+                           .archive = context.archive,
+                           .clock = context.clock,
+                           .policy = {.max_releases_per_config = context.settings.history.releases,
+                                      .audit_ttl = context.settings.history.audit,
+                                      .history_ttl = context.settings.history.age,
+                                      .revoked_token_ttl = std::max<std::chrono::milliseconds>(
+                                          context.settings.security.jwt_expiration, std::chrono::hours(24))}},
+                          stop);
   });
   jobs.add("scheduled changes", [context](const std::stop_token& stop, consensus::Term) {
     run_scheduled_changes({.queries = context.queries, .clock = context.clock, .io_thread = context.io_thread}, stop);
@@ -77,24 +79,28 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
       context.io_thread.check_gray_step(release.address, release.name, checked.callback());
       return checked.get(stop);
     };
-    run_gray_stepper({.log = context.log,
-                        .queries = context.queries,
-                        .clock = context.clock,
-                        .query_guard = query_guard,
-                        .check_step = check_step,
-                        .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); },
-                        .changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
-                        .shared_application = context.settings.security.shared_application},
-                       stop);
+    run_gray_stepper(
+        {.log = context.log,
+         .queries = context.queries,
+         .clock = context.clock,
+         .query_guard = query_guard,
+         .check_step = check_step,
+         .query_fleet =
+             [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); },
+         .changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
+         .shared_application = context.settings.security.shared_application},
+        stop);
   });
   jobs.add("watch changes for all", [context](const std::stop_token& stop, consensus::Term) {
-    run_publish_watcher({.log = context.log,
-                     .queries = context.queries,
-                     .clock = context.clock,
-                     .shared_application = context.settings.security.shared_application,
-                     .query_changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
-                     .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); }},
-                    stop);
+    run_publish_watcher(
+        {.log = context.log,
+         .queries = context.queries,
+         .clock = context.clock,
+         .shared_application = context.settings.security.shared_application,
+         .query_changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
+         .query_fleet =
+             [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); }},
+        stop);
   });
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_last_used = [&](const std::vector<std::string>& ids) {
@@ -103,28 +109,31 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
       return service::query_cluster_key_usage(fan_out, ids);
     };
     run_access_key_monitor(
-        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_used = query_last_used}, stop);
+        {.log = context.log, .queries = context.queries, .clock = context.clock, .query_last_used = query_last_used},
+        stop);
   });
   if (context.ldap != nullptr) {
     jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {
       run_ldap_user_sync({.client = *context.ldap,
-                        .log = context.log,
-                        .queries = context.queries,
-                        .clock = context.clock,
-                        .interval = context.settings.ldap.check_interval,
-                        .failing = context.node_stats.ldap_check_failing},
-                       stop);
+                          .log = context.log,
+                          .queries = context.queries,
+                          .clock = context.clock,
+                          .interval = context.settings.ldap.check_interval,
+                          .failing = context.node_stats.ldap_check_failing},
+                         stop);
     });
   }
   if (context.settings.notifications.enabled) {
-    jobs.add("notifications", [sender = &context.notification_dispatcher](const std::stop_token& stop, consensus::Term) {
-      set_background_priority();
-      sender->run(stop);
-    });
+    jobs.add("notifications",
+             [sender = &context.notification_dispatcher](const std::stop_token& stop, consensus::Term) {
+               set_background_priority();
+               sender->run(stop);
+             });
   }
   if (context.edge_copy != nullptr) {
-    jobs.add("edge copy",
-             [edge_copy = context.edge_copy](const std::stop_token& stop, consensus::Term term) { edge_copy->run_writer(stop, term); });
+    jobs.add("edge copy", [edge_copy = context.edge_copy](const std::stop_token& stop, consensus::Term term) {
+      edge_copy->run_writer(stop, term);
+    });
   }
 }
 

@@ -27,16 +27,16 @@ struct LeaderJobContext {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  IoThread& io_thread;                         // publishes scheduled changes, and checks steps of gray releases
+  IoThread& io_thread;                          // publishes scheduled changes, and checks steps of gray releases
   std::function<std::string()> get_cluster_id;  // "" until there is a cluster; thread-safe
-  archive::Archive* archive;                // null without an archive
-  BackupScheduler* backup_scheduler;                // null if scheduled backups are disabled
+  archive::Archive* archive;                    // null without an archive
+  BackupScheduler* backup_scheduler;            // null if scheduled backups are disabled
   notifications::Dispatcher& notification_dispatcher;
   redis::EdgeCopy* edge_copy;  // null without Redis
   service::FanOutSources fan_out_sources;
   NodeStats& node_stats;
   std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::get_keyring()
-  ldap::Client* ldap = nullptr;                    // null without a directory
+  ldap::Client* ldap = nullptr;                           // null without a directory
 };
 
 // Call it before LeaderJobRunner::start(). Node adds the job that creates the cluster.

@@ -16,8 +16,8 @@
 #include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
-#include "store/proto/command.pb.h"
 #include "store/encryption/keyring.h"
+#include "store/proto/command.pb.h"
 
 namespace cc::node {
 namespace {
@@ -45,13 +45,15 @@ class KeyringJob {
     TRYV(barrier.get(stop_));
     TRY(const state::StoredKeyring stored, context_.queries.get_keyring());
     if (stored.generation == 0) return {};  // the first command of the cluster contains the keyring
-    if (stored.wrapped_keyring.empty()) return store_keyring(stored, encryption::Keyring::generate(), AuditAction::encryption_begin, {});
+    if (stored.wrapped_keyring.empty())
+      return store_keyring(stored, encryption::Keyring::generate(), AuditAction::encryption_begin, {});
     TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(stored.wrapped_keyring, encryption_keys_));
     if (const auto observers = desired_observers(keyring); observers != keyring.observer_grants()) {
       boost::json::object details;
       for (const encryption::ObserverGrant& observer : observers)
         details[observer.node_id] = boost::json::array(observer.environments.begin(), observer.environments.end());
-      return store_keyring(stored, keyring.with_observer_grants(observers), AuditAction::encryption_share, {{"observers", details}});
+      return store_keyring(stored, keyring.with_observer_grants(observers), AuditAction::encryption_share,
+                           {{"observers", details}});
     }
     return keyring.key_count() > 1 ? retire_old_keys(stored, keyring) : Result<>();
   }
@@ -62,9 +64,11 @@ class KeyringJob {
     std::vector<encryption::ObserverGrant> observers;
     for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
       if (server.type != consensus::MemberType::observer) continue;
-      const auto known = std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
-      const std::string key =
-          server.encryption_public_key.empty() && known != keyring.observer_grants().end() ? known->public_key : server.encryption_public_key;
+      const auto known =
+          std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
+      const std::string key = server.encryption_public_key.empty() && known != keyring.observer_grants().end()
+                                  ? known->public_key
+                                  : server.encryption_public_key;
       // A part for a previous key of the voters would outlast its retirement.
       if (key.size() != voter_public_keys_.front().size() || std::ranges::count(voter_public_keys_, key) != 0) continue;
       observers.push_back(
@@ -107,30 +111,32 @@ class KeyringJob {
       bytes = 0;
       return propose(std::exchange(batch, {}));
     };
-    TRYV(context_.queries.with_deadline(stop_deadline()).for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {
-      TRY(auto renewed, keyring.reencrypt(item));
-      if (!renewed) return {};
-      ++count;
-      bytes += renewed->size();
-      log::Reencrypt::Item& entry = *batch.mutable_reencrypt()->add_items();
-      entry.set_kind(std::to_underlying(item.kind));
-      entry.set_address(item.key);
-      entry.set_name(item.name);
-      entry.set_number(item.number);
-      entry.set_old_sha256(sha256(item.bytes));
-      entry.set_content(*std::move(renewed));
-      return bytes >= kReencryptBatchBytes ? send() : Result<>();
-    }));
+    TRYV(context_.queries.with_deadline(stop_deadline())
+             .for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {
+               TRY(auto renewed, keyring.reencrypt(item));
+               if (!renewed) return {};
+               ++count;
+               bytes += renewed->size();
+               log::Reencrypt::Item& entry = *batch.mutable_reencrypt()->add_items();
+               entry.set_kind(std::to_underlying(item.kind));
+               entry.set_address(item.key);
+               entry.set_name(item.name);
+               entry.set_number(item.number);
+               entry.set_old_sha256(sha256(item.bytes));
+               entry.set_content(*std::move(renewed));
+               return bytes >= kReencryptBatchBytes ? send() : Result<>();
+             }));
     if (batch.has_reencrypt()) TRYV(send());
     return count;
   }
 
   // Only a rotation changes which encryption keys unwrap it.
   Result<> store_keyring(const state::StoredKeyring& before, const encryption::Keyring& keyring, AuditAction action,
-               const boost::json::object& details) const {
+                         const boost::json::object& details) const {
     std::vector<std::string> keys = encryption_keys_;
     if (!before.wrapped_keyring.empty())
-      std::erase_if(keys, [&](const std::string& key) { return !encryption::can_unwrap_keyring(before.wrapped_keyring, key); });
+      std::erase_if(
+          keys, [&](const std::string& key) { return !encryption::can_unwrap_keyring(before.wrapped_keyring, key); });
     log::Command command;
     log::PutKeyring& operation = *command.mutable_put_keyring();
     operation.set_wrapped_keyring(keyring.wrap(keys));
@@ -169,4 +175,4 @@ void run_keyring_job(const LeaderJobContext& context, const std::stop_token& sto
   }
 }
 
-}  // namespace cc::node_id
+}  // namespace cc::node

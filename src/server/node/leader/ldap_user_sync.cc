@@ -20,7 +20,8 @@ namespace {
 
 class LdapUserSync {
  public:
-  LdapUserSync(const LdapSyncDependencies& dependencies, std::stop_token stop) : dependencies_(dependencies), stop_(std::move(stop)) {}
+  LdapUserSync(const LdapSyncDependencies& dependencies, std::stop_token stop)
+      : dependencies_(dependencies), stop_(std::move(stop)) {}
 
   // Leavers come first, and cost one search for hundreds of users. Groups cost searches for each user: what is not done
   // at `next_round` is continued then, so a slow directory delays no leaver.
@@ -56,7 +57,8 @@ class LdapUserSync {
     const std::string user = put_user.name();
     log::Command command = make_system_command(dependencies_.clock.wall_time());
     *command.mutable_put_user() = std::move(put_user);
-    const auto result = propose_and_wait(dependencies_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
+    const auto result =
+        propose_and_wait(dependencies_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
     if (!result && result.error().code != Code::conflict && !stop_.stop_requested()) {
       has_skipped_ = true;
       kLog.warn("cannot change a user of the directory; retrying", {{"user", user}, {"reason", result.error()}});

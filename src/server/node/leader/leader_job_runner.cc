@@ -11,7 +11,8 @@
 namespace cc::node {
 namespace {
 
-void run_once(const std::string& name, const LeaderJobRunner::Job& job, const std::stop_token& stop, consensus::Term term) {
+void run_once(const std::string& name, const LeaderJobRunner::Job& job, const std::stop_token& stop,
+              consensus::Term term) {
   kLog.debug("leader job started", {{"job", name}, {"term", term}});
   try {
     job(stop, term);

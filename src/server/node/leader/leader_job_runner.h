@@ -52,7 +52,7 @@ class LeaderJobRunner {
 
   Mutex mutex_;
   CondVar state_changed_;
-  consensus::Term term_ GUARDED_BY(mutex_) = 0;  // the term in which this node leads; 0 if it does not lead
+  consensus::Term term_ GUARDED_BY(mutex_) = 0;           // the term in which this node leads; 0 if it does not lead
   std::stop_source term_stop_source_ GUARDED_BY(mutex_);  // for the jobs of term_
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::list<Worker> workers_;

@@ -112,7 +112,8 @@ TEST_F(LeaderJobsTest, DoNotBlockTheLogThreadOrOverlapThemselves) {
   recorder_.wait_for_events(2);
   jobs_.on_leadership_changed(true, 4);
   let_go->count_down();
-  EXPECT_THAT(recorder_.wait_for_events(4), ElementsAre("begins in 1", "asked to stop in 1", "ends in 1", "begins in 4"));
+  EXPECT_THAT(recorder_.wait_for_events(4),
+              ElementsAre("begins in 1", "asked to stop in 1", "ends in 1", "begins in 4"));
 }
 
 TEST_F(LeaderJobsTest, RestartInANewTermWithoutAPause) {
@@ -173,7 +174,8 @@ TEST_F(LeaderJobsTest, EndBeforeStopReturnsAndDoNotStartAgain) {
 
 TEST_F(LeaderJobsTest, CanCallLeadFromAStopCallback) {
   jobs_.add("job", [&](const std::stop_token& stop, Term term) {
-    const std::stop_callback on_stop(stop, [&] { jobs_.on_leadership_changed(false, term); });  // would deadlock if the caller held a lock
+    const std::stop_callback on_stop(
+        stop, [&] { jobs_.on_leadership_changed(false, term); });  // would deadlock if the caller held a lock
     recorder_.write("begins");
     wait_for_stop(stop);
     recorder_.write("ends");

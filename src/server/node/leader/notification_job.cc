@@ -65,20 +65,18 @@ notifications::Options make_notification_options(const Settings& settings) {
                        .proxy = config.proxy,
                        .no_proxy = config.no_proxy},
           .mail_server = {.url = config.mail_server,
-                   .username = config.mail_username,
-                   .password = config.mail_password,
-                   .start_tls = parse_start_tls(config.mail_start_tls)},
+                          .username = config.mail_username,
+                          .password = config.mail_password,
+                          .start_tls = parse_start_tls(config.mail_start_tls)},
           .mail_from = config.mail_from,
           .console_url = config.console_url.empty() ? settings.sso.url : config.console_url,
           .give_up_after = config.give_up_after,
           .allowed_guard_hosts = config.guard_hosts};
 }
 
-std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(const Settings& settings, const Path& state_file,
-                                                                    EventNotifier& commit_notifier, consensus::Log& log,
-                                                                    const state::Queries& queries,
-                                                                    std::function<std::string()> get_cluster_id,
-                                                                    const Clock& clock) {
+std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
+    const Settings& settings, const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
+    const state::Queries& queries, std::function<std::string()> get_cluster_id, const Clock& clock) {
   notifications::Dispatcher::Dependencies source{
       .state_file = state_file,
       .commit_notifier = commit_notifier,
@@ -90,8 +88,8 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(const Se
         return std::make_shared<const encryption::Keyring>(std::move(keyring));
       },
       .get_cluster_id = std::move(get_cluster_id),
-      .record_progress = [&log, &clock](const std::vector<notifications::SubscriptionProgress>& progress, milliseconds timeout,
-                               const std::stop_token& stop) -> Result<> {
+      .record_progress = [&log, &clock](const std::vector<notifications::SubscriptionProgress>& progress,
+                                        milliseconds timeout, const std::stop_token& stop) -> Result<> {
         LogFuture<std::string> future;
         std::string command = make_deliveries_command(progress, clock.wall_time()).SerializeAsString();
         log.propose(std::move(command), timeout, future.callback());

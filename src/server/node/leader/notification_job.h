@@ -18,10 +18,8 @@ namespace cc::node {
 notifications::Options make_notification_options(const Settings& settings);
 
 // `log` and `queries` must outlive it. `get_cluster_id` returns "" until there is a cluster; it must be thread-safe.
-std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(const Settings& settings, const Path& state_file,
-                                                                    EventNotifier& commit_notifier, consensus::Log& log,
-                                                                    const state::Queries& queries,
-                                                                    std::function<std::string()> get_cluster_id,
-                                                                    const Clock& clock);
+std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
+    const Settings& settings, const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
+    const state::Queries& queries, std::function<std::string()> get_cluster_id, const Clock& clock);
 
 }  // namespace cc::node

@@ -46,7 +46,8 @@ void PublishWatcher::run_once() {
 
 void PublishWatcher::refresh_releases() {
   std::vector<std::string> addresses;
-  for (auto next = watched_by_address_.upper_bound(refresh_cursor_); addresses.size() < std::min(kMaxLookupsPerRound, watched_by_address_.size()); ++next) {
+  for (auto next = watched_by_address_.upper_bound(refresh_cursor_);
+       addresses.size() < std::min(kMaxLookupsPerRound, watched_by_address_.size()); ++next) {
     if (next == watched_by_address_.end()) next = watched_by_address_.begin();
     addresses.push_back(next->first);
   }
@@ -56,10 +57,13 @@ void PublishWatcher::refresh_releases() {
   for (state::PublishedConfigStatus& published : *found) {
     WatchedConfig& config = watched_by_address_.at(published.address);
     if (published.revision == config.published.revision) {
-      published.failure_verdict = std::max(config.published.failure_verdict, published.failure_verdict);  // the own one may not be committed yet
+      published.failure_verdict = std::max(config.published.failure_verdict,
+                                           published.failure_verdict);  // the own one may not be committed yet
       config.published = std::move(published);
     } else {
-      config = {.expires_at = config.expires_at, .published = std::move(published), .last_check_sequence = config.last_check_sequence};
+      config = {.expires_at = config.expires_at,
+                .published = std::move(published),
+                .last_check_sequence = config.last_check_sequence};
     }
   }
 }
@@ -72,16 +76,19 @@ std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::select_next_batch() 
     const state::PublishedConfigStatus& published = config.published;
     // Instances that return from a gray release get the published content anew, and may still suffer from the other.
     if (published.has_newer_gray) continue;
-    if (published.revision != 0 && published.published_at >= oldest && published.failure_verdict != FailureMark::conclusive)
+    if (published.revision != 0 && published.published_at >= oldest &&
+        published.failure_verdict != FailureMark::conclusive)
       ranked.emplace_back(0, &config);
   }
-  std::ranges::sort(ranked, {},
-                    [](const auto& entry) { return std::tie(entry.second->last_check_sequence, entry.second->published.address); });
+  std::ranges::sort(ranked, {}, [](const auto& entry) {
+    return std::tie(entry.second->last_check_sequence, entry.second->published.address);
+  });
   std::map<Revision, std::size_t> seen;
   for (auto& [rank, config] : ranked)
     rank = seen[config->published.revision]++;
-  std::ranges::sort(
-      ranked, {}, [](const auto& entry) { return std::tie(entry.first, entry.second->last_check_sequence, entry.second->published.address); });
+  std::ranges::sort(ranked, {}, [](const auto& entry) {
+    return std::tie(entry.first, entry.second->last_check_sequence, entry.second->published.address);
+  });
   std::vector<WatchedConfig*> batch;
   for (const auto& entry : ranked | std::views::take(kMaxChecksPerRound))
     batch.push_back(entry.second);
@@ -101,15 +108,15 @@ void PublishWatcher::check_config(WatchedConfig& config) {
     config.expires_at = dependencies_.clock.now() + CanaryAnalysis::kObservationWindow;
   }
   if (!config.analysis) {
-    config.analysis = std::make_unique<CanaryAnalysis>(
-        CanaryAnalysis::Subject{.content_id = published.content_id,
-                                .since_revision = published.content_id,
-                                .is_shared = split_config_address(published.address).application == dependencies_.shared_application});
+    config.analysis = std::make_unique<CanaryAnalysis>(CanaryAnalysis::Subject{
+        .content_id = published.content_id,
+        .since_revision = published.content_id,
+        .is_shared = split_config_address(published.address).application == dependencies_.shared_application});
   }
-  config.analysis->observe(fleet.instances,
-                           {.now = now,
-                            .observation_window = config.was_applying ? kMaxReleaseAge : CanaryAnalysis::kObservationWindow,
-                            .is_warming_up = fleet.is_warming_up});
+  config.analysis->observe(
+      fleet.instances, {.now = now,
+                        .observation_window = config.was_applying ? kMaxReleaseAge : CanaryAnalysis::kObservationWindow,
+                        .is_warming_up = fleet.is_warming_up});
   if (const std::optional<CanaryFailure> failure = config.analysis->find_failure()) mark_failed(published, *failure);
 }
 

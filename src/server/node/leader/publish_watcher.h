@@ -26,8 +26,8 @@ struct PublishWatcherDependencies {
   consensus::Log& log;
   const state::Queries& queries;
   const Clock& clock;
-  std::string shared_application;                               // "": there is none
-  std::function<std::vector<std::string>()> query_changed_configs;    // service::query_changed_configs()
+  std::string shared_application;                                                 // "": there is none
+  std::function<std::vector<std::string>()> query_changed_configs;                // service::query_changed_configs()
   std::function<service::FleetSnapshot(const std::string& address)> query_fleet;  // service::query_fleet()
 };
 
@@ -39,7 +39,8 @@ class PublishWatcher {
   static constexpr std::chrono::minutes kMaxReleaseAge{30};
 
   // Both arguments must outlive it.
-  PublishWatcher(const PublishWatcherDependencies& dependencies, const std::stop_token& stop) : dependencies_(dependencies), stop_(stop) {}
+  PublishWatcher(const PublishWatcherDependencies& dependencies, const std::stop_token& stop)
+      : dependencies_(dependencies), stop_(stop) {}
 
   void run_once();
 
@@ -47,8 +48,8 @@ class PublishWatcher {
   struct WatchedConfig {
     SteadyTime expires_at{};
     state::PublishedConfigStatus published{};  // revision 0: not known yet
-    std::uint64_t last_check_sequence = 0;               // the number of its last survey among all
-    bool was_applying = false;            // an instance has said so
+    std::uint64_t last_check_sequence = 0;     // the number of its last survey among all
+    bool was_applying = false;                 // an instance has said so
     std::unique_ptr<CanaryAnalysis> analysis{};
   };
 
@@ -60,7 +61,7 @@ class PublishWatcher {
   const PublishWatcherDependencies& dependencies_;
   const std::stop_token& stop_;
   std::map<std::string, WatchedConfig> watched_by_address_;  // by key
-  std::string refresh_cursor_;                         // the key after which refresh_releases() continues
+  std::string refresh_cursor_;                               // the key after which refresh_releases() continues
   std::uint64_t check_count_ = 0;
 };
 

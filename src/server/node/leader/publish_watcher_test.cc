@@ -27,7 +27,8 @@ class PublishWatcherTest : public testing::Test {
   Instance& publish(const std::string& key = state::kAddress) {
     const Revision revision = propose(commands_.publish(key, fmt::format("a: {}\n", ++published_)));
     changed_.push_back(key);
-    Instance instance{.config_address = key, .name = "shop-1", .principal_name = "key:shop", .access_key_application = "shop"};
+    Instance instance{
+        .config_address = key, .name = "shop-1", .principal_name = "key:shop", .access_key_application = "shop"};
     instance.revision = instance.content_id = revision;
     instance.first_seen_revision = revision - 1;
     instance.received_at = instance.first_seen_at = instance.last_alive_at = clock_.wall_time();
@@ -61,17 +62,18 @@ class PublishWatcherTest : public testing::Test {
   std::map<std::string, Instance> instances_;  // by key
   std::stop_token stop_;
   const PublishWatcherDependencies watching_{.log = *log_,
-                                  .queries = queries_,
-                                  .clock = clock_,
-                                  .shared_application = "application",
-                                  .query_changed_configs = [this] { return changed_; },
-                                  .query_fleet =
-                                      [this](const std::string& key) {
-                                        surveyed_.push_back(key);
-                                        service::FleetSnapshot fleet{};
-                                        if (instances_.contains(key)) fleet.instances.push_back(instances_.at(key));
-                                        return fleet;
-                                      }};
+                                             .queries = queries_,
+                                             .clock = clock_,
+                                             .shared_application = "application",
+                                             .query_changed_configs = [this] { return changed_; },
+                                             .query_fleet =
+                                                 [this](const std::string& key) {
+                                                   surveyed_.push_back(key);
+                                                   service::FleetSnapshot fleet{};
+                                                   if (instances_.contains(key))
+                                                     fleet.instances.push_back(instances_.at(key));
+                                                   return fleet;
+                                                 }};
   std::optional<PublishWatcher> watcher_{std::in_place, watching_, stop_};
 };
 

@@ -92,7 +92,7 @@ Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& s
 }
 
 AlertSender::AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
-                   std::function<std::string()> scrape_metrics, const Clock& clock)
+                         std::function<std::string()> scrape_metrics, const Clock& clock)
     : url_(node_url(settings, port)),
       evaluator_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
       scrape_metrics_(std::move(scrape_metrics)),
@@ -160,14 +160,16 @@ void AlertSender::send_queued(WebhookQueue& queue, const std::stop_token& stop) 
         .url = queue.url, .headers = {{"Content-Type", "application/json"}}, .body = std::move(notification)};
     auto response = outgoing.post(post, {});  // when the node stops, a request that has started is completed
     if (is_retryable(response)) {
-      kAlertingLog.warn("a notification failed and is retried", {{"webhook", server}, {"reason", describe_failure(response)}});
+      kAlertingLog.warn("a notification failed and is retried",
+                        {{"webhook", server}, {"reason", describe_failure(response)}});
     }
     for (Backoff backoff; is_retryable(response); response = outgoing.post(post, {})) {
       backoff.wait(stop);
       if (stop.stop_requested()) return;
     }
     if (response->status >= 300)
-      kAlertingLog.error("a webhook rejected a notification", {{"webhook", server}, {"reason", describe_failure(response)}});
+      kAlertingLog.error("a webhook rejected a notification",
+                         {{"webhook", server}, {"reason", describe_failure(response)}});
   }
 }
 

@@ -22,9 +22,10 @@ Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& s
 
 class AlertSender {
  public:
-  // `port`: of the API. `scrape_metrics` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
-  AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> scrape_metrics,
-           const Clock& clock);
+  // `port`: of the API. `scrape_metrics` returns the metrics; it may wait for the I/O threads. `clock` must outlive
+  // this object.
+  AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
+              std::function<std::string()> scrape_metrics, const Clock& clock);
   ~AlertSender();  // waits a few seconds at most for a notification that is being sent
   AlertSender(const AlertSender&) = delete;
   AlertSender& operator=(const AlertSender&) = delete;

@@ -132,7 +132,8 @@ void add_cluster(monitoring::ExpositionBuilder& page, const consensus::Status& s
     if (server.id == status.node_id) continue;
     const std::string peer = server.id.text();
     page.add("config_center_raft_peer_reachable", server.reachable ? 1 : 0, {{"peer", peer}});
-    page.add("config_center_raft_peer_lag", static_cast<double>(status.last_index - std::min(status.last_index, server.match_index)),
+    page.add("config_center_raft_peer_lag",
+             static_cast<double>(status.last_index - std::min(status.last_index, server.match_index)),
              {{"peer", peer}});
   }
 }
@@ -182,9 +183,12 @@ void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources&
     deletes = sources.node_stats.deletes_by_environment;
   }
   for (const Environment& environment : sources.queries.list_environments().value_or(std::vector<Environment>())) {
-    page.add("config_center_reads_total", static_cast<double>(reads[environment.name]), {{"environment", environment.name}});
-    page.add("config_center_publishes_total", static_cast<double>(publishes[environment.name]), {{"environment", environment.name}});
-    page.add("config_center_deletes_total", static_cast<double>(deletes[environment.name]), {{"environment", environment.name}});
+    page.add("config_center_reads_total", static_cast<double>(reads[environment.name]),
+             {{"environment", environment.name}});
+    page.add("config_center_publishes_total", static_cast<double>(publishes[environment.name]),
+             {{"environment", environment.name}});
+    page.add("config_center_deletes_total", static_cast<double>(deletes[environment.name]),
+             {{"environment", environment.name}});
   }
 }
 
@@ -230,9 +234,11 @@ void add_backups(monitoring::ExpositionBuilder& page, const BackupScheduler::Sta
   if (status.last_success_at) add("last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
   if (status.last_attempt_at) add("last_attempt_timestamp_seconds", to_unix_seconds(status.last_attempt_at));
   if (status.last_verified_at) add("last_verified_timestamp_seconds", to_unix_seconds(status.last_verified_at));
-  if (status.last_restore_failure_at) add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_failure_at));
+  if (status.last_restore_failure_at)
+    add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_failure_at));
   if (status.last_size_bytes != 0) add("last_bytes", static_cast<double>(status.last_size_bytes));
-  if (status.success_count != 0) add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
+  if (status.success_count != 0)
+    add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
   add("success_total", static_cast<double>(status.success_count));
   add("failures_total", static_cast<double>(status.failure_count));
 }
@@ -255,7 +261,8 @@ void add_disk(monitoring::ExpositionBuilder& page, const Path& directory) {
   const Timestamp replaced = last_quarantine_time(directory).value_or(Timestamp{});
   page.add("config_center_state_replaced_timestamp_seconds",
            static_cast<double>(replaced.time_since_epoch().count()) / 1000);
-  if (const auto free = free_disk_bytes(directory)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
+  if (const auto free = free_disk_bytes(directory))
+    page.add("config_center_disk_free_bytes", static_cast<double>(*free));
 }
 
 void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
@@ -267,9 +274,9 @@ void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sou
     page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
   page.add("config_center_permission_denials_total", static_cast<double>(counts.denial_count));
   const Timestamp now = sources.clock.wall_time();
-  const auto expiring =
-      std::ranges::count_if(sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
-                            [&](const state::AccessKeyTimes& key) { return is_expiring_soon(key.created_at, key.expires_at, now); });
+  const auto expiring = std::ranges::count_if(
+      sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
+      [&](const state::AccessKeyTimes& key) { return is_expiring_soon(key.created_at, key.expires_at, now); });
   page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
   page.add("config_center_ldap_check_failing", sources.node_stats.ldap_check_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
@@ -298,9 +305,12 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   page.add("config_center_revision", static_cast<double>(stats.revision));
   page.add("config_center_http_connections", static_cast<double>(sources.resource_usage.connection_count.load()));
   page.add("config_center_http_connections_max", static_cast<double>(sources.resource_usage.max_connections));
-  page.add("config_center_http_body_bytes", static_cast<double>(sources.resource_usage.request_memory.used_bytes.load()));
-  page.add("config_center_http_answer_bytes", static_cast<double>(sources.resource_usage.response_memory.used_bytes.load()));
-  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.resource_usage.response_memory.max_bytes));
+  page.add("config_center_http_body_bytes",
+           static_cast<double>(sources.resource_usage.request_memory.used_bytes.load()));
+  page.add("config_center_http_answer_bytes",
+           static_cast<double>(sources.resource_usage.response_memory.used_bytes.load()));
+  page.add("config_center_http_answer_max_bytes",
+           static_cast<double>(sources.resource_usage.response_memory.max_bytes));
   add_response_cache(page, sources.response_cache.stats());
   add_requests(page, sources.io_threads);
   add_counters(page, sources.node_stats);

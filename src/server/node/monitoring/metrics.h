@@ -32,9 +32,9 @@ struct MetricsSources {
   const http::ResourceUsage& resource_usage;
   const service::ResponseCache& response_cache;
   const std::vector<std::unique_ptr<IoThread>>& io_threads;
-  const redis::EdgeCopy* edge_copy = nullptr;      // null without Redis
-  const BackupScheduler* backup_scheduler = nullptr;  // null if scheduled backups are disabled
-  const MaintenanceScheduler* maintenance_scheduler = nullptr;   // null if scheduled maintenance is disabled
+  const redis::EdgeCopy* edge_copy = nullptr;                   // null without Redis
+  const BackupScheduler* backup_scheduler = nullptr;            // null if scheduled backups are disabled
+  const MaintenanceScheduler* maintenance_scheduler = nullptr;  // null if scheduled maintenance is disabled
   const notifications::Dispatcher* notification_dispatcher = nullptr;
   const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file_writer
 };

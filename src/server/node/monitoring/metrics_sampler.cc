@@ -71,15 +71,16 @@ service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& befo
   const auto rate = [&](std::uint64_t Totals::* total) {
     return static_cast<double>(now.*total - before.*total) / seconds;
   };
-  const std::array<double, contract::kMetricSeries.size()> values = {rate(&Totals::requests),
-                                                                     rate(&Totals::errors),
-                                                                     compute_interval_p99_ms(now.latencies, before.latencies),
-                                                                     rate(&Totals::publishes),
-                                                                     compute_interval_p99_ms(now.commits, before.commits),
-                                                                     now.watchers,
-                                                                     now.memory,
-                                                                     now.disk_used,
-                                                                     now.disk_free};
+  const std::array<double, contract::kMetricSeries.size()> values = {
+      rate(&Totals::requests),
+      rate(&Totals::errors),
+      compute_interval_p99_ms(now.latencies, before.latencies),
+      rate(&Totals::publishes),
+      compute_interval_p99_ms(now.commits, before.commits),
+      now.watchers,
+      now.memory,
+      now.disk_used,
+      now.disk_free};
   service::RecentMetrics::Sample sample{};
   for (std::size_t i = 0; i < values.size(); ++i)
     sample.at(i) = static_cast<float>(values.at(i));
@@ -88,7 +89,8 @@ service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& befo
 
 }  // namespace
 
-double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous) {
+double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current,
+                               const monitoring::Histogram::Snapshot& previous) {
   constexpr double kQuantile = 0.99;
   constexpr auto& kBounds = monitoring::Histogram::kBucketBoundsSeconds;
   std::array<std::uint64_t, kBounds.size() + 1> counts{};
@@ -118,7 +120,8 @@ Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_met
       watchers += (co_await offload(thread->io_context(), [&] { return thread->stats(); })).watcher_count;
     const Totals totals = co_await offload(sources.workers, [&] { return collect_totals(sources, watchers); });
     const SteadyTime now = clock.now();
-    const double seconds = std::chrono::duration<double>(before ? now - last : service::RecentMetrics::kSampleInterval).count();
+    const double seconds =
+        std::chrono::duration<double>(before ? now - last : service::RecentMetrics::kSampleInterval).count();
     recent_metrics.add(clock.wall_time(), make_sample(totals, before.value_or(totals), seconds));
     before = totals;
     last = now;

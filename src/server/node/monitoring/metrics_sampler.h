@@ -10,7 +10,8 @@ namespace cc::node {
 
 // In milliseconds, estimated as Prometheus' histogram_quantile() does; NaN without observations. `previous` is an
 // earlier sample of the same histogram.
-double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous);
+double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current,
+                               const monitoring::Histogram::Snapshot& previous);
 
 // Takes a sample now and every RecentMetrics::kStep, on an I/O thread, until it is cancelled. Reads file sizes on a
 // worker. The arguments must outlive the task.

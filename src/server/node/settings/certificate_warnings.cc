@@ -11,7 +11,8 @@
 namespace cc::node {
 namespace {
 
-constexpr std::string_view kServerCertificateSetting = "server.tls.certificate_file", kRaftCertificateSetting = "raft.tls.certificate_file";
+constexpr std::string_view kServerCertificateSetting = "server.tls.certificate_file",
+                           kRaftCertificateSetting = "raft.tls.certificate_file";
 constexpr std::size_t kMaxLookups = 5;  // maximum number of DNS lookups
 
 // The host names and addresses by which clients may reach a node that listens on `host`. Without localhost if it
@@ -47,8 +48,10 @@ std::optional<LocalizedMessage> certificate_expiry_warning(const ConfiguredCerti
   constexpr std::chrono::days kRenewalWindow{14};  // the same as in the alert ConfigCenterCertificateExpiring
   const std::optional<Timestamp> from = certificate.info.not_before, until = certificate.info.not_after;
   if (from && *from > now) {
-    return errors::WarningCertificateNotYetValid{
-        .setting = certificate.setting_name, .file = certificate.file, .time = format_timestamp(*from), .now = format_timestamp(now)};
+    return errors::WarningCertificateNotYetValid{.setting = certificate.setting_name,
+                                                 .file = certificate.file,
+                                                 .time = format_timestamp(*from),
+                                                 .now = format_timestamp(now)};
   }
   if (!until || *until > now + kRenewalWindow) return std::nullopt;
   if (*until <= now) {
@@ -59,8 +62,10 @@ std::optional<LocalizedMessage> certificate_expiry_warning(const ConfiguredCerti
       .setting = certificate.setting_name, .file = certificate.file, .time = format_timestamp(*until)};
 }
 
-std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings, const std::vector<ConfiguredCertificate>& certificates) {
-  const auto certificate = std::ranges::find(certificates, kServerCertificateSetting, &ConfiguredCertificate::setting_name);
+std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings,
+                                                             const std::vector<ConfiguredCertificate>& certificates) {
+  const auto certificate =
+      std::ranges::find(certificates, kServerCertificateSetting, &ConfiguredCertificate::setting_name);
   if (certificate == certificates.end()) return std::nullopt;
   const std::vector<std::string> hosts = client_facing_hosts(settings.server.host);
   const CertificateInfo& info = certificate->info;

@@ -25,7 +25,8 @@ std::optional<LocalizedMessage> certificate_expiry_warning(const ConfiguredCerti
 
 // A warning that the certificate of server.tls contains no name or address by which clients reach this machine; none if
 // it contains one, or if this cannot be determined. May send DNS queries: can block for seconds.
-std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings, const std::vector<ConfiguredCertificate>& certificates);
+std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings,
+                                                             const std::vector<ConfiguredCertificate>& certificates);
 
 // Reads the certificates that the settings name. Omits unreadable files.
 std::vector<ConfiguredCertificate> load_certificates(const Settings& settings);

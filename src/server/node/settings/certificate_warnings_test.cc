@@ -25,8 +25,10 @@ TEST(Certificates, ReportInvalidAndExpiringCertificates) {
   const Timestamp now = SystemClock().wall_time();
   ConfiguredCertificate certificate = certificate_for({"app1"}, now);
   EXPECT_EQ(english_warning(certificate_expiry_warning(certificate, now)), "");
-  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 80)), HasReason("warning_certificate_expires"));
-  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 91)), HasReason("warning_certificate_expired"));
+  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 80)),
+              HasReason("warning_certificate_expires"));
+  EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 91)),
+              HasReason("warning_certificate_expired"));
   EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now - 2h)), HasSubstr("clock"));
 }
 
@@ -35,7 +37,8 @@ TEST(Certificates, ReportCertificatesForAnotherHost) {
   Settings settings{};
   settings.server.host = "127.0.0.1";
   for (const char* own : {"127.0.0.1", "localhost"})
-    EXPECT_EQ(english_warning(certificate_hostname_warning(settings, {certificate_for({"elsewhere.invalid", own}, now)})), "")
+    EXPECT_EQ(
+        english_warning(certificate_hostname_warning(settings, {certificate_for({"elsewhere.invalid", own}, now)})), "")
         << own;
   EXPECT_THAT(english_warning(certificate_hostname_warning(settings, {certificate_for({"elsewhere.invalid"}, now)})),
               HasSubstr("/etc/server.pem is for elsewhere.invalid"));

@@ -57,13 +57,13 @@ Result<> validate_environment_variables(const std::vector<std::string>& environm
     if (!variable.starts_with(kPrefix) || std::ranges::find(settings, variable) != settings.end()) continue;
     const std::string_view name = variable.substr(kPrefix.size());
     const std::string_view value = entry.substr(std::min(entry.size(), variable.size() + 1));
-    if (std::ranges::find(kNonSettingVariables, name) != kNonSettingVariables.end() || name.starts_with(kTestVariablePrefix) ||
-        is_kubernetes_service_variable(variable, value))
+    if (std::ranges::find(kNonSettingVariables, name) != kNonSettingVariables.end() ||
+        name.starts_with(kTestVariablePrefix) || is_kubernetes_service_variable(variable, value))
       continue;
     if (name == "SSO_GRANTS") return fail(Error(errors::SsoGrantsRemoved{}).with_context(variable));
     const std::string_view suggestion = find_closest_match(variable, {settings.begin(), settings.end()});
     return suggestion.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
-                        : fail(errors::SettingVariableMisspelled{.variable = variable, .near = suggestion});
+                              : fail(errors::SettingVariableMisspelled{.variable = variable, .near = suggestion});
   }
   return {};
 }

@@ -12,7 +12,8 @@ std::vector<Mapping> make_initial_mappings(const Settings& settings) {
   for (const auto& [kind, text] : {std::pair(MappingKind::nacos_namespace, protocols.nacos_namespaces),
                                    std::pair(MappingKind::nacos_group, protocols.nacos_groups),
                                    std::pair(MappingKind::nacos_data_id, protocols.nacos_data_ids)}) {
-    if (const auto mappings = parse_mappings(kind, text)) result.insert(result.end(), mappings->begin(), mappings->end());
+    if (const auto mappings = parse_mappings(kind, text))
+      result.insert(result.end(), mappings->begin(), mappings->end());
   }
   return result;
 }

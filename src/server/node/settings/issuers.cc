@@ -48,7 +48,8 @@ Result<IssuerSettings> read_issuer_members(const YAML::Node& item) {
       TRY(issuer.max_lifetime, parse_duration(entry.second.Scalar()));
       continue;
     }
-    const auto* const member = std::ranges::find_if(kIssuerMembers, [&](const auto& candidate) { return candidate.first == name; });
+    const auto* const member =
+        std::ranges::find_if(kIssuerMembers, [&](const auto& candidate) { return candidate.first == name; });
     if (member == kIssuerMembers.end() || !entry.second.IsScalar() || !(issuer.*member->second).empty())
       return fail(errors::IssuerMemberInvalid{.name = name});
     issuer.*member->second = entry.second.Scalar();
@@ -96,7 +97,8 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value
   std::vector<IssuerSettings> issuers;
   setting_value = trim(setting_value);
   if (setting_value.empty()) return issuers;
-  const std::string list = setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
+  const std::string list =
+      setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
   TRYV(validate_syntax(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
   try {
     const YAML::Node items = YAML::Load(list);
@@ -124,7 +126,8 @@ Result<std::vector<IssuerSettings>> load_issuers(std::string_view setting_value)
   return issuers;
 }
 
-Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service_account_dir, std::string_view api_server) {
+Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service_account_dir,
+                                     std::string_view api_server) {
   issuer.token_file = service_account_dir / "token";
   issuer.ca_file = service_account_dir / "ca.crt";
   issuer.jwks_url = fmt::format("https://{}/openid/v1/jwks", api_server);

@@ -24,7 +24,7 @@ bool is_mounted_secret(const Path& file) {
   return ::statx(AT_FDCWD, file.c_str(), 0, 0, &found) == 0 && (found.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
-// Whether the permissions of a parent folder prevent access by other users.
+// Whether the permissions of a parent directory prevent access by other users.
 bool has_private_ancestor(const Path& file) {
   std::error_code ignored;
   for (Path directory = std::filesystem::canonical(file, ignored).parent_path(); !directory.empty();
@@ -66,7 +66,8 @@ Result<> check_secret_file_permissions(const Settings& settings) {
   for (const SecretFile& secret_file : list_secret_files(settings)) {
     const mode_t mode = world_permissions(secret_file.file);
     if ((mode & S_IWOTH) != 0) {
-      return fail(errors::SecretFileWritableByAll{.setting = secret_file.setting_name, .file = secret_file.file.string()});
+      return fail(
+          errors::SecretFileWritableByAll{.setting = secret_file.setting_name, .file = secret_file.file.string()});
     }
     if ((mode & S_IROTH) != 0 && settings.is_production()) return fail(world_readable_error(secret_file));
   }

@@ -66,7 +66,7 @@ SettingDescriptor with_default_description(SettingDescriptor setting, std::strin
 
 SettingDescriptor with_validator(SettingDescriptor setting, std::function<Result<>(std::string_view)> validator) {
   setting.set = [set = std::move(setting.set), validator = std::move(validator)](Settings& s,
-                                                                         std::string_view text) -> Result<> {
+                                                                                 std::string_view text) -> Result<> {
     TRYV(validator(text));
     return set(s, text);
   };

@@ -52,7 +52,8 @@ Result<> parse_size_setting(std::uint64_t& out, std::string_view text);
 std::string format_size_setting(std::uint64_t value);
 
 template <class Accessor>
-SettingDescriptor make_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
+SettingDescriptor make_setting(std::string_view name, std::string_view default_value, std::string_view description,
+                               Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
@@ -61,7 +62,8 @@ SettingDescriptor make_setting(std::string_view name, std::string_view default_v
 }
 
 template <class Accessor>
-SettingDescriptor size_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
+SettingDescriptor size_setting(std::string_view name, std::string_view default_value, std::string_view description,
+                               Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
@@ -86,13 +88,14 @@ SettingDescriptor with_non_empty_check(SettingDescriptor setting, const Localize
 
 // Refuses values outside [least, most].
 template <class Accessor, class T>
-SettingDescriptor range_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor, T min,
-                T max) {
+SettingDescriptor range_setting(std::string_view name, std::string_view default_value, std::string_view description,
+                                Accessor accessor, T min, T max) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
     TRYV(parse_setting_value(accessor(s), text));
     if (accessor(s) < min || accessor(s) > max) {
-      return fail(errors::SettingOutOfRange{.value = text, .least = format_setting_value(min), .max = format_setting_value(max)});
+      return fail(errors::SettingOutOfRange{
+          .value = text, .least = format_setting_value(min), .max = format_setting_value(max)});
     }
     return {};
   };
@@ -100,8 +103,8 @@ SettingDescriptor range_setting(std::string_view name, std::string_view default_
 }
 
 template <class Accessor>
-SettingDescriptor choice_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor,
-               std::vector<std::string_view> choices) {
+SettingDescriptor choice_setting(std::string_view name, std::string_view default_value, std::string_view description,
+                                 Accessor accessor, std::vector<std::string_view> choices) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
     if (std::ranges::find(choices, text) == choices.end()) {

@@ -54,7 +54,8 @@ Error unknown_setting_error(std::string_view name) {
     names.push_back(setting.name);
   const std::string_view suggestion = find_closest_match(name, names);
   return errors::SettingUnknown{
-      .name = name, .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})};
+      .name = name,
+      .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})};
 }
 
 Result<> apply_setting(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
@@ -76,7 +77,8 @@ Result<> apply_setting(Settings& settings, std::string_view name, std::string_vi
 }
 
 // Like apply_setting(), but an error names the origin.
-Result<> apply_setting_with_context(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
+Result<> apply_setting_with_context(Settings& settings, std::string_view name, std::string_view text,
+                                    const std::string& origin) {
   auto result = apply_setting(settings, name, text, origin);
   if (!result) return fail(std::move(result).error().with_context(origin));
   return {};
@@ -111,8 +113,9 @@ class SettingsFile {
   SettingsFile(Settings& settings, const std::string& path) : settings_(settings), path_(path), errors_(path) {}
 
   Result<> read(std::string_view text) {
-    TRYV(YamlFieldReader::read_document(text, errors_, {.allow_empty = true, .type_error = errors::SettingsFileHasNoSections{}},
-                               [&](YamlFieldReader& root) { read_section(root); }));
+    TRYV(YamlFieldReader::read_document(text, errors_,
+                                        {.allow_empty = true, .type_error = errors::SettingsFileHasNoSections{}},
+                                        [&](YamlFieldReader& root) { read_section(root); }));
     return errors_.to_result();
   }
 
@@ -132,7 +135,8 @@ class SettingsFile {
     }
     const SettingDescriptor* const setting = find_setting(name);
     if (is_mapping && name != "backup.storage.credentials")
-      return fail(setting == nullptr ? unknown_setting_error(name) : Error(errors::SettingTakesNoMapping{.name = name}));
+      return fail(setting == nullptr ? unknown_setting_error(name)
+                                     : Error(errors::SettingTakesNoMapping{.name = name}));
     if (!seen_names_.insert(name).second) return fail(errors::SettingGivenTwice{.name = name});
     const std::string text = read_setting_text(section, key.name);
     if (errors_.has_error_at(name)) return {};
@@ -202,7 +206,8 @@ void derive_raft_address(Settings& settings) {
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   if (!peers || peers->empty()) return;
   settings.raft.address = std::ranges::find(*peers, settings.raft.node_id, &consensus::Peer::id)->address;
-  settings.origin_by_setting["raft.address"] = fmt::format("raft.peers, {}", settings.origin_by_setting.at("raft.peers"));
+  settings.origin_by_setting["raft.address"] =
+      fmt::format("raft.peers, {}", settings.origin_by_setting.at("raft.peers"));
 }
 
 void derive_sso_url(Settings& settings) {
@@ -223,7 +228,8 @@ Result<> derive_join_settings(Settings& settings) {
   if (!is_named) raft.peers += fmt::format(",{}@{}", raft.node_id, raft.address);
   if (!raft.join && (!is_named || raft.join_as == "observer")) {
     raft.join = true;
-    settings.origin_by_setting["raft.join"] = fmt::format("raft.join_as, {}", settings.origin_by_setting.at("raft.join_as"));
+    settings.origin_by_setting["raft.join"] =
+        fmt::format("raft.join_as, {}", settings.origin_by_setting.at("raft.join_as"));
   }
   return {};
 }
@@ -235,7 +241,8 @@ void adapt_defaults(Settings& settings, const SettingSources& sources) {
   std::uint64_t& memory = settings.server.transfer_memory;
   if (memory == 0) memory = std::clamp(memory_limit_bytes() / 8 >> 20, kMinMiB, kMaxMiB) << 20;
   // Kubernetes sends SIGTERM while the proxies of all machines are still removing the pod from its Services.
-  if (sources.get_env("KUBERNETES_SERVICE_HOST") != nullptr && settings.origin_by_setting.at("server.drain") == "default")
+  if (sources.get_env("KUBERNETES_SERVICE_HOST") != nullptr &&
+      settings.origin_by_setting.at("server.drain") == "default")
     settings.server.drain = std::chrono::seconds(5);
 }
 
@@ -247,7 +254,7 @@ void read_admin_password_env(Settings& settings, const SettingSources& sources) 
   }
 }
 
-// Generates the secret once and keeps it. Only the owner can read the folder.
+// Generates the secret once and keeps it. Only the owner can read the directory.
 Result<std::string> load_or_generate_secret(const Path& directory, const std::string& name) {
   const Path file = directory / name;
   auto content = read_file(file);
@@ -262,13 +269,15 @@ Result<std::string> load_or_generate_secret(const Path& directory, const std::st
 }
 
 // `required_reason`: why the secret is required; nullopt if it is optional.
-Result<> validate_secret(const Settings& settings, std::string_view name, const std::optional<LocalizedMessage>& required_reason) {
+Result<> validate_secret(const Settings& settings, std::string_view name,
+                         const std::optional<LocalizedMessage>& required_reason) {
   const SettingDescriptor& setting = *find_setting(name);
   const std::string secret = setting.get(settings);
   if (secret.empty() && !required_reason) return {};
   const std::string variable = setting.environment_variables().back();
-  const LocalizedMessage advice = name == "raft.secret" ? LocalizedMessage(errors::MakeCommonSecret{.name = name, .variable = variable})
-                                           : LocalizedMessage(errors::MakeSecretSetting{.name = name, .variable = variable});
+  const LocalizedMessage advice = name == "raft.secret"
+                                      ? LocalizedMessage(errors::MakeCommonSecret{.name = name, .variable = variable})
+                                      : LocalizedMessage(errors::MakeSecretSetting{.name = name, .variable = variable});
   if (secret.empty() && required_reason)
     return fail(Error(errors::RequiredSecretMissing{.name = name, .need = *required_reason}).with_advice(advice));
   if (secret.size() < kMinSecretBytes) {
@@ -349,7 +358,8 @@ Result<> generate_missing_secrets(Settings& settings) {
        {std::tuple(&security.jwt_secret, &security.previous_jwt_secret, "jwt_secret"),
         std::tuple(&security.encryption_key, &security.previous_encryption_key, "encryption_key")}) {
     // An observer needs no secret of tokens, and has its own encryption key.
-    if (!secret->empty() || (settings.is_observer() ? secret == &security.jwt_secret : settings.is_production())) continue;
+    if (!secret->empty() || (settings.is_observer() ? secret == &security.jwt_secret : settings.is_production()))
+      continue;
     if (!settings.raft.secret.empty() && !settings.is_observer()) {
       *secret = derive_cluster_secret(settings.raft.secret, name);
       if (previous->empty() && !settings.raft.previous_secret.empty())

@@ -160,17 +160,18 @@ struct Settings {
   bool is_production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
 
-  std::map<std::string, std::string, std::less<>> origin_by_setting;  // setting → "default", or its file, variable or flag
-  std::vector<SecretFile> secret_files;                    // files that were read
+  std::map<std::string, std::string, std::less<>>
+      origin_by_setting;                 // setting → "default", or its file, variable or flag
+  std::vector<SecretFile> secret_files;  // files that were read
 };
 
 // One declared setting.
 struct SettingDescriptor {
   std::string_view name;  // "server.port", "backup.schedule.cron"
   std::string_view default_value;
-  std::string_view description;                // description in one sentence
+  std::string_view description;               // description in one sentence
   bool is_secret = false;                     // shown as ***; may come from a file through <name>_file
-  std::string_view env_alias = {};          // a shorter environment variable: "DATA_DIR"
+  std::string_view env_alias = {};            // a shorter environment variable: "DATA_DIR"
   std::string_view default_description = {};  // for a default that depends on the machine, such as "cores"
   std::function<Result<>(Settings&, std::string_view)> set;
   std::function<std::string(const Settings&)> get;
@@ -184,10 +185,9 @@ const std::vector<SettingDescriptor>& all_settings();
 struct SettingSources {
   std::string config_path;                   // "" for CONFIG_PATH, or no file
   std::map<std::string, std::string> flags;  // setting name → text
-  std::function<const char*(const char*)> get_env = [](const char* name) -> const char* {
-    return std::getenv(name);
-  };
-  std::vector<std::string> environment_variables = list_environment_variables();  // "NAME=value"; refuses unknown settings
+  std::function<const char*(const char*)> get_env = [](const char* name) -> const char* { return std::getenv(name); };
+  std::vector<std::string> environment_variables =
+      list_environment_variables();  // "NAME=value"; refuses unknown settings
 };
 
 // invalid_argument, with the file and line, the variable or the flag, and the expected value. If raft.address is not
@@ -209,7 +209,7 @@ std::vector<Error> collect_secret_file_warnings(const Settings& settings);  // w
 
 // In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
 // have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what
-// validate_secrets() refuses. requires: this process has locked the data folder
+// validate_secrets() refuses. requires: this process has locked the data directory
 Result<> generate_missing_secrets(Settings& settings);
 
 // security.encryption_key, followed by the previous keys.

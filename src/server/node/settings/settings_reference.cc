@@ -17,8 +17,8 @@ std::string render_settings_reference() {
                          section);
     }
     const std::string default_cell = !setting.default_description.empty() ? std::string(setting.default_description)
-                              : setting.default_value.empty()    ? ""
-                                                                : fmt::format("`{}`", setting.default_value);
+                                     : setting.default_value.empty()      ? ""
+                                                                          : fmt::format("`{}`", setting.default_value);
     const std::string variable = setting.env_alias.empty() ? "" : fmt::format(" (`{}`)", setting.env_alias);
     out += fmt::format("| `{}`{} | {} | {}{} |\n", setting.name, variable, default_cell, setting.description,
                        setting.is_secret ? "; secret" : "");

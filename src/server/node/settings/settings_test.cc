@@ -142,10 +142,12 @@ TEST_F(SettingsTest, RejectsSeveralDocumentsAndRepeatedSettings) {
 }
 
 TEST_F(SettingsTest, ReportsSectionsUsedAsValuesAndValuesUsedAsSections) {
-  EXPECT_THAT(load_error("server:\n  port: {a: 1}\n"), AllOf(HasSubstr("line 2"), HasReason("setting_takes_no_mapping")));
+  EXPECT_THAT(load_error("server:\n  port: {a: 1}\n"),
+              AllOf(HasSubstr("line 2"), HasReason("setting_takes_no_mapping")));
   EXPECT_THAT(load_error("server: 9000\n"), HasSubstr("section"));
   EXPECT_THAT(load_error("server: [1, 2]\n"), HasSubstr("section"));
-  EXPECT_THAT(load_error("raft: {peers: [{1: a}]}\n"), HasReason("field_items_not_single", {{"context", "raft.peers"}}));
+  EXPECT_THAT(load_error("raft: {peers: [{1: a}]}\n"),
+              HasReason("field_items_not_single", {{"context", "raft.peers"}}));
 }
 
 TEST_F(SettingsTest, ReportsAllErrorsOfAFile) {
@@ -211,8 +213,9 @@ TEST_F(SettingsTest, AllowsTheHostNamesInItsSettings) {
                             "raft: {peers: \"1@a.example.net:1,2@b.example.net:1\"}\n"
                             "sso: {url: \"https://console.example.net\"}")
                             .value();
-  EXPECT_THAT(collect_allowed_hosts(settings), testing::IsSupersetOf({"config.example.com", ".example.org", "a.example.net",
-                                                                 "b.example.net", "console.example.net"}));
+  EXPECT_THAT(collect_allowed_hosts(settings),
+              testing::IsSupersetOf(
+                  {"config.example.com", ".example.org", "a.example.net", "b.example.net", "console.example.net"}));
   EXPECT_THAT(load_error("security: {anonymous_hosts: \"https://config.example.com\"}"),
               HasReason("invalid_allowed_host"));
 }
@@ -336,7 +339,8 @@ TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
 
 TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
   environment_["DATA_DIR"] = (directory_.path() / "data").string();
-  std::filesystem::permissions(directory_.path(), std::filesystem::perms::others_exec, std::filesystem::perm_options::add);
+  std::filesystem::permissions(directory_.path(), std::filesystem::perms::others_exec,
+                               std::filesystem::perm_options::add);
   const auto checked = [&](const std::string& text, unsigned mode) {
     const auto settings = load(text).value();
     std::filesystem::permissions(settings.secret_files.empty() ? directory_.path() : settings.secret_files.front().file,
@@ -439,7 +443,7 @@ TEST_F(SettingsTest, WarnsOfAGuessableSecretInUse) {
 TEST_F(SettingsTest, DoesNotReplaceAnUnusableSecret) {
   environment_["DATA_DIR"] = (directory_.path() / "data").string();
   const Path secret_path = directory_.path() / "data/secrets/jwt_secret";
-  ASSERT_TRUE(make_directories(secret_path));  // a folder cannot be read as a file
+  ASSERT_TRUE(make_directories(secret_path));  // a directory cannot be read as a file
   auto settings = load("").value();
   EXPECT_FALSE(generate_missing_secrets(settings));
   EXPECT_TRUE(std::filesystem::is_directory(secret_path));
@@ -463,8 +467,9 @@ TEST_F(SettingsTest, GeneratesSecretsOnceInDevelopment) {
 
 TEST(SettingsReference, MatchesTheDocumentation) {
   const auto page = read_file(source_path("docs/reference/settings.md")).value();
-  EXPECT_THAT(page, HasSubstr(render_settings_reference())) << "docs/reference/settings.md is not what the table says: end it "
-                                                        "with the output of `config-center node settings reference`";
+  EXPECT_THAT(page, HasSubstr(render_settings_reference()))
+      << "docs/reference/settings.md is not what the table says: end it "
+         "with the output of `config-center node settings reference`";
 }
 
 }  // namespace

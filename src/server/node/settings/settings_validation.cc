@@ -38,15 +38,16 @@ Result<> check_host(const std::string& host) {
   return {};
 }
 
-// Checks whether the folder can be written to, or can be created if it does not exist; changes nothing. unavailable
-// if not: the folder may be mounted later, so a service manager should start the node again.
+// Checks whether the directory can be written to, or can be created if it does not exist; changes nothing. unavailable
+// if not: the directory may be mounted later, so a service manager should start the node again.
 Result<> check_data_dir(const Path& directory) {
   const auto unusable_error = [&](const Path& path, int error) {
-    return path == directory
-               ? fail(errors::DataDirNotWritable{
-                     .folder = directory.string(), .path = path.string(), .cause = std::system_category().message(error)})
-               : fail(errors::DataDirNotCreatable{
-                     .folder = directory.string(), .path = path.string(), .cause = std::system_category().message(error)});
+    return path == directory ? fail(errors::DataDirNotWritable{.folder = directory.string(),
+                                                               .path = path.string(),
+                                                               .cause = std::system_category().message(error)})
+                             : fail(errors::DataDirNotCreatable{.folder = directory.string(),
+                                                                .path = path.string(),
+                                                                .cause = std::system_category().message(error)});
   };
   std::error_code ignored;
   Path ancestor = std::filesystem::absolute(directory, ignored).lexically_normal();
@@ -54,7 +55,8 @@ Result<> check_data_dir(const Path& directory) {
   const Path absolute_path = ancestor;
   struct stat found{};
   while (::stat(ancestor.c_str(), &found) != 0) {
-    if (errno != ENOENT || !ancestor.has_relative_path()) return unusable_error(ancestor == absolute_path ? directory : ancestor, errno);
+    if (errno != ENOENT || !ancestor.has_relative_path())
+      return unusable_error(ancestor == absolute_path ? directory : ancestor, errno);
     ancestor = ancestor.parent_path();
   }
   const Path& reported_path = ancestor == absolute_path ? directory : ancestor;

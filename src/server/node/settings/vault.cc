@@ -28,7 +28,8 @@ std::vector<const SettingDescriptor*> encrypted_settings(const Settings& setting
   std::vector<const SettingDescriptor*> result;
   for (const SettingDescriptor& setting : all_settings()) {
     // Other secrets have a syntax, which is checked without Vault.
-    const bool is_eligible = setting.is_secret && (setting.name.starts_with("security.") || setting.name.starts_with("raft."));
+    const bool is_eligible =
+        setting.is_secret && (setting.name.starts_with("security.") || setting.name.starts_with("raft."));
     if (is_eligible && setting.get(settings).starts_with("vault:v")) result.push_back(&setting);
   }
   return result;
@@ -66,12 +67,14 @@ class VaultClient {
     const Result<std::string> file = read_file(vault.token_file);
     if (!file) return fail(Code::unavailable, Error(file.error()).with_context("vault.token_file"));
     const std::string token(trim(*file));
-    if (token.empty() || escape_unprintable(token) != token) return fail(errors::VaultTokenMissing{.file = vault.token_file});
+    if (token.empty() || escape_unprintable(token) != token)
+      return fail(errors::VaultTokenMissing{.file = vault.token_file});
     if (vault.role.empty()) {
       token_ = token;
       return {};
     }
-    TRY(token_, request_field(vault.login_path + "/login", {{"role", vault.role}, {"jwt", token}}, "/auth/client_token"));
+    TRY(token_,
+        request_field(vault.login_path + "/login", {{"role", vault.role}, {"jwt", token}}, "/auth/client_token"));
     owns_token_ = true;
     return {};
   }
@@ -100,10 +103,12 @@ class VaultClient {
         .body = text};
     if (!token_.empty()) request.headers.emplace_back("X-Vault-Token", token_);
     return client_.send(
-        request, {.ca_file = settings_.vault.ca_file, .timeout = kVaultTimeout, .max_body_bytes = kMaxVaultResponseBytes});
+        request,
+        {.ca_file = settings_.vault.ca_file, .timeout = kVaultTimeout, .max_body_bytes = kMaxVaultResponseBytes});
   }
 
-  Result<std::string> request_field(const std::string& path, const boost::json::object& body, std::string_view pointer) {
+  Result<std::string> request_field(const std::string& path, const boost::json::object& body,
+                                    std::string_view pointer) {
     TRY(const curl::Response response, send(path, body));
     if (response.is_success()) {
       std::string found = extract_json_string(response, pointer);

@@ -6,8 +6,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "base/crypto/crypto.h"
-#include "model/name_validation.h"
 #include "model/encrypted_content.h"
+#include "model/name_validation.h"
 #include "server/identity/ip_address.h"
 #include "server/identity/token.h"
 #include "server/identity/workload_rules.h"
@@ -18,8 +18,8 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/fan_out.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 
@@ -29,8 +29,10 @@ namespace {
 constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100, kMaxAccessKeyName = 64;
 constexpr std::chrono::days kKeyInUseWindow{7};
 
-bool is_permitted_in_all_scopes(const identity::Caller& caller, Permission permission, const std::vector<Scope>& scopes) {
-  return std::ranges::all_of(scopes, [&](const Scope& scope) { return caller.has_permission_in_entire_scope(permission, scope); });
+bool is_permitted_in_all_scopes(const identity::Caller& caller, Permission permission,
+                                const std::vector<Scope>& scopes) {
+  return std::ranges::all_of(
+      scopes, [&](const Scope& scope) { return caller.has_permission_in_entire_scope(permission, scope); });
 }
 
 // Administrators could grant any permission in these scopes, so their keys need not depend on their own.
@@ -50,10 +52,12 @@ bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
 bool is_orphaned_key(const identity::UserDirectory& directory, const AccessKey& key, Timestamp now) {
   if (key.depends_on_creator()) return false;
   const identity::CallerPtr creator = directory.find_caller_by_name(key.created_by, now);
-  return !creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys, access_key_scopes(key.environment, key.applications));
+  return !creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys,
+                                                 access_key_scopes(key.environment, key.applications));
 }
 
-contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& directory, AccessKey key, Timestamp last_used, Timestamp now) {
+contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& directory, AccessKey key,
+                                                Timestamp last_used, Timestamp now) {
   contract::AccessKeyResponse described{.key = std::move(key)};
   if (last_used != Timestamp{}) described.last_used_at = last_used;
   if (!directory.make_caller_if_valid(described.key, now)) return described;
@@ -66,12 +70,14 @@ contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& d
   return described;
 }
 
-Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, Role role, const SizeLimits& limits, Timestamp now) {
+Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, Role role, const SizeLimits& limits,
+                              Timestamp now) {
   if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
   if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
   if (role == Role::secrets || role == Role::keys || role == Role::auditor)
     return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
-  if (role != Role::viewer && request.can_read_secrets.value_or(false)) return fail(errors::AccessKeySecretsNeedViewer{});
+  if (role != Role::viewer && request.can_read_secrets.value_or(false))
+    return fail(errors::AccessKeySecretsNeedViewer{});
   if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMaxKeyApplications) {
     return fail(errors::AccessKeyTooManyApplications{.limit = kMaxKeyApplications});
@@ -81,7 +87,8 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
   if (!request.environment.empty()) TRYV(validate_new_name(request.environment, "environment", limits.max_name_bytes));
   if (!request.name.empty()) TRYV(validate_new_name(request.name, "name of the access key", kMaxAccessKeyName));
   TRYV(validate_text_field(limits, request.description, "description"));
-  if (request.allowed_ips.size() > kMaxAddresses) return fail(errors::AccessKeyTooManyAddresses{.limit = kMaxAddresses});
+  if (request.allowed_ips.size() > kMaxAddresses)
+    return fail(errors::AccessKeyTooManyAddresses{.limit = kMaxAddresses});
   for (const std::string& range : request.allowed_ips)
     TRYV(identity::validate_ip_range(range));
   if (request.expires_at && *request.expires_at <= now) return fail(errors::AccessKeyExpiryInPast{});
@@ -103,11 +110,12 @@ Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& ser
   }
   TRYV(identity::validate_workload_rule(rule, issuer->owner_claim));
   return identity::GeneratedAccessKey{.id = identity::generate_access_key_id(),
-                                .secret_hash = boost::json::serialize(encode_workload_rule(rule))};
+                                      .secret_hash = boost::json::serialize(encode_workload_rule(rule))};
 }
 
 // The caller needs all permissions that the key gets.
-Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Role role, bool secrets, const Scope& scope) {
+Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Role role, bool secrets,
+                        const Scope& scope) {
   for (const Permission permission : key_creation_permissions(role, secrets)) {
     if (ctx.caller->has_permission_in_entire_scope(permission, scope)) continue;
     TRYV(authorize(services, ctx, permission, AuditAction::key_create, scope.application, scope.environment,
@@ -118,8 +126,8 @@ Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Rol
 }
 
 // Returns the key that has this secret already, or null. That confirms a guess, so it is only for administrators.
-Result<const AccessKey*> check_apollo_secret(ServiceContext& services, const RequestContext& ctx, const contract::CreateAccessKeyRequest& request,
-                                             std::string_view secret) {
+Result<const AccessKey*> check_apollo_secret(ServiceContext& services, const RequestContext& ctx,
+                                             const contract::CreateAccessKeyRequest& request, std::string_view secret) {
   if (request.applications.size() != 1 || request.environment.empty() || request.workload ||
       request.role.value_or(Role::viewer) != Role::viewer)
     return fail(errors::ApolloSecretScope{});
@@ -140,25 +148,29 @@ Result<const AccessKey*> check_apollo_secret(ServiceContext& services, const Req
 }  // namespace
 
 Result<Page<AccessKey>> list_access_keys(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
-  if (!ctx.caller->has_permission_anywhere(Permission::manage_keys) && !ctx.caller->has_permission_anywhere(Permission::inspect))
+  if (!ctx.caller->has_permission_anywhere(Permission::manage_keys) &&
+      !ctx.caller->has_permission_anywhere(Permission::inspect))
     TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_list, ""));
   return paginate_by_name(
       services.user_directory->access_keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
       [&](const AccessKey& key) {
         return can_manage_key(*ctx.caller, key) ||
-               is_permitted_in_all_scopes(*ctx.caller, Permission::inspect, access_key_scopes(key.environment, key.applications));
+               is_permitted_in_all_scopes(*ctx.caller, Permission::inspect,
+                                          access_key_scopes(key.environment, key.applications));
       });
 }
 
-Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services, const RequestContext& ctx,
-                                                        std::vector<AccessKey> keys) {
+Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services,
+                                                                            const RequestContext& ctx,
+                                                                            std::vector<AccessKey> keys) {
   std::vector<std::string> ids;
   ids.reserve(keys.size());
   for (const AccessKey& key : keys)
     ids.push_back(key.id);
   const identity::UserDirectoryPtr directory = services.user_directory;
   const auto query_nodes = [&](const Deadline& deadline) -> Result<std::vector<contract::AccessKeyResponse>> {
-    TRY(const std::vector<Timestamp> stored, services.queries.with_deadline(deadline).get_access_key_last_used_times(ids));
+    TRY(const std::vector<Timestamp> stored,
+        services.queries.with_deadline(deadline).get_access_key_last_used_times(ids));
     FanOut fan_out(services, deadline);
     fan_out.skip_unreachable();
     const std::vector<Timestamp> recent = query_cluster_key_usage(fan_out, ids);
@@ -174,7 +186,8 @@ Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(Serv
   co_return co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes);
 }
 
-Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx, contract::CreateAccessKeyRequest request) {
+Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx,
+                                                                  contract::CreateAccessKeyRequest request) {
   const Role role = request.role.value_or(Role::viewer);
   if (request.application) request.applications.push_back(*request.application);
   std::ranges::sort(request.applications);
@@ -185,8 +198,8 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
                       scope.environment, scope.application));
   }
   CO_TRYV(validate_key_request(request, role, services.limits, services.clock.wall_time()));
-  const bool secrets =
-      role == Role::viewer && request.can_read_secrets.value_or(is_permitted_in_all_scopes(*ctx.caller, Permission::reveal, scopes));
+  const bool secrets = role == Role::viewer && request.can_read_secrets.value_or(
+                                                   is_permitted_in_all_scopes(*ctx.caller, Permission::reveal, scopes));
   for (const Scope& scope : scopes)
     CO_TRYV(authorize_role(services, ctx, role, secrets, scope));
   identity::GeneratedAccessKey generated;
@@ -197,7 +210,8 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   }
   if (request.apollo_secret) {
     CO_TRY(const AccessKey* const existing, check_apollo_secret(services, ctx, request, *request.apollo_secret));
-    if (existing != nullptr) co_return contract::CreateAccessKeyResponse{.key = *existing, .token = existing->id, .replayed = true};
+    if (existing != nullptr)
+      co_return contract::CreateAccessKeyResponse{.key = *existing, .token = existing->id, .replayed = true};
     // The hash stays that of a random text: the secret is no bearer token, and is stored only in encrypted form.
     generated.plaintext = *request.apollo_secret;
   }
@@ -206,8 +220,9 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   payload.set_id(generated.id);
   payload.set_secret_hash(generated.secret_hash);
   if (!request.workload) {
-    payload.set_encrypted_text(
-        encrypt_credential(services, access_key_encryption_context(generated.id, request.environment, role == Role::viewer), generated.plaintext));
+    payload.set_encrypted_text(encrypt_credential(
+        services, access_key_encryption_context(generated.id, request.environment, role == Role::viewer),
+        generated.plaintext));
   }
   payload.set_description(request.description);
   payload.set_name(request.name);
@@ -234,7 +249,8 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   co_return contract::CreateAccessKeyResponse{.key = *key, .token = key->token, .replayed = outcome.is_duplicate()};
 }
 
-Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services, const RequestContext& ctx, std::string id) {
+Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services,
+                                                                       const RequestContext& ctx, std::string id) {
   const AccessKey* key = services.user_directory->access_keys().find(id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !can_manage_key(*ctx.caller, *key)) {
@@ -247,14 +263,15 @@ Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceCo
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   if (ctx.dry_run) {
     std::vector<AccessKey> keys{revoked};
-    CO_TRY(std::vector<contract::AccessKeyResponse> described, co_await describe_access_keys(services, ctx, std::move(keys)));
+    CO_TRY(std::vector<contract::AccessKeyResponse> described,
+           co_await describe_access_keys(services, ctx, std::move(keys)));
     described.front().dependents = result.dependents;
     co_return PutResult<contract::AccessKeyResponse>{.item = std::move(described.front()), .replayed = result.replayed};
   }
   revoked.revoked = true;
   revoked.paused = false;
   co_return PutResult<contract::AccessKeyResponse>{.item = {.key = std::move(revoked), .dependents = result.dependents},
-                                          .replayed = result.replayed};
+                                                   .replayed = result.replayed};
 }
 
 }  // namespace cc::service

@@ -19,13 +19,17 @@ namespace cc::service {
 Result<Page<AccessKey>> list_access_keys(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
 
 // Adds their last use, for which it asks all nodes, and whether they should be replaced. Checks no permissions.
-Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services, const RequestContext& ctx,
-                                                        std::vector<AccessKey> keys);
+Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(ServiceContext& services,
+                                                                            const RequestContext& ctx,
+                                                                            std::vector<AccessKey> keys);
 
-// permission_denied also if the caller lacks a permission of the role. With RequestContext::dry_run the result is empty.
-Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx, contract::CreateAccessKeyRequest request);
+// permission_denied also if the caller lacks a permission of the role. With RequestContext::dry_run the result is
+// empty.
+Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext& services, const RequestContext& ctx,
+                                                                  contract::CreateAccessKeyRequest request);
 
 // With RequestContext::dry_run the result is as by describe_access_keys(). Otherwise it waits for no other node.
-Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services, const RequestContext& ctx, std::string id);
+Task<Result<PutResult<contract::AccessKeyResponse>>> revoke_access_key(ServiceContext& services,
+                                                                       const RequestContext& ctx, std::string id);
 
 }  // namespace cc::service

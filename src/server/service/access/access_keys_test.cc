@@ -14,10 +14,12 @@ using testing::Not;
 
 class AccessKeysTest : public testing::Test {
  protected:
-  Result<contract::CreateAccessKeyResponse> create(const RequestContext& ctx, contract::CreateAccessKeyRequest request) {
+  Result<contract::CreateAccessKeyResponse> create(const RequestContext& ctx,
+                                                   contract::CreateAccessKeyRequest request) {
     return node.run(create_access_key(node.services(), ctx, std::move(request)));
   }
-  Result<identity::CallerPtr> authenticate(const contract::CreateAccessKeyResponse& key, std::string_view address = "10.0.0.1") {
+  Result<identity::CallerPtr> authenticate(const contract::CreateAccessKeyResponse& key,
+                                           std::string_view address = "10.0.0.1") {
     return node.services().user_directory->authenticate("Bearer " + key.token, address, node.clock().wall_time());
   }
   TestNode node;
@@ -36,7 +38,8 @@ TEST_F(AccessKeysTest, LetsANewKeyReadItsApplicationImmediately) {
 }
 
 TEST_F(AccessKeysTest, LetsAKeyReadSeveralApplicationsWithTheirSecrets) {
-  const contract::CreateAccessKeyResponse created = create(node.admin_context(), {.applications = {"shop", "dubbo", "shop"}}).value();
+  const contract::CreateAccessKeyResponse created =
+      create(node.admin_context(), {.applications = {"shop", "dubbo", "shop"}}).value();
   EXPECT_THAT(created.key.applications, ElementsAre("dubbo", "shop"));
   const auto caller = authenticate(created).value();
   EXPECT_TRUE(caller->has_permission(Permission::reveal, "dev", "shop"));
@@ -45,7 +48,8 @@ TEST_F(AccessKeysTest, LetsAKeyReadSeveralApplicationsWithTheirSecrets) {
 }
 
 TEST_F(AccessKeysTest, LetsAKeyReadAWholeEnvironmentWithoutSecrets) {
-  const auto caller = authenticate(create(node.admin_context(), {.environment = "prod", .can_read_secrets = false}).value()).value();
+  const auto caller =
+      authenticate(create(node.admin_context(), {.environment = "prod", .can_read_secrets = false}).value()).value();
   EXPECT_TRUE(caller->has_permission(Permission::read, "prod", "any"));
   EXPECT_FALSE(caller->has_permission(Permission::read, "dev", "any"));
   EXPECT_FALSE(caller->has_permission_anywhere(Permission::edit_draft));
@@ -53,22 +57,25 @@ TEST_F(AccessKeysTest, LetsAKeyReadAWholeEnvironmentWithoutSecrets) {
 }
 
 TEST_F(AccessKeysTest, RequiresThePermissionForEveryApplicationOfAKey) {
-  const contract::CreateAccessKeyResponse both = create(node.admin_context(), {.applications = {"shop", "ledger"}}).value();
+  const contract::CreateAccessKeyResponse both =
+      create(node.admin_context(), {.applications = {"shop", "ledger"}}).value();
   node.create_user("ann", {{.role = Role::admin, .scope = {.application = "shop"}}});
   const std::string ann = node.make_bearer_token("ann");
   EXPECT_EQ(create(node.make_context(ann), {.applications = {"shop", "zoo"}}).error().code, Code::permission_denied);
   EXPECT_EQ(create(node.make_context(ann), {.environment = "prod"}).error().code, Code::permission_denied);
   EXPECT_TRUE(list_access_keys(node.services(), node.make_context(ann), {}).value().items.empty());
-  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), both.key.id)).error().code, Code::permission_denied);
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), both.key.id)).error().code,
+            Code::permission_denied);
 }
 
 TEST_F(AccessKeysTest, AppliesTheLimitsOfAKey) {
-  const contract::CreateAccessKeyResponse created = create(node.admin_context(), {.applications = {"shop"},
-                                                          .environment = "prod",
-                                                          .description = {},
-                                                          .allowed_ips = {"10.0.0.0/8", "fd00::/8"},
-                                                          .expires_at = node.clock().wall_time() + 1h})
-                                        .value();
+  const contract::CreateAccessKeyResponse created =
+      create(node.admin_context(), {.applications = {"shop"},
+                                    .environment = "prod",
+                                    .description = {},
+                                    .allowed_ips = {"10.0.0.0/8", "fd00::/8"},
+                                    .expires_at = node.clock().wall_time() + 1h})
+          .value();
   EXPECT_TRUE(authenticate(created, "10.1.2.3").value()->has_permission(Permission::read, "prod", "shop"));
   EXPECT_FALSE(authenticate(created, "10.1.2.3").value()->has_permission(Permission::read, "dev", "shop"));
   EXPECT_FALSE(authenticate(created, "192.168.0.1"));
@@ -96,10 +103,10 @@ TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
   const RequestContext ctx = node.admin_context();
   ASSERT_TRUE(create(ctx, {.applications = {"shop"}}));
   const auto before = node.services().user_directory;
-  replace_user_directory(node.services(),
-                    std::make_shared<identity::UserDirectory>(
-                        identity::UserDirectory::Data{.users = {before->users().begin(), before->users().end()}},
-                        before->policy()));
+  replace_user_directory(
+      node.services(),
+      std::make_shared<identity::UserDirectory>(
+          identity::UserDirectory::Data{.users = {before->users().begin(), before->users().end()}}, before->policy()));
   const auto repeated = create(ctx, {.applications = {"shop"}});
   ASSERT_FALSE(repeated);
   EXPECT_EQ(repeated.error().code, Code::conflict);
@@ -130,19 +137,22 @@ TEST_F(AccessKeysTest, RejectsInvalidKeys) {
       {.applications = {"shop"}, .expires_at = node.clock().wall_time()}};
   for (const contract::CreateAccessKeyRequest& request : bad)
     EXPECT_EQ(create(node.admin_context(), request).error().code, Code::invalid_argument);
-  EXPECT_EQ(create(node.admin_context(), {.applications = {"shop"}, .environment = "pord"}).error().code, Code::not_found);
+  EXPECT_EQ(create(node.admin_context(), {.applications = {"shop"}, .environment = "pord"}).error().code,
+            Code::not_found);
   EXPECT_TRUE(node.services().user_directory->access_keys().empty());
 }
 
 TEST_F(AccessKeysTest, RejectsARevokedKeyButListsIt) {
   const contract::CreateAccessKeyResponse created = create(node.admin_context(), {.applications = {"shop"}}).value();
-  EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.admin_context(), created.key.id)).value().item.key.revoked);
+  EXPECT_TRUE(
+      node.run(revoke_access_key(node.services(), node.admin_context(), created.key.id)).value().item.key.revoked);
   EXPECT_FALSE(authenticate(created));
   EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.admin_context(), created.key.id)));
   const auto listed = list_access_keys(node.services(), node.admin_context(), {}).value();
   ASSERT_EQ(listed.items.size(), 1u);
   EXPECT_TRUE(listed.items.front().revoked);
-  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.admin_context(), "ck_none")).error().code, Code::not_found);
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.admin_context(), "ck_none")).error().code,
+            Code::not_found);
 }
 
 TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
@@ -157,8 +167,10 @@ TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
   EXPECT_EQ(seen.items.front().id, shop.key.id);
   EXPECT_TRUE(create(node.make_context(ann), {.applications = {"shop"}}));
   EXPECT_EQ(create(node.make_context(ann), {.applications = {"ledger"}}).error().code, Code::permission_denied);
-  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), ledger.key.id)).error().code, Code::permission_denied);
-  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), "ck_none")).error().code, Code::permission_denied)
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), ledger.key.id)).error().code,
+            Code::permission_denied);
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), "ck_none")).error().code,
+            Code::permission_denied)
       << "who may not revoke a key is not told which there are";
   EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.make_context(ann), shop.key.id)));
 

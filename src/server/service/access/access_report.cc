@@ -9,8 +9,8 @@
 #include "model/team.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/scopes/scopes.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/scopes/scopes.h"
 
 namespace cc::service {
 namespace {
@@ -27,9 +27,11 @@ class AccessReport {
   // Sorted by sort_key().
   std::vector<contract::AccessEntry> entries(Timestamp now) {
     std::vector<contract::AccessEntry> result;
-    if (contract::AccessEntry entry = anonymous_entry(); !entry.read_environments.empty()) result.push_back(std::move(entry));
+    if (contract::AccessEntry entry = anonymous_entry(); !entry.read_environments.empty())
+      result.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
-      if (!user.disabled) add_user_entry(result, {.kind = "user", .name = user.name, .description = user.display_name}, user);
+      if (!user.disabled)
+        add_user_entry(result, {.kind = "user", .name = user.name, .description = user.display_name}, user);
     }
     // Their members have access before their first login makes them users.
     std::set<std::string> groups;
@@ -70,7 +72,7 @@ class AccessReport {
   // Without the name of a config: for any.
   static bool has_access(const identity::Caller& caller, Permission permission, const ConfigAddress& target) {
     return target.name.empty() ? caller.has_permission_anywhere(permission, target.environment, target.application)
-                              : caller.has_permission(permission, target);
+                               : caller.has_permission(permission, target);
   }
 
   // It has no reasons if the setting of the node opens all applications.
@@ -125,7 +127,7 @@ class AccessReport {
 }  // namespace
 
 Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
-                                                        contract::AccessQuery query) {
+                                                              contract::AccessQuery query) {
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, query.environment, query.application)) {
     CO_TRYV(authorize(services, ctx, Permission::inspect, AuditAction::access_report, query.application,
                       query.environment, query.application));
@@ -144,7 +146,7 @@ Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& se
     }
     AccessReport report(*directory, std::move(scopes));
     return paginate_by_name(report.entries(now), query.page, &AccessReport::sort_key,
-                        [](const contract::AccessEntry&) { return true; });
+                            [](const contract::AccessEntry&) { return true; });
   };
   co_return co_await query_state(services, ctx, WorkKind::scan, make_page);
 }

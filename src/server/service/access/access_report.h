@@ -11,6 +11,6 @@ namespace cc::service {
 
 // Covers the environments in which the caller has the permission `inspect` for the application.
 Task<Result<Page<contract::AccessEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
-                                                        contract::AccessQuery query);
+                                                              contract::AccessQuery query);
 
 }  // namespace cc::service

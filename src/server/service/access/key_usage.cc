@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "server/service/instances/instance_codec.h"
 #include "server/service/cluster/fan_out.h"
+#include "server/service/instances/instance_codec.h"
 #include "store/consensus/wire.h"
 
 namespace cc::service {
@@ -47,8 +47,8 @@ std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vecto
       }
       for (std::size_t i = 0; i < count; ++i) {
         // Nodes note whole seconds. Rounding removes the delay of the answer, so that one use always has the same time.
-        const Timestamp used =
-            std::chrono::round<std::chrono::seconds>(decode_age(parsed->ages(static_cast<int>(i)), response.received_at));
+        const Timestamp used = std::chrono::round<std::chrono::seconds>(
+            decode_age(parsed->ages(static_cast<int>(i)), response.received_at));
         last_used[first + i] = std::max(last_used[first + i], std::min(used, response.received_at));
       }
     }

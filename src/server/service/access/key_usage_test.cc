@@ -13,7 +13,8 @@ class KeyUsageTest : public testing::Test {
  protected:
   KeyUsageTest() {
     node_.services().sessions.set_key_usage_tracker(local_);
-    created_ = node_.run(create_access_key(node_.services(), node_.admin_context(), {.applications = {"shop"}})).value();
+    created_ =
+        node_.run(create_access_key(node_.services(), node_.admin_context(), {.applications = {"shop"}})).value();
     node_.cluster().status_hook = [](consensus::Status& status) {
       status.members.clear();
       for (const int id : {1, 2})
@@ -44,7 +45,8 @@ TEST_F(KeyUsageTest, ASessionNotesItsUseOnlyTwiceAMinute) {
 
 TEST_F(KeyUsageTest, AUseAtAnotherNodeCountsForAWeek) {
   node_.cluster().peer_handler = [this](const consensus::PeerQuery& request) -> Result<std::string> {
-    return handle_peer_request({.clock = node_.clock(), .cluster = node_.cluster(), .key_usage = &remote_}, request.payload, {});
+    return handle_peer_request({.clock = node_.clock(), .cluster = node_.cluster(), .key_usage = &remote_},
+                               request.payload, {});
   };
   EXPECT_FALSE(describe().last_used_at);
   const Timestamp used = node_.clock().wall_time();

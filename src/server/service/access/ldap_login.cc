@@ -10,9 +10,9 @@
 #include "server/service/access/login_queue.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/audit/audit_writer.h"
 #include "server/service/run_on_worker.h"
 
 namespace cc::service {
@@ -25,7 +25,9 @@ const User* find_ldap_user(const identity::UserDirectory& users, const ldap::Use
 
 std::string ldap_display_name(const ldap::UserEntry& person) {
   const std::string& name = person.display_name;
-  return validate_text_field(SizeLimits{}, name, "display name") && validate_display_text(name, "display name") ? name : std::string();
+  return validate_text_field(SizeLimits{}, name, "display name") && validate_display_text(name, "display name")
+             ? name
+             : std::string();
 }
 
 // Null if a login would create the user.
@@ -34,7 +36,8 @@ Result<const User*> admit_ldap_user(const ServiceContext& services, const ldap::
     if (user->disabled && !user->disabled_by_directory) return fail(errors::SsoUserDisabled{.name = user->name});
     return user;
   }
-  if (services.user_directory->find_user(person.name) != nullptr) return fail(errors::LdapUserNameTaken{.name = person.name});
+  if (services.user_directory->find_user(person.name) != nullptr)
+    return fail(errors::LdapUserNameTaken{.name = person.name});
   TRYV(validate_new_user_name(person.name, services.user_directory->users(), services.limits));
   return nullptr;
 }
@@ -50,7 +53,8 @@ log::PutUser make_ldap_user_creation(const ldap::AuthResult& account) {
 }
 
 // Another login or the leader may change the user at the same time, so it looks again after each proposal.
-Task<Result<std::string>> store_ldap_user(ServiceContext& services, const RequestContext& ctx, const ldap::AuthResult& account) {
+Task<Result<std::string>> store_ldap_user(ServiceContext& services, const RequestContext& ctx,
+                                          const ldap::AuthResult& account) {
   constexpr int kMaxProposals = 3;
   for (int proposals = 0;; ++proposals) {
     CO_TRY(const User* const user, admit_ldap_user(services, account.user));
@@ -70,14 +74,16 @@ Task<Result<std::string>> store_ldap_user(ServiceContext& services, const Reques
 }
 
 // `target` becomes the name of the person, as soon as the directory has one.
-Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, const RequestContext& ctx, const std::string& name,
-                                           const std::string& client, const std::string& password, std::string& target) {
+Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, const RequestContext& ctx,
+                                                    const std::string& name, const std::string& client,
+                                                    const std::string& password, std::string& target) {
   // The directory accepts many spellings of a name. All count for the same user.
   std::string lockout_name = services.user_directory->find_user(name) != nullptr ? name : to_unicode_lower(trim(name));
   CO_TRYV(services.lockout.check_not_locked(lockout_name, client));
   const identity::UserDirectoryPtr users = services.user_directory;
   // It is not cancelled with the request, which would take a server for dead.
-  const Deadline deadline(services.clock, std::min<SteadyTime>(ctx.deadline, services.clock.now() + services.ldap->timeout()));
+  const Deadline deadline(services.clock,
+                          std::min<SteadyTime>(ctx.deadline, services.clock.now() + services.ldap->timeout()));
   bool bind_attempted = false;
   const auto pre_bind_check = [&](const ldap::UserEntry& person) -> Result<> {
     const User* const user = find_ldap_user(*users, person);
@@ -99,15 +105,16 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
       found = fail(out_of_memory_error());
     }
     // Without an answer, the directory may still have counted the password.
-    if (!found && (bind_attempted || found.error().code == Code::unauthenticated)) services.lockout.record_failure(lockout_name, client);
+    if (!found && (bind_attempted || found.error().code == Code::unauthenticated))
+      services.lockout.record_failure(lockout_name, client);
     return true;
   };
   LoginQueue::Attempt login{.client_ip = ctx.client_ip,
-                          .is_known_login = services.lockout.is_known_login(lockout_name, client),
-                          .memory_bytes = estimate_login_bytes(password),
-                          .deadline = deadline,
-                          .verify = check,
-                          .on_done = {}};
+                            .is_known_login = services.lockout.is_known_login(lockout_name, client),
+                            .memory_bytes = estimate_login_bytes(password),
+                            .deadline = deadline,
+                            .verify = check,
+                            .on_done = {}};
   CO_TRYV(co_await enqueue_and_wait(*services.ldap_login_queue, std::move(login)));
   co_return found;
 }
@@ -127,10 +134,11 @@ bool uses_ldap(const ServiceContext& services, std::string_view user_name) {
   return user == nullptr || ldap::is_ldap_account(user->external_account);
 }
 
-Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name, std::string client_id,
-                                       std::string password) {
+Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name,
+                                                 std::string client_id, std::string password) {
   std::string target = services.user_directory->find_user(name) != nullptr ? name : "(no such user)";
-  const Result<ldap::AuthResult> account = co_await verify_ldap_password(services, ctx, name, client_id, password, target);
+  const Result<ldap::AuthResult> account =
+      co_await verify_ldap_password(services, ctx, name, client_id, password, target);
   Result<std::string> user;
   if (account) {
     user = co_await store_ldap_user(services, ctx, *account);
@@ -159,7 +167,8 @@ std::optional<log::PutUser> make_ldap_user_update(const User& user, const ldap::
   return payload;
 }
 
-Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx, contract::LdapCheckRequest request) {
+Task<Result<contract::LdapCheckResponse>> diagnose_ldap(ServiceContext& services, const RequestContext& ctx,
+                                                        contract::LdapCheckRequest request) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_read, request.name));
   contract::LdapCheckResponse check;
   if (services.ldap == nullptr) {

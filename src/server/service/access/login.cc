@@ -16,8 +16,8 @@
 #include "server/service/access/ldap_login.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/admin_helpers.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
@@ -32,9 +32,10 @@ constexpr std::chrono::seconds kLoginCatchUpTimeout{2};
 // How long a password that was reset on the machine of a node works while local passwords are off.
 constexpr std::chrono::hours kEmergencyPasswordTtl{1};
 
-// Checks a password when it is the caller's turn. `client`: the address or device for which wrong passwords are counted.
-Task<Result<bool>> verify_login_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string client, std::string hash,
-                          std::string password) {
+// Checks a password when it is the caller's turn. `client`: the address or device for which wrong passwords are
+// counted.
+Task<Result<bool>> verify_login_password(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                         std::string client, std::string hash, std::string password) {
   using Outcome = identity::PasswordChecker::Outcome;
   CO_TRYV(services.lockout.check_not_locked(user, client));  // a locked caller gets no place in the queue
   std::stop_source stop;
@@ -50,11 +51,11 @@ Task<Result<bool>> verify_login_password(ServiceContext& services, const Request
     return outcome && *outcome != Outcome::correct_cached;
   };
   LoginQueue::Attempt login{.client_ip = ctx.client_ip,
-                          .is_known_login = services.lockout.is_known_login(user, client),
-                          .memory_bytes = estimate_login_bytes(password),
-                          .deadline = Deadline(services.clock, ctx.deadline, stop.get_token()),
-                          .verify = check,
-                          .on_done = {}};
+                            .is_known_login = services.lockout.is_known_login(user, client),
+                            .memory_bytes = estimate_login_bytes(password),
+                            .deadline = Deadline(services.clock, ctx.deadline, stop.get_token()),
+                            .verify = check,
+                            .on_done = {}};
   CO_TRYV(co_await enqueue_and_wait(services.login_queue, std::move(login)));
   if (!outcome) co_return fail(std::move(outcome).error());
   co_return *outcome != Outcome::incorrect;
@@ -64,7 +65,8 @@ Task<Result<bool>> verify_login_password(ServiceContext& services, const Request
 std::string active_password_hash(const ServiceContext& services, std::string_view user) {
   const User* found = services.user_directory->find_user(user);
   if (found == nullptr || found->disabled) return {};
-  const bool is_emergency = std::chrono::abs(services.clock.wall_time() - found->password_reset_at) < kEmergencyPasswordTtl;
+  const bool is_emergency =
+      std::chrono::abs(services.clock.wall_time() - found->password_reset_at) < kEmergencyPasswordTtl;
   return services.allow_local_passwords || is_emergency ? found->password_hash : std::string();
 }
 
@@ -75,12 +77,13 @@ Error wrong_password_error(const ServiceContext& services) {
 }
 
 // Returns `user` if the password is its stored one.
-Task<Result<std::string>> authenticate_local_user(ServiceContext& services, const RequestContext& ctx, std::string user, std::string client,
-                                        std::string password) {
+Task<Result<std::string>> authenticate_local_user(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                                  std::string client, std::string password) {
   const std::string target = services.user_directory->find_user(user) != nullptr ? user : "(no such user)";
   const std::string hash = active_password_hash(services, user);
   auto verified = co_await verify_login_password(services, ctx, user, std::move(client), hash, std::move(password));
-  if (verified && *verified && active_password_hash(services, user) != hash) verified = false;  // the password was changed meanwhile
+  if (verified && *verified && active_password_hash(services, user) != hash)
+    verified = false;  // the password was changed meanwhile
   if (verified && !*verified) verified = fail(wrong_password_error(services));
   if (verified) co_return user;
   record_audit(services, ctx, "anonymous", AuditAction::login, target, &verified.error());
@@ -88,14 +91,15 @@ Task<Result<std::string>> authenticate_local_user(ServiceContext& services, cons
 }
 
 // requires: the user is in the directory.
-contract::LoginResponse make_token(const ServiceContext& services, const std::string& user, std::string token_id, Timestamp renewable_until) {
+contract::LoginResponse make_token(const ServiceContext& services, const std::string& user, std::string token_id,
+                                   Timestamp renewable_until) {
   const Timestamp now = services.clock.wall_time();
   const identity::TokenClaims claims{.user = user,
-                                .token_id = std::move(token_id),
-                                .token_epoch = services.user_directory->find_user(user)->token_epoch,
-                                .issued_at = now,
-                                .expires_at = std::min<Timestamp>(now + services.token_lifetime, renewable_until),
-                                .renewable_until = renewable_until};
+                                     .token_id = std::move(token_id),
+                                     .token_epoch = services.user_directory->find_user(user)->token_epoch,
+                                     .issued_at = now,
+                                     .expires_at = std::min<Timestamp>(now + services.token_lifetime, renewable_until),
+                                     .renewable_until = renewable_until};
   return {.token = identity::issue_token(claims, services.jwt_secret),
           .expires_at = claims.expires_at,
           .user = user,
@@ -104,12 +108,12 @@ contract::LoginResponse make_token(const ServiceContext& services, const std::st
 
 }  // namespace
 
-Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
-                                     std::string device_token) {
+Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                             std::string password, std::string device_token) {
   // A voter that is cut off must still let its applications log in. That is safe: a token that was issued for an old
   // password, or to a user who was disabled, is invalid at each node that has the change.
-  static_cast<void>(
-      co_await ensure_fresh_state(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
+  static_cast<void>(co_await ensure_fresh_state(
+      services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
   auto device = identity::verify_device_token(device_token, user, services.jwt_secret);
   const bool keeps_device_token = device.has_value();
   if (!device) device = identity::verify_device_token(device_token, user, services.previous_jwt_secret);
@@ -119,19 +123,21 @@ Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const Req
   const auto authenticate = uses_ldap(services, user) ? authenticate_ldap_user : authenticate_local_user;
   CO_TRY(const std::string name,
          co_await authenticate(services, ctx, user, device.value_or(ctx.client_ip), std::move(password)));
-  contract::LoginResponse login = issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.token_lifetime);
+  contract::LoginResponse login =
+      issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.token_lifetime);
   login.device_token = keeps_device_token && name == user ? std::move(device_token)
                                                           : identity::make_device_token(name, services.jwt_secret);
   co_return login;
 }
 
-Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx, std::string code,
-                                               std::string verifier) {
+Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx,
+                                                       std::string code, std::string verifier) {
   auto login_code = identity::verify_login_code(code, verifier, services.jwt_secret, services.clock.wall_time());
-  if (!login_code) login_code = identity::verify_login_code(code, verifier, services.previous_jwt_secret, services.clock.wall_time());
+  if (!login_code)
+    login_code = identity::verify_login_code(code, verifier, services.previous_jwt_secret, services.clock.wall_time());
   if (login_code) {  // another node may just have created the user
-    static_cast<void>(
-        co_await ensure_fresh_state(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
+    static_cast<void>(co_await ensure_fresh_state(
+        services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
   }
   const User* const user = login_code ? services.user_directory->find_user(login_code->user) : nullptr;
   if (user == nullptr || user->disabled || user->token_epoch != login_code->token_epoch) {
@@ -141,11 +147,12 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
   }
   record_audit(services, ctx, login_code->user, AuditAction::login, login_code->user);
   // No node stores codes. With this id and end, one logout ends all tokens of the code, and none lasts longer.
-  co_return make_token(services, login_code->user, sha256_hex(code).substr(0, 26), login_code->issued_at + services.token_lifetime);
+  co_return make_token(services, login_code->user, sha256_hex(code).substr(0, 26),
+                       login_code->issued_at + services.token_lifetime);
 }
 
 contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
-                            std::chrono::milliseconds max_lifetime) {
+                                          std::chrono::milliseconds max_lifetime) {
   record_audit(services, ctx, user, AuditAction::login, user);
   return make_token(services, user, random_id(), services.clock.wall_time() + max_lifetime);
 }
@@ -160,7 +167,7 @@ Result<contract::LoginResponse> renew_login(ServiceContext& services, const Requ
   const bool is_extended =
       services.allow_local_passwords || services.user_directory->find_user(ctx.caller->name)->password_hash.empty();
   return make_token(services, ctx.caller->name, ctx.caller->token_id,
-               is_extended ? ctx.caller->renewable_until : ctx.caller->expires_at);
+                    is_extended ? ctx.caller->renewable_until : ctx.caller->expires_at);
 }
 
 Result<> require_login(ServiceContext& services, const RequestContext& ctx, AuditAction action) {
@@ -179,14 +186,15 @@ Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContex
   auto& payload = *command.mutable_revoke_token();
   payload.set_token_id(ctx.caller->token_id);
   // A renewed token with the same id may be valid for longer than this one.
-  const Timestamp revoked_until = std::max(ctx.caller->expires_at, services.clock.wall_time() + services.token_lifetime);
+  const Timestamp revoked_until =
+      std::max(ctx.caller->expires_at, services.clock.wall_time() + services.token_lifetime);
   payload.set_expires_ms(revoked_until.time_since_epoch().count());
   payload.set_user(ctx.caller->name);
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
-                                        std::optional<std::string> current_password) {
+Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                        std::string password, std::optional<std::string> current_password) {
   const bool is_self = ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == user;
   if (is_self && !current_password) co_return fail(errors::CurrentPasswordMissing{});
   if (!is_self) CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_password, user));
@@ -201,16 +209,17 @@ Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestC
   if (is_self) {
     payload.set_epoch(found->token_epoch);
     const std::string hash = active_password_hash(services, user);
-    auto verified = co_await verify_login_password(services, ctx, user, ctx.client_ip, hash, *std::move(current_password));
+    auto verified =
+        co_await verify_login_password(services, ctx, user, ctx.client_ip, hash, *std::move(current_password));
     if (verified && !*verified) verified = fail(errors::WrongCurrentPassword{});
     if (!verified) {
       record_audit(services, ctx, user, AuditAction::user_password, user, &verified.error());
       co_return fail(std::move(verified).error());
     }
   }
-  CO_TRY(*payload.mutable_password_hash(), co_await run_on_worker(services, ctx, WorkKind::password, [&](const Deadline&) {
-    return identity::hash_password(password);
-  }));
+  CO_TRY(*payload.mutable_password_hash(),
+         co_await run_on_worker(services, ctx, WorkKind::password,
+                                [&](const Deadline&) { return identity::hash_password(password); }));
   payload.set_password_hash(encrypt_credential(services, password_encryption_context(user), payload.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
   if (ctx.session) CO_TRYV(ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));

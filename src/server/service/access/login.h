@@ -26,18 +26,18 @@ namespace cc::service {
 //
 // `device_token` is from an earlier login of the user on the same device. With it, wrong passwords from other clients
 // at the same address do not lock the user out.
-Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
-                                     std::string device_token = {});
+Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                             std::string password, std::string device_token = {});
 
 // The login of a user who has got `code` in a browser (server/identity/login_code.h), until security.jwt_expiration
 // after that. A repetition returns the same login. unauthenticated, with an audit record, for any invalid code.
-Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx, std::string code,
-                                               std::string verifier);
+Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services, const RequestContext& ctx,
+                                                       std::string code, std::string verifier);
 
 // For a user who is already authenticated and in the directory. Writes an audit record for the login. The login
 // ends after `max_lifetime`, however often it is renewed.
 contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
-                            std::chrono::milliseconds max_lifetime);
+                                          std::chrono::milliseconds max_lifetime);
 
 // A new token for the caller's login, valid for the full time or until the end of the login. It has the same id as the
 // old one, so that log_out() ends both. invalid_argument for an access key.
@@ -51,7 +51,7 @@ Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContex
 
 // Users change their own password with the current one. For other users the permission `manage_users` is required. Ends
 // all sessions of the user. conflict when the password was changed meanwhile.
-Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string password,
-                                        std::optional<std::string> current_password);
+Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                        std::string password, std::optional<std::string> current_password);
 
 }  // namespace cc::service

@@ -121,8 +121,7 @@ LoginQueue::Attempt LoginQueue::take_attempt(std::uint64_t attempt_id) {
 
 void LoginQueue::remove_lane(Lane& lane) {
   ready_lanes(lane).erase(lane.rank);
-  if (!lane.isp_network.empty() && --lanes_per_isp_.at(lane.isp_network) == 0)
-    lanes_per_isp_.erase(lane.isp_network);
+  if (!lane.isp_network.empty() && --lanes_per_isp_.at(lane.isp_network) == 0) lanes_per_isp_.erase(lane.isp_network);
   lanes_.erase(lanes_.find(lane.name));
 }
 

@@ -6,7 +6,7 @@
 // line that has waited longest. A line is suspicious for recent failures in its network; a line of new users also for
 // other lines from neighbouring networks. So the right password works during an attack from many addresses.
 //
-// When the memory is used up, the largest line loses its newest login. Thread-safe.
+// When the memory is used up, the largest line loses its latest login. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +32,7 @@ class LoginQueue {
  public:
   struct Attempt {
     std::string client_ip;
-    bool is_known_login = false;  // see Lockout::is_known_login()
+    bool is_known_login = false;   // see Lockout::is_known_login()
     std::size_t memory_bytes = 0;  // of memory, while it waits; not 0
     Deadline deadline{};
     // Runs on a worker thread, and must not throw. Returns whether it has computed a hash.
@@ -67,7 +67,9 @@ class LoginQueue {
   void drop_expired();
 
   Lane& find_or_add_lane(const Attempt& attempt) REQUIRES(mutex_);
-  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) REQUIRES(mutex_) { return lane.isp_network.empty() ? ready_known_lanes_ : ready_new_lanes_; }
+  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) REQUIRES(mutex_) {
+    return lane.isp_network.empty() ? ready_known_lanes_ : ready_new_lanes_;
+  }
   bool has_ready_lane() const REQUIRES(mutex_) { return !ready_known_lanes_.empty() || !ready_new_lanes_.empty(); }
   void mark_ready(Lane& lane) REQUIRES(mutex_);
   void set_lane_bytes(Lane& lane, std::size_t bytes) REQUIRES(mutex_);
@@ -79,9 +81,9 @@ class LoginQueue {
   const std::size_t thread_count_, max_bytes_;
 
   Mutex mutex_;
-  std::uint64_t sequence_ GUARDED_BY(mutex_) = 0;  // numbers logins and turns
+  std::uint64_t sequence_ GUARDED_BY(mutex_) = 0;                             // numbers logins and turns
   std::map<std::uint64_t, QueuedAttempt> attempts_by_id_ GUARDED_BY(mutex_);  // the oldest first
-  std::map<std::string, Lane> lanes_ GUARDED_BY(mutex_);  // those with logins or a running turn
+  std::map<std::string, Lane> lanes_ GUARDED_BY(mutex_);                      // those with logins or a running turn
   std::map<std::string, std::size_t> lanes_per_isp_ GUARDED_BY(mutex_);
   // Lines that wait for a turn.
   std::map<Rank, Lane*> ready_known_lanes_ GUARDED_BY(mutex_);

@@ -18,18 +18,18 @@ class LoginQueueTest : public testing::Test {
 
   void add(const std::string& name, const std::string& address, bool is_known = false, Deadline deadline = {}) {
     queue.enqueue({.client_ip = address,
-               .is_known_login = is_known,
-               .memory_bytes = 1,
-               .deadline = std::move(deadline),
-               .verify =
-                   [this, name] {
-                     checked.push_back(name);
-                     return !name.starts_with("remembered");
-                   },
-               .on_done =
-                   [this, name](const Result<>& result) {
-                     if (!result) refused.push_back(name + " " + std::string(to_string(result.error().code)));
-                   }});
+                   .is_known_login = is_known,
+                   .memory_bytes = 1,
+                   .deadline = std::move(deadline),
+                   .verify =
+                       [this, name] {
+                         checked.push_back(name);
+                         return !name.starts_with("remembered");
+                       },
+                   .on_done =
+                       [this, name](const Result<>& result) {
+                         if (!result) refused.push_back(name + " " + std::string(to_string(result.error().code)));
+                       }});
   }
 
   ManualClock clock;

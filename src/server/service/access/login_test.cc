@@ -30,7 +30,7 @@ class LoginTest : public testing::Test {
     admin = node.admin_context();
   }
   Result<contract::LoginResponse> log_in(const std::string& user, const std::string& password,
-                                 const std::string& address = "10.0.0.1") {
+                                         const std::string& address = "10.0.0.1") {
     RequestContext ctx = node.anonymous_context();
     ctx.client_ip = address;
     return node.run(service::log_in(node.services(), ctx, user, password));
@@ -41,7 +41,8 @@ class LoginTest : public testing::Test {
   }
   Result<identity::CallerPtr> authenticate(const contract::LoginResponse& login) {
     ServiceContext& services = node.services();
-    auto session = services.sessions.get_or_create(services.user_directory, "Bearer " + login.token, "10.0.0.1", node.clock().wall_time());
+    auto session = services.sessions.get_or_create(services.user_directory, "Bearer " + login.token, "10.0.0.1",
+                                                   node.clock().wall_time());
     if (!session) return fail(std::move(session).error());
     return (*session)->resolve_caller(services.user_directory, node.clock().wall_time());
   }
@@ -133,8 +134,9 @@ TEST_F(LoginTest, LetsAnAdministratorUnlockAUser) {
   for (int i = 0; i < 5; ++i)
     ASSERT_FALSE(log_in("ann", "a wrong password"));
   ASSERT_EQ(log_in("ann", "password of ann").error().code, Code::exhausted);
-  EXPECT_EQ(node.run(unlock_user(node.services(), node.make_context(node.make_bearer_token("ann")), "ann")).error().code,
-            Code::permission_denied);
+  EXPECT_EQ(
+      node.run(unlock_user(node.services(), node.make_context(node.make_bearer_token("ann")), "ann")).error().code,
+      Code::permission_denied);
   EXPECT_EQ(node.run(unlock_user(node.services(), node.admin_context(), "nobody")).error().code, Code::not_found);
   ASSERT_TRUE(node.run(unlock_user(node.services(), node.admin_context(), "ann")));
   EXPECT_TRUE(log_in("ann", "password of ann"));
@@ -200,7 +202,7 @@ TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
   for (User& user : directory.users)
     user.disabled = true;
   replace_user_directory(node.services(),
-                    std::make_shared<identity::UserDirectory>(std::move(directory), identity::AuthPolicy{}));
+                         std::make_shared<identity::UserDirectory>(std::move(directory), identity::AuthPolicy{}));
   EXPECT_EQ(trying->wait_for_result().error().code, Code::unauthenticated);
 }
 
@@ -243,9 +245,9 @@ TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
 TEST_F(LoginTest, RedeemsACodeForOneLoginOfAnEnabledUser) {
   ASSERT_TRUE(sign_on("1", "mei"));
   const identity::LoginCode login_code{.server_url = "https://config.example",
-                                  .user = "mei",
-                                  .token_epoch = node.services().user_directory->find_user("mei")->token_epoch,
-                                  .issued_at = node.clock().wall_time()};
+                                       .user = "mei",
+                                       .token_epoch = node.services().user_directory->find_user("mei")->token_epoch,
+                                       .issued_at = node.clock().wall_time()};
   const std::string code =
       identity::sign_login_code(login_code, identity::compute_code_challenge("mine"), node.services().jwt_secret);
   const RequestContext ctx = node.anonymous_context();
@@ -268,14 +270,15 @@ TEST_F(LoginTest, AcceptsOnlyARecentlyResetPasswordWhileLocalPasswordsAreOff) {
   EXPECT_EQ(log_in("ann", "password of ann").error().code, Code::unauthenticated);
   EXPECT_FALSE(node.run(set_password(node.services(), admin, "ann", "a new password", {})));
   node.clock().advance(1h);
-  EXPECT_EQ(service::renew_login(node.services(), node.make_context("Bearer " + before.token)).value().expires_at, before.expires_at);
+  EXPECT_EQ(service::renew_login(node.services(), node.make_context("Bearer " + before.token)).value().expires_at,
+            before.expires_at);
 
   std::vector<User> users = all_users(node.services());
   for (User& user : users)
     user.password_reset_at = node.clock().wall_time();
   replace_user_directory(node.services(),
-                    std::make_shared<identity::UserDirectory>(
-                        identity::UserDirectory::Data{.users = std::move(users)}, identity::AuthPolicy{}));
+                         std::make_shared<identity::UserDirectory>(
+                             identity::UserDirectory::Data{.users = std::move(users)}, identity::AuthPolicy{}));
   EXPECT_TRUE(log_in("ann", "password of ann"));
   node.clock().advance(1h);
   EXPECT_FALSE(log_in("ann", "password of ann"));
@@ -292,7 +295,8 @@ TEST_F(LoginTest, HandlesAClockThatWasSetBack) {
 TEST_F(LoginTest, EndsATokenIssuedForTheOldPasswordDuringItsChange) {
   node.state_machine().pause();
   const auto changing = node.start(set_password(node.services(), admin, "ann", "a new password", {}));
-  node.run_until([&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
+  node.run_until(
+      [&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
   node.clock().advance(1ms);
   const contract::LoginResponse late = log_in("ann", "password of ann").value();
   EXPECT_TRUE(authenticate(late));
@@ -312,7 +316,7 @@ TEST_F(LoginTest, DoesNotRestoreTokensWhenAUserIsEnabledAgain) {
 
 TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
   const contract::LoginResponse first = log_in("ann", "password of ann").value(),
-                        other = log_in("ann", "password of ann").value();
+                                other = log_in("ann", "password of ann").value();
   ASSERT_TRUE(node.run(log_out(node.services(), node.make_context("Bearer " + first.token))));
   EXPECT_FALSE(authenticate(first));
   EXPECT_TRUE(authenticate(other));
@@ -322,7 +326,8 @@ TEST_F(LoginTest, EndsOnlyThisTokenAtLogout) {
 TEST_F(LoginTest, RenewsALoginForTheFullDuration) {
   const contract::LoginResponse first = log_in("ann", "password of ann").value();
   node.clock().advance(23h);
-  const contract::LoginResponse renewed = service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
+  const contract::LoginResponse renewed =
+      service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
   EXPECT_EQ(renewed.expires_at, first.expires_at + 23h);
   node.clock().advance(2h);
   EXPECT_FALSE(authenticate(first));
@@ -344,7 +349,8 @@ TEST_F(LoginTest, EndsALoginWithAPasswordAfterSevenLifetimesOfAToken) {
 TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
   const contract::LoginResponse first = sign_on("1", "mei").value();
   node.clock().advance(23h);
-  const contract::LoginResponse renewed = service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
+  const contract::LoginResponse renewed =
+      service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
   EXPECT_EQ(renewed.expires_at, first.expires_at);
   node.clock().advance(1h);
   EXPECT_FALSE(authenticate(renewed));
@@ -352,9 +358,10 @@ TEST_F(LoginTest, DoesNotExtendASingleSignOn) {
 
 TEST_F(LoginTest, EndsAllRenewedTokensOfThisLoginAtLogout) {
   const contract::LoginResponse first = log_in("ann", "password of ann").value(),
-                        other = log_in("ann", "password of ann").value();
+                                other = log_in("ann", "password of ann").value();
   node.clock().advance(1h);
-  const contract::LoginResponse renewed = service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
+  const contract::LoginResponse renewed =
+      service::renew_login(node.services(), node.make_context("Bearer " + first.token)).value();
   ASSERT_TRUE(node.run(log_out(node.services(), node.make_context("Bearer " + first.token))));
   EXPECT_FALSE(authenticate(first));
   EXPECT_FALSE(authenticate(renewed));
@@ -408,11 +415,13 @@ TEST_F(LoginTest, RequiresTheCurrentPasswordAlsoFromAdministratorsForTheirOwn) {
 }
 
 TEST_F(LoginTest, RejectsAPasswordChangeBasedOnAnOldPassword) {
-  const RequestContext victim = node.make_context(node.make_bearer_token("ann")), thief = node.make_context(node.make_bearer_token("ann"));
+  const RequestContext victim = node.make_context(node.make_bearer_token("ann")),
+                       thief = node.make_context(node.make_bearer_token("ann"));
   node.state_machine().pause();
   const auto changing =
       node.start(set_password(node.services(), victim, "ann", "the victim's new one", "password of ann"));
-  node.run_until([&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
+  node.run_until(
+      [&] { return node.state_machine().has_pending_batches(); });  // committed, but not applied to the directory yet
   // This thread still accepts the old password.
   const auto stealing = node.start(set_password(node.services(), thief, "ann", "the thief's own", "password of ann"));
   node.run_until([&] { return node.state_machine().has_pending_batches(2); });
@@ -443,8 +452,8 @@ TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";
   auto content = identity::UserDirectory::Data{.users = all_users(node.services())};
   content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires_at);
-  replace_user_directory(node.services(),
-                    std::make_shared<identity::UserDirectory>(std::move(content), node.services().user_directory->policy()));
+  replace_user_directory(node.services(), std::make_shared<identity::UserDirectory>(
+                                              std::move(content), node.services().user_directory->policy()));
   EXPECT_EQ(changing->wait_for_result().error().code, Code::unauthenticated);
   EXPECT_TRUE(log_in("ann", "password of ann"));
 }

@@ -31,8 +31,9 @@ Result<> RateLimiter::try_acquire(SteadyTime now) {
     next = std::max(current, now_ns) + interval_ns();
     if (next - now_ns > kBurstNanos) {
       const std::int64_t seconds = (next - now_ns - kBurstNanos + kNanosPerSecond - 1) / kNanosPerSecond;
-      return fail(errors::RateLimitExceeded{.limit = requests_per_second_, .setting = setting_name_, .seconds = seconds},
-                  boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
+      return fail(
+          errors::RateLimitExceeded{.limit = requests_per_second_, .setting = setting_name_, .seconds = seconds},
+          boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
     }
   } while (!next_free_ns_.compare_exchange_weak(current, next, std::memory_order_relaxed));
   admitted_count_.fetch_add(1, std::memory_order_relaxed);
@@ -43,7 +44,8 @@ Result<> RateLimiter::try_acquire(SteadyTime now) {
 void RateLimiter::add_remote_requests(std::uint64_t count, SteadyTime since) {
   const std::int64_t cost = static_cast<std::int64_t>(std::min<std::uint64_t>(count, 1'000'000)) * interval_ns();
   std::int64_t current = next_free_ns_.load(std::memory_order_relaxed);
-  while (!next_free_ns_.compare_exchange_weak(current, std::max(current, to_steady_nanos(since)) + cost, std::memory_order_relaxed))
+  while (!next_free_ns_.compare_exchange_weak(current, std::max(current, to_steady_nanos(since)) + cost,
+                                              std::memory_order_relaxed))
     continue;
 }
 
@@ -57,15 +59,17 @@ RateLimiterPtr RateLimiterRegistry::user_limiter(std::string_view name) {
 
 RateLimiterPtr RateLimiterRegistry::ip_limiter(std::string_view ip) {
   return find_or_create(fmt::format("network {}", identity::client_network(ip)), limits_.per_ip_rps,
-              "limits.requests_per_address");
+                        "limits.requests_per_address");
 }
 
-RateLimiterPtr RateLimiterRegistry::find_or_create(std::string name, std::uint64_t requests_per_second, std::string_view setting_name) {
+RateLimiterPtr RateLimiterRegistry::find_or_create(std::string name, std::uint64_t requests_per_second,
+                                                   std::string_view setting_name) {
   if (requests_per_second == 0) return nullptr;
   const MutexLock lock(mutex_);
   if (limiters_.size() >= sweep_threshold_) {
     const SteadyTime now = clock_.now();
-    std::erase_if(limiters_, [&](const auto& entry) { return entry.second.use_count() == 1 && entry.second->is_idle(now); });
+    std::erase_if(limiters_,
+                  [&](const auto& entry) { return entry.second.use_count() == 1 && entry.second->is_idle(now); });
     sweep_threshold_ = std::max<std::size_t>(1024, 2 * limiters_.size());
   }
   RateLimiterPtr& limiter = limiters_[std::move(name)];

@@ -22,7 +22,8 @@ namespace cc::service {
 // The rate limit of one user or address, shared by all I/O threads of the node. Thread-safe, lock-free.
 class RateLimiter {
  public:
-  RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name) : requests_per_second_(requests_per_second), setting_name_(setting_name) {}
+  RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name)
+      : requests_per_second_(requests_per_second), setting_name_(setting_name) {}
 
   // exhausted, with details {"retry_after_seconds": N}, when the limit is exceeded. Refused requests do not count.
   Result<> try_acquire(SteadyTime now);
@@ -30,8 +31,8 @@ class RateLimiter {
   // Whether earlier requests no longer affect the limit.
   bool is_idle(SteadyTime now) const;
 
-  // For the exchange with other nodes: take_admitted_count() returns the number of requests that this node has admitted since
-  // the last call, and add_remote_requests() adds those of other nodes.
+  // For the exchange with other nodes: take_admitted_count() returns the number of requests that this node has admitted
+  // since the last call, and add_remote_requests() adds those of other nodes.
   std::uint64_t take_admitted_count() { return admitted_count_.exchange(0, std::memory_order_relaxed); }
   void add_remote_requests(std::uint64_t count, SteadyTime since);
 

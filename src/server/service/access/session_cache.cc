@@ -75,18 +75,22 @@ std::size_t SessionCache::KeyHash::operator()(const Key& key) const noexcept {
   return hash(key.authorization) * 31 + hash(key.client_ip);
 }
 
-Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                                  std::string_view client_ip, Timestamp now) {
+Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory,
+                                               std::string_view authorization, std::string_view client_ip,
+                                               Timestamp now) {
   return get_or_create(directory, authorization, std::nullopt, client_ip, now);
 }
 
 Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
-                                  std::string_view client_ip, Timestamp now) {
-  return get_or_create(directory, key.id, identity::Credential{.token_claims = {}, .access_key_hash = key.secret_hash}, client_ip, now);
+                                               std::string_view client_ip, Timestamp now) {
+  return get_or_create(directory, key.id, identity::Credential{.token_claims = {}, .access_key_hash = key.secret_hash},
+                       client_ip, now);
 }
 
-Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                                  std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now) {
+Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory,
+                                               std::string_view authorization,
+                                               std::optional<identity::Credential> credential,
+                                               std::string_view client_ip, Timestamp now) {
   const bool is_signed = credential.has_value();
   if (const auto it = sessions_.find(Key{authorization, client_ip, is_signed}); it != sessions_.end()) {
     const auto& caller = it->second->resolve_caller(directory, now);
@@ -115,7 +119,8 @@ void SessionCache::refresh(const identity::UserDirectoryPtr& directory, Timestam
   recently_revoked_.clear();
   evict_unused();
   for (const auto& [key, session] : sessions_) {
-    if (session->directory_ && session->caller_ && directory->is_caller_unchanged(**session->caller_, *session->directory_)) {
+    if (session->directory_ && session->caller_ &&
+        directory->is_caller_unchanged(**session->caller_, *session->directory_)) {
       session->directory_ = directory;
       continue;
     }

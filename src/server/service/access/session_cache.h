@@ -64,7 +64,7 @@ class Session {
   RateLimiterPtr user_limiter_, ip_limiter_;  // null: unlimited
   std::set<const std::function<void()>*> waiters_;
   KeyUsageTracker* key_usage_ = nullptr;  // null: uses are not noted
-  Timestamp next_record_at_{};           // not before this time
+  Timestamp next_record_at_{};            // not before this time
 };
 using SessionPtr = std::shared_ptr<Session>;
 
@@ -84,10 +84,10 @@ class SessionCache {
 
   // `authorization` and `client_ip` as for UserDirectory::authenticate. Returns its error.
   Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                          std::string_view client_ip, Timestamp now);
+                                   std::string_view client_ip, Timestamp now);
   // For an access key that was recognised by a signature; the key itself was not sent.
-  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key, std::string_view client_ip,
-                          Timestamp now);
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
+                                   std::string_view client_ip, Timestamp now);
   // Whether this key has recently signed a request from this address.
   bool has_signed_session(const AccessKey& key, std::string_view client_ip) const {
     return sessions_.contains(Key{key.id, client_ip, true});
@@ -116,13 +116,14 @@ class SessionCache {
     std::size_t operator()(const Key& key) const noexcept;
   };
   Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
-                          std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now);
+                                   std::optional<identity::Credential> credential, std::string_view client_ip,
+                                   Timestamp now);
   void evict_unused();
 
   std::unordered_map<Key, SessionPtr, KeyHash> sessions_;  // keys refer to strings of the values
-  identity::RevokedTokens recently_revoked_;                      // tokens revoked since the directory was created
-  RateLimiterRegistry* limiters_ = nullptr;                              // null: no rate limits
-  KeyUsageTracker* key_usage_ = nullptr;                                // null: uses are not noted
+  identity::RevokedTokens recently_revoked_;               // tokens revoked since the directory was created
+  RateLimiterRegistry* limiters_ = nullptr;                // null: no rate limits
+  KeyUsageTracker* key_usage_ = nullptr;                   // null: uses are not noted
   std::size_t max_entries_;
   // Number of entries at which unused ones are removed.
   std::size_t sweep_threshold_, revoked_sweep_threshold_;

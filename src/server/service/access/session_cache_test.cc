@@ -22,7 +22,8 @@ TEST(Sessions, RejectAnExpiredTokenAlsoFromTheCache) {
   auto& services = node.services();
   ASSERT_TRUE(services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
   node.clock().advance(std::chrono::minutes(6));
-  const auto session = services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time());
+  const auto session =
+      services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time());
   ASSERT_FALSE(session);
   EXPECT_EQ(session.error().code, Code::unauthenticated);
 }
@@ -76,7 +77,8 @@ TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   node.must_propose(std::move(command));
   auto& services = node.services();
   const Timestamp now = node.clock().wall_time();
-  ASSERT_TRUE(services.sessions.get_or_create(services.user_directory, services.user_directory->access_keys().at(0), "10.0.0.1", now));
+  ASSERT_TRUE(services.sessions.get_or_create(services.user_directory, services.user_directory->access_keys().at(0),
+                                              "10.0.0.1", now));
   EXPECT_FALSE(services.sessions.get_or_create(services.user_directory, key.id, "10.0.0.1", now));
 }
 
@@ -86,7 +88,8 @@ TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
   SessionCache sessions(4);
   std::vector<SessionPtr> held;
   const auto open = [&](int host) {
-    return *sessions.get_or_create(services.user_directory, "", "10.0.0." + std::to_string(host), node.clock().wall_time());
+    return *sessions.get_or_create(services.user_directory, "", "10.0.0." + std::to_string(host),
+                                   node.clock().wall_time());
   };
   for (int i = 0; i < 4; ++i)
     open(i);
@@ -117,7 +120,8 @@ TEST(Sessions, WakeWaitingRequestsOnlyForChangesOfTheirOwnPermissions) {
   TestNode node;
   node.create_user("vera", {{.role = Role::viewer}});
   node.create_user("paul", {{.role = Role::publisher}});
-  SessionWaiter vera(node.make_context(node.make_bearer_token("vera")).session), paul(node.make_context(node.make_bearer_token("paul")).session);
+  SessionWaiter vera(node.make_context(node.make_bearer_token("vera")).session),
+      paul(node.make_context(node.make_bearer_token("paul")).session);
   node.change_grant("paul", {.role = Role::admin});
   EXPECT_EQ(paul.woken, 1);
   EXPECT_EQ(vera.woken, 0);
@@ -142,7 +146,8 @@ TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
   EXPECT_EQ(vera.woken, 1);
   const auto teams = node.services().user_directory->application_teams();
   put("bob", "sales");
-  EXPECT_EQ(node.services().user_directory->application_teams(), teams) << "equal ones are not even compared by each session";
+  EXPECT_EQ(node.services().user_directory->application_teams(), teams)
+      << "equal ones are not even compared by each session";
   EXPECT_EQ(vera.woken, 1);
   put("bob", "finance");
   EXPECT_EQ(vera.woken, 2);
@@ -150,7 +155,8 @@ TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
 
 TEST(Sessions, EndOnlyTheSessionsOfALoggedOutToken) {
   TestNode node;
-  const std::string token = node.make_bearer_token("admin"), id = node.last_token_id(), other = node.make_bearer_token("admin");
+  const std::string token = node.make_bearer_token("admin"), id = node.last_token_id(),
+                    other = node.make_bearer_token("admin");
   RequestContext ctx = node.make_context(token);
   SessionWaiter waiter(ctx.session), others(node.make_context(other).session);
   const auto directory = node.services().user_directory;
@@ -174,7 +180,8 @@ TEST(Sessions, EndOnlyTheSessionsOfALoggedOutToken) {
 
 TEST(Sessions, WakeAllWaitingRequestsAtShutdown) {
   TestNode node;
-  SessionWaiter first(node.make_context(node.make_bearer_token("admin")).session), other(node.anonymous_context().session);
+  SessionWaiter first(node.make_context(node.make_bearer_token("admin")).session),
+      other(node.anonymous_context().session);
   cancel_all_waits(node.services());
   EXPECT_EQ(first.woken, 1);
   EXPECT_EQ(other.woken, 1);

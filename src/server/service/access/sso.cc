@@ -9,8 +9,8 @@
 #include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
-#include "server/service/checks/content_check.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/checks/content_check.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -104,7 +104,8 @@ Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestCon
   co_return require_sso_user(services, account);
 }
 
-Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
+Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx,
+                                                      SsoIdentity identity) {
   CO_TRY(const User user, co_await provision_sso_user(services, ctx, std::move(identity)));
   // Only the provider can extend this login: it knows whether the person still has an account.
   co_return issue_login_token(services, ctx, user.name, services.token_lifetime);

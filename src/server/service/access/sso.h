@@ -26,7 +26,8 @@ struct SsoIdentity {
 Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
 
 // provision_sso_user(), and a login of that user.
-Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity);
+Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx,
+                                                      SsoIdentity identity);
 
 // Writes the audit record of a failed login.
 void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, const Error& error);

@@ -12,11 +12,11 @@
 #include "server/service/access/user_names.h"
 #include "server/service/access/users.h"
 #include "server/service/admin_helpers.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/audit/audit_writer.h"
-#include "server/service/scopes/scopes.h"
 #include "server/service/propose.h"
+#include "server/service/scopes/scopes.h"
 #include "store/proto/command.pb.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/commands/grant_change.h"
@@ -43,8 +43,8 @@ class TeamVisibility {
   TeamVisibility(const identity::UserDirectory& directory, const identity::Caller& caller)
       : directory_(directory),
         caller_(caller),
-        own_teams_(user_team_names(directory,
-                           caller.kind == identity::Caller::Kind::user ? directory.find_user(caller.name) : nullptr)) {}
+        own_teams_(user_team_names(
+            directory, caller.kind == identity::Caller::Kind::user ? directory.find_user(caller.name) : nullptr)) {}
 
   bool can_see(const std::string& team) const {
     return own_teams_.contains(team) || caller_.has_permission_anywhere_in_scope(Permission::inspect, team_scope(team));
@@ -62,9 +62,11 @@ class TeamVisibility {
     described.reserve(teams.size());
     for (Team& team : teams) {
       // They would name other applications, teams and environments.
-      if (!own_teams_.contains(team.name) && !caller_.has_permission_in_entire_scope(Permission::inspect, team_scope(team.name))) {
-        std::erase_if(team.grants,
-                      [&](const Grant& grant) { return !caller_.has_permission_anywhere_in_scope(Permission::inspect, grant.scope); });
+      if (!own_teams_.contains(team.name) &&
+          !caller_.has_permission_in_entire_scope(Permission::inspect, team_scope(team.name))) {
+        std::erase_if(team.grants, [&](const Grant& grant) {
+          return !caller_.has_permission_anywhere_in_scope(Permission::inspect, grant.scope);
+        });
       }
       std::erase_if(team.rules, [&](const TeamRules& rules) { return !can_see_scope(rules.environment, ""); });
       std::vector<std::string>& names = applications[team.name];
@@ -85,7 +87,8 @@ class TeamVisibility {
   std::set<std::string> own_teams_;
 };
 
-Result<> deny_team_action(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target, Error error) {
+Result<> deny_team_action(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                          std::string_view target, Error error) {
   record_audit(services, ctx, ctx.caller->name, action, target, &error);
   return fail(std::move(error));
 }
@@ -118,16 +121,18 @@ Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemb
 
 }  // namespace
 
-Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                            std::string_view target, const std::string& team, const std::string& environment) {
+Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission,
+                            AuditAction action, std::string_view target, const std::string& team,
+                            const std::string& environment) {
   if (ctx.caller->has_permission_in_entire_scope(permission, team_scope(team, environment))) return {};
   if (ctx.caller->kind != identity::Caller::Kind::user)
     return authorize(services, ctx, permission, action, target, environment);
   return deny_team_action(services, ctx, action, target,
-                         errors::NotAdministratorOfTeam{.user = ctx.caller->name, .name = team});
+                          errors::NotAdministratorOfTeam{.user = ctx.caller->name, .name = team});
 }
 
-std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller, const User& user) {
+std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller,
+                                       const User& user) {
   const TeamVisibility visibility(*services.user_directory, caller);
   std::vector<std::string> names;
   for (const std::string& name : user_team_names(*services.user_directory, &user)) {
@@ -136,7 +141,8 @@ std::vector<std::string> visible_teams(const ServiceContext& services, const ide
   return names;
 }
 
-Result<contract::TeamResponse> describe_team(const ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+Result<contract::TeamResponse> describe_team(const ServiceContext& services, const RequestContext& ctx,
+                                             const std::string& name) {
   const Team* const team = services.user_directory->find_team(name);
   if (team == nullptr) return fail(errors::TeamNotFound{.name = name});
   std::vector<contract::TeamResponse> described =
@@ -144,7 +150,8 @@ Result<contract::TeamResponse> describe_team(const ServiceContext& services, con
   return std::move(described.front());
 }
 
-Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
+Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const RequestContext& ctx,
+                                                const PageRequest& page) {
   TRYV(require_login(services, ctx, AuditAction::team_list));
   const TeamVisibility visibility(*services.user_directory, *ctx.caller);
   const auto get_name = [](const Team& team) -> const std::string& { return team.name; };
@@ -155,13 +162,15 @@ Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const 
   return described;
 }
 
-Result<contract::TeamResponse> read_team(ServiceContext& services, const RequestContext& ctx, const contract::TeamRef& request) {
+Result<contract::TeamResponse> read_team(ServiceContext& services, const RequestContext& ctx,
+                                         const contract::TeamRef& request) {
   if (!TeamVisibility(*services.user_directory, *ctx.caller).can_see(request.name))
     TRYV(authorize(services, ctx, Permission::inspect, AuditAction::team_read, request.name));
   return describe_team(services, ctx, request.name);
 }
 
-Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest request) {
+Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx,
+                                    contract::PutTeamRequest request) {
   const std::string& name = request.team.name;
   // Roles for the applications of a team end with it. So only an administrator of all users passes for a new one.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, AuditAction::team_put, name, name));
@@ -182,8 +191,8 @@ Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest request,
-                                              bool remove) {
+Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx,
+                                              contract::TeamMemberRequest request, bool remove) {
   const std::string& name = request.team.name;
   const AuditAction action = remove ? AuditAction::team_remove_member : AuditAction::team_add_member;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name));
@@ -209,8 +218,8 @@ Task<Result<CommitResult>> change_team_member(ServiceContext& services, const Re
   co_return result;
 }
 
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest request,
-                                             bool revoke) {
+Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+                                             contract::TeamGrantRequest request, bool revoke) {
   const std::string& name = request.team.name;
   const Scope& scope = request.grant.scope;
   const AuditAction action = revoke ? AuditAction::team_revoke : AuditAction::team_grant;
@@ -228,7 +237,8 @@ Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const Req
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest request) {
+Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx,
+                                          contract::PutTeamRulesRequest request) {
   const std::string& name = request.team.name;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_environments, AuditAction::team_rules, name, name,
                              request.environment));

@@ -18,25 +18,32 @@ namespace cc::service {
 
 // As authorize(), for all applications of the team. Whether the team exists does not matter. Empty `environment`: in
 // all.
-Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                            std::string_view target, const std::string& team, const std::string& environment = {});
+Result<> authorize_for_team(ServiceContext& services, const RequestContext& ctx, Permission permission,
+                            AuditAction action, std::string_view target, const std::string& team,
+                            const std::string& environment = {});
 
 // Those teams of the user that the caller may see, sorted.
-std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller, const User& user);
+std::vector<std::string> visible_teams(const ServiceContext& services, const identity::Caller& caller,
+                                       const User& user);
 // The team without what the caller may not see. For the response to a change, so it checks no permission.
-Result<contract::TeamResponse> describe_team(const ServiceContext& services, const RequestContext& ctx, const std::string& name);
+Result<contract::TeamResponse> describe_team(const ServiceContext& services, const RequestContext& ctx,
+                                             const std::string& name);
 
-Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
-Result<contract::TeamResponse> read_team(ServiceContext& services, const RequestContext& ctx, const contract::TeamRef& request);
+Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const RequestContext& ctx,
+                                                const PageRequest& page);
+Result<contract::TeamResponse> read_team(ServiceContext& services, const RequestContext& ctx,
+                                         const contract::TeamRef& request);
 
-Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest request);
+Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx,
+                                    contract::PutTeamRequest request);
 Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestContext& ctx, std::string name);
 // To add a member, the caller must be allowed to grant each role of the team.
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest request,
-                                              bool remove);
+Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx,
+                                              contract::TeamMemberRequest request, bool remove);
 // To grant a role, the caller must be allowed to grant it to a user. A team can give up each of its roles.
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest request,
-                                             bool revoke);
-Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest request);
+Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+                                             contract::TeamGrantRequest request, bool revoke);
+Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx,
+                                          contract::PutTeamRulesRequest request);
 
 }  // namespace cc::service

@@ -13,7 +13,8 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, ide
   for (Environment& environment : identity.environments) {
     if (environment.steps) rules.rollout_teams_by_environment[environment.name].emplace_back();
     if (!environment.refuse_warnings.empty())
-      rules.refused_warnings_by_environment.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
+      rules.refused_warnings_by_environment.emplace(std::move(environment.name),
+                                                    std::move(environment.refuse_warnings));
   }
   for (const Team& team : identity.teams) {
     for (const TeamRules& added : team.rules) {
@@ -26,10 +27,12 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, ide
   applications.reserve(identity.applications.size());
   for (Application& application : identity.applications) {
     applications.push_back(application.name);
-    if (!application.anonymous_read_environments.empty()) public_applications.emplace(application.name, std::move(application.anonymous_read_environments));
+    if (!application.anonymous_read_environments.empty())
+      public_applications.emplace(application.name, std::move(application.anonymous_read_environments));
     if (application.name == policy.shared_application && !application.config_teams.empty())
       config_teams = std::make_shared<const TeamByConfigName>(std::move(application.config_teams));
-    if (!application.parsers.empty()) rules.parsers_by_application.emplace(application.name, std::move(application.parsers));
+    if (!application.parsers.empty())
+      rules.parsers_by_application.emplace(application.name, std::move(application.parsers));
     if (!application.team.empty()) teams.emplace(std::move(application.name), std::move(application.team));
   }
   if (policy.token_public_keys.empty()) policy.token_public_keys = std::move(identity.token_keys);
@@ -48,7 +51,9 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, ide
   if (!public_applications.empty()) {
     const auto old = previous ? previous->anonymous_caller().public_applications : nullptr;
     content.public_applications =
-        old && *old == public_applications ? old : std::make_shared<const identity::PublicApplications>(std::move(public_applications));
+        old && *old == public_applications
+            ? old
+            : std::make_shared<const identity::PublicApplications>(std::move(public_applications));
   }
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), previous.get());
 }

@@ -21,7 +21,8 @@ bool looks_reserved(std::string_view name) {
   for (std::size_t size = 1; size <= name.size(); ++size) {
     if (are_confusable(name.substr(0, size), kReservedUserPrefix)) return true;
   }
-  return std::ranges::any_of(kReservedUserNames, [&](std::string_view reserved) { return are_confusable(name, reserved); });
+  return std::ranges::any_of(kReservedUserNames,
+                             [&](std::string_view reserved) { return are_confusable(name, reserved); });
 }
 
 }  // namespace

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "model/name_validation.h"
 #include "model/encrypted_content.h"
+#include "model/name_validation.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/ldap_login.h"
@@ -11,8 +11,8 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 #include "store/state/commands/grant_change.h"
@@ -20,7 +20,8 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_user_read(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target) {
+Result<> authorize_user_read(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                             std::string_view target) {
   if (ctx.caller->has_permission_anywhere(Permission::inspect)) return {};
   return authorize(services, ctx, Permission::manage_users, action, target);
 }
@@ -34,7 +35,7 @@ Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log:
   if (!hash.empty()) TRYV(identity::validate_imported_hash(hash));
   out.set_create_only(true);
   out.set_password_hash(encrypt_credential(services, password_encryption_context(out.name()),
-                                         std::string(hash.empty() ? identity::kLockedPasswordHash : hash)));
+                                           std::string(hash.empty() ? identity::kLockedPasswordHash : hash)));
   return {};
 }
 
@@ -42,9 +43,12 @@ Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log:
 
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user) {
   std::vector<Grant> grants = user.grants;
-  if (caller.has_permission(Permission::inspect) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
+  if (caller.has_permission(Permission::inspect) ||
+      (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
     return grants;
-  std::erase_if(grants, [&](const Grant& grant) { return !caller.has_permission_anywhere_in_scope(Permission::inspect, grant.scope); });
+  std::erase_if(grants, [&](const Grant& grant) {
+    return !caller.has_permission_anywhere_in_scope(Permission::inspect, grant.scope);
+  });
   return grants;
 }
 
@@ -62,12 +66,14 @@ Result<User> read_user(ServiceContext& services, const RequestContext& ctx, cons
   return fail(errors::UnknownUser{.name = name});
 }
 
-Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest request) {
+Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx,
+                                    contract::PutUserRequest request) {
   const User* existing = services.user_directory->find_user(request.name);
   const AuditAction action = existing != nullptr ? AuditAction::user_update : AuditAction::user_create;
   CO_TRYV(authorize(services, ctx, Permission::manage_users, action, request.name));
   CO_TRYV(validate_user_name(request.name, services.limits));
-  if (existing == nullptr) CO_TRYV(validate_new_user_name(request.name, services.user_directory->users(), services.limits));
+  if (existing == nullptr)
+    CO_TRYV(validate_new_user_name(request.name, services.user_directory->users(), services.limits));
   if (request.display_name) CO_TRYV(validate_text_field(services.limits, *request.display_name, "display name"));
   if (request.display_name) CO_TRYV(validate_display_text(*request.display_name, "display name"));
   if (request.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
@@ -88,10 +94,11 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
   if (request.disabled) payload.set_disabled(*request.disabled);
   if (request.password_hash) CO_TRYV(set_imported_hash(services, *request.password_hash, payload));
   if (request.password) {
-    CO_TRY(*payload.mutable_password_hash(), co_await run_on_worker(services, ctx, WorkKind::password, [&](const Deadline&) {
-      return identity::hash_password(*request.password);
-    }));
-    payload.set_password_hash(encrypt_credential(services, password_encryption_context(request.name), payload.password_hash()));
+    CO_TRY(*payload.mutable_password_hash(),
+           co_await run_on_worker(services, ctx, WorkKind::password,
+                                  [&](const Deadline&) { return identity::hash_password(*request.password); }));
+    payload.set_password_hash(
+        encrypt_credential(services, password_encryption_context(request.name), payload.password_hash()));
   }
   co_return co_await commit_command(services, ctx, std::move(command));
 }
@@ -112,8 +119,8 @@ Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target,
-                         const Scope& scope) {
+Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                         std::string_view target, const Scope& scope) {
   if (ctx.caller->has_permission_in_entire_scope(Permission::manage_users, scope)) return {};
   return authorize(services, ctx, Permission::manage_users, action, target, scope.environment, scope.application);
 }
@@ -121,16 +128,17 @@ Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, Au
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke) {
   const Scope& scope = grant.scope;
   for (const auto& [name, label] : {std::pair(&scope.environment, "environment"),
-                                   std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
+                                    std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
-    TRYV(revoke ? validate_name(*name, label, services.limits.max_name_bytes) : validate_new_name(*name, label, services.limits.max_name_bytes));
+    TRYV(revoke ? validate_name(*name, label, services.limits.max_name_bytes)
+                : validate_new_name(*name, label, services.limits.max_name_bytes));
   }
   if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
   return {};
 }
 
-Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user, Grant grant,
-                                        bool revoke) {
+Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                        Grant grant, bool revoke) {
   CO_TRYV(
       authorize_grant(services, ctx, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
   CO_TRYV(validate_user_name(user, services.limits));

@@ -18,22 +18,25 @@
 namespace cc::service {
 
 Result<Page<User>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
-Result<User> read_user(ServiceContext& services, const RequestContext& ctx, const std::string& name);  // also the caller
+Result<User> read_user(ServiceContext& services, const RequestContext& ctx,
+                       const std::string& name);  // also the caller
 // The roles of this user that the caller may see: all of its own, and those that apply somewhere in what it
 // administers or audits. The others would name applications and teams.
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
 
 // This cannot change the caller's own password.
-Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest request);
+Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx,
+                                    contract::PutUserRequest request);
 // Resets the counts of failed logins of the user, on all nodes.
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Whether the caller may grant and revoke roles in this scope. Writes an audit record if not.
-Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view target,
-                         const Scope& scope);
+Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                         std::string_view target, const Scope& scope);
 // Checks its names, and that the parts of its scope can be combined.
 Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool revoke);
-Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user, Grant grant, bool revoke);
+Task<Result<CommitResult>> change_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
+                                        Grant grant, bool revoke);
 
 }  // namespace cc::service

@@ -188,8 +188,8 @@ TEST_F(UsersTest, LetsAnApplicationAdministratorGrantRolesOnlyThere) {
   node.create_user("bob", {});
   const std::string token = node.make_bearer_token("ann");
   EXPECT_TRUE(change(node.make_context(token), "bob", in_application(Role::publisher, "shop")));
-  EXPECT_TRUE(
-      change(node.make_context(token), "bob", {.role = Role::viewer, .scope = {.environment = "prod", .application = "shop"}}));
+  EXPECT_TRUE(change(node.make_context(token), "bob",
+                     {.role = Role::viewer, .scope = {.environment = "prod", .application = "shop"}}));
   EXPECT_EQ(change(node.make_context(token), "bob", in_application(Role::viewer, "ledger")).error().code,
             Code::permission_denied);
   EXPECT_EQ(change(node.make_context(token), "bob", everywhere(Role::viewer)).error().code, Code::permission_denied);

@@ -133,7 +133,7 @@ Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePol
   MutexLock lock(mutex_);
   const bool is_new = needs_new_file_;
   if (is_new) {
-    // The random part keeps the state from mistaking it for a file of an earlier data folder.
+    // The random part keeps the state from mistaking it for a file of an earlier data directory.
     open_file_ = fmt::format("{:0{}}-{}", ++last_file_number_, kFileNumberDigits, random_id());
     files_.push_back(open_file_);
     last_record_number_ = bytes_ = 0;
@@ -180,7 +180,8 @@ void AuditJournal::wait_until_drained(std::chrono::milliseconds timeout) {
 
 // Whether the log has all that the oldest file will ever have.
 bool AuditJournal::has_finished_file() const {
-  return !files_.empty() && files_.front() != open_file_ && (frames_.empty() || frames_.front().file_name != files_.front());
+  return !files_.empty() && files_.front() != open_file_ &&
+         (frames_.empty() || frames_.front().file_name != files_.front());
 }
 
 void AuditJournal::run_proposer() {
@@ -216,7 +217,8 @@ void AuditJournal::run_proposer() {
       lock.lock();
       const bool failed_before = std::exchange(proposal_failed_, !proposed);
       if (proposed) break;
-      if (!failed_before) kJournalLog.warn("audit records wait in the journal; retrying", {{"reason", proposed.error()}});
+      if (!failed_before)
+        kJournalLog.warn("audit records wait in the journal; retrying", {{"reason", proposed.error()}});
       changed_.notify_all();
       if (changed_.wait_for(lock, kProposalRetryDelay, [this]() REQUIRES(mutex_) { return stopping_; })) return;
     }

@@ -23,14 +23,14 @@ namespace cc::service {
 
 struct JournalRecord {
   AuditRecord record;
-  std::string owner{};        // identity::Owner::text(); empty: the actor
-  std::string forwarded_by{};      // Call::forwarded_by
+  std::string owner{};               // identity::Owner::text(); empty: the actor
+  std::string forwarded_by{};        // Call::forwarded_by
   std::uint64_t release_number = 0;  // of the release that was revealed
 };
 
 class AuditJournal {
  public:
-  // Begins with the records that earlier runs have left in the folder. The first append() creates the folder.
+  // Begins with the records that earlier runs have left in the directory. The first append() creates the directory.
   AuditJournal(Path directory, consensus::Log& log, const Clock& clock);
   ~AuditJournal();  // goes on proposing until the first failure
 
@@ -68,10 +68,10 @@ class AuditJournal {
   mutable Mutex mutex_;
   CondVar changed_;
   std::deque<std::string> files_ GUARDED_BY(mutex_);  // names, oldest first
-  std::string open_file_ GUARDED_BY(mutex_);  // gets more records
+  std::string open_file_ GUARDED_BY(mutex_);          // gets more records
   std::deque<Frame> frames_ GUARDED_BY(mutex_);
   std::uint64_t record_count_ GUARDED_BY(mutex_) = 0;  // in frames_
-  bool proposal_failed_ GUARDED_BY(mutex_) = false;  // the last proposal has failed
+  bool proposal_failed_ GUARDED_BY(mutex_) = false;    // the last proposal has failed
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };

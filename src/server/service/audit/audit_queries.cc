@@ -81,18 +81,19 @@ void remove_checksums(AuditRecord& record) {
   strip_checksum_fields(record.after_json);
 }
 
-Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx, AuditFilter filter,
-                                                      PageRequest page) {
+Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx,
+                                                                AuditFilter filter, PageRequest page) {
   // Without a slash, the target may be an environment, an application or a user.
   const std::string prefix = filter.target_prefix();
   const ConfigAddressParts scope = filter.target.contains('/') ? split_config_address(prefix) : ConfigAddressParts{};
   // A user with the permission to publish in an application can see its audit records, including refused attempts.
-  const bool publishes = !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
+  const bool publishes =
+      !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
   // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.
   const bool audits_team = !filter.target.empty() && !filter.target.contains('/') &&
                            !ctx.caller->has_permission(Permission::read_audit) &&
-                           ctx.caller->has_permission_in_entire_scope(Permission::read_audit,
-                                                       {.environment = {}, .application = {}, .team = filter.target});
+                           ctx.caller->has_permission_in_entire_scope(
+                               Permission::read_audit, {.environment = {}, .application = {}, .team = filter.target});
   if (audits_team) filter.team_changes_only = true;
   if (!publishes && !audits_team) {
     auto allowed = authorize(services, ctx, Permission::read_audit, AuditAction::audit_read, filter.target,
@@ -103,8 +104,9 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
     CO_TRYV(allowed);
   }
   filter.actor = expand_actor(services, filter.actor);
-  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query,
-                                            [&](const HistorySource& source) { return source.list_audit_records(filter, page); }));
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+           return source.list_audit_records(filter, page);
+         }));
   const bool reads_only_application =
       !scope.application.empty() && !ctx.caller->has_permission(Permission::read_audit, scope.environment);
   for (AuditRecord& record : found.value.items) {

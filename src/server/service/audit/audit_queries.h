@@ -4,8 +4,8 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/history/history_source.h"
 #include "server/service/context.h"
+#include "server/service/history/history_source.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::service {
@@ -13,10 +13,10 @@ namespace cc::service {
 // Removes the sizes and checksums of contents, with which a short secret could be guessed.
 void remove_checksums(AuditRecord& record);
 
-// Newest first. A caller whose permission is limited to an environment or application must name a target within it:
+// Latest first. A caller whose permission is limited to an environment or application must name a target within it:
 // "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
 // visible.
-Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx, AuditFilter filter,
-                                                      PageRequest page);
+Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx,
+                                                                AuditFilter filter, PageRequest page);
 
 }  // namespace cc::service

@@ -42,18 +42,19 @@ bool is_anonymous_record(const AuditRecord& record) {
 std::string rejection_dedup_key(const AuditRecord& record) {
   if (is_anonymous_record(record) && record.action == AuditAction::authenticate)
     return fmt::format("{}\n{}\n{}", record.actor, identity::client_network(record.client_ip), record.action);
-  return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, record.action, record.outcome, record.target);
+  return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, record.action, record.outcome,
+                     record.target);
 }
 
 // The same for successes.
 Hash128 success_dedup_key(const JournalRecord& prototype, std::string_view target, std::uint64_t release_number) {
   const AuditRecord& record = prototype.record;
-  return hash128(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, prototype.forwarded_by, record.action,
-                             release_number, target));
+  return hash128(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, prototype.forwarded_by,
+                             record.action, release_number, target));
 }
 
-AuditRecord make_audit_record(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
-                            std::string_view target, const Error* rejection) {
+AuditRecord make_audit_record(const ServiceContext& services, const RequestContext& ctx, std::string_view actor,
+                              AuditAction action, std::string_view target, const Error* rejection) {
   std::string message = rejection != nullptr ? rejection->message : "";
   if (rejection != nullptr && ctx.dry_run) message.insert(0, "dry run: ");
   return {.time = services.clock.wall_time(),
@@ -71,7 +72,8 @@ AuditRecord make_audit_record(const ServiceContext& services, const RequestConte
 SteadyTime::duration AuditWriter::TokenBuckets::retry_delay(const std::string& owner, SteadyTime now) const {
   const auto found = full_at_.find(owner);
   const SteadyTime full_at = found == full_at_.end() ? now : std::max(found->second, now);
-  return std::max(full_at - now - refill_interval_ * (static_cast<SteadyTime::rep>(capacity_) - 1), SteadyTime::duration::zero());
+  return std::max(full_at - now - refill_interval_ * (static_cast<SteadyTime::rep>(capacity_) - 1),
+                  SteadyTime::duration::zero());
 }
 
 void AuditWriter::TokenBuckets::consume(const std::string& owner, std::uint64_t tokens, SteadyTime now) {
@@ -111,7 +113,8 @@ void AuditWriter::record(AuditRecord record, std::string owner, std::string forw
   add_success(success_dedup_key(entry, entry.record.target, 0), entry.owner, [&] { return entry; }, successes_);
 }
 
-void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals, DoneCallback on_done) {
+void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals,
+                                 DoneCallback on_done) {
   if (journal_.backlog().record_count >= limits_.max_backlog_records) return on_done(fail(errors::AuditBacklogFull{}));
   std::vector<Hash128> dedup_keys;
   dedup_keys.reserve(reveals.size());
@@ -122,7 +125,8 @@ void AuditWriter::record_durably(const JournalRecord& prototype, const std::vect
   Result<> admitted;
   if (is_disk_stalled()) {
     admitted = fail(errors::AuditDiskFails{});
-  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) REQUIRES(mutex_) { return recent_records_.contains(key); })) {
+  } else if (!std::ranges::all_of(dedup_keys,
+                                  [&](const Hash128& key) REQUIRES(mutex_) { return recent_records_.contains(key); })) {
     admitted = check_budget_locked(prototype.owner);
   }
   if (admitted) {
@@ -217,7 +221,8 @@ void AuditWriter::add_rejection(JournalRecord rejection) {
     ++rejections_.anonymous_count;
   } else {
     // Each owner has room for a few, whatever the others send.
-    if (rejections_.records.size() - rejections_.anonymous_count >= limits_.max_rejections_per_flush && owner_count >= limits_.max_rejections_per_flush / 50) {
+    if (rejections_.records.size() - rejections_.anonymous_count >= limits_.max_rejections_per_flush &&
+        owner_count >= limits_.max_rejections_per_flush / 50) {
       ++rejections_.dropped_count;
       return;
     }
@@ -234,11 +239,11 @@ void AuditWriter::take_rejections(std::vector<JournalRecord>& out) {
        {std::pair("system", batch.dropped_count), std::pair("anonymous", batch.dropped_anonymous_count)}) {
     if (dropped == 0) continue;
     out.push_back({.record = {.time = clock_.wall_time(),
-                               .actor = actor,
-                               .request_id = random_id(),
-                               .action = std::string(to_string(AuditAction::audit_overflow)),
-                               .outcome = "done",
-                               .message = fmt::format("… and {} more", dropped)}});
+                              .actor = actor,
+                              .request_id = random_id(),
+                              .action = std::string(to_string(AuditAction::audit_overflow)),
+                              .outcome = "done",
+                              .message = fmt::format("… and {} more", dropped)}});
   }
 }
 
@@ -354,7 +359,7 @@ void record_audit(const ServiceContext& services, const RequestContext& ctx, std
   // At a login the caller is not the actor yet.
   const bool is_caller = ctx.caller && ctx.caller->name == actor && actor != "anonymous";
   services.audit.record(make_audit_record(services, ctx, actor, action, target, rejection),
-                       is_caller ? ctx.owner().id() : "", ctx.forwarded_by);
+                        is_caller ? ctx.owner().id() : "", ctx.forwarded_by);
 }
 
 Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals) {
@@ -367,11 +372,12 @@ Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ct
       .record = make_audit_record(services, ctx, ctx.caller->name, AuditAction::config_reveal, "", nullptr),
       .owner = audit_budget_key(ctx, is_emergency),
       .forwarded_by = ctx.forwarded_by};
-  const auto recorded = co_await await_log_response(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
-    services.audit.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
-      response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
-    });
-  });
+  const auto recorded =
+      co_await await_log_response(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
+        services.audit.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
+          response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
+        });
+      });
   if (recorded) co_return Result<>{};
   // The errors of the wait itself name the log, which is not involved.
   Error error = recorded.error();

@@ -5,8 +5,9 @@
 // When it repeats them often, equal ones are counted in one record for ten minutes.
 //
 // Refusals are written a few times per second. Equal ones are one record with a count. After 100 records of one owner,
-// those with different targets are combined, too. Beyond AuditLimits::max_rejections_per_flush only their number is kept ("… and 2300
-// more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address with wrong credentials.
+// those with different targets are combined, too. Beyond AuditLimits::max_rejections_per_flush only their number is
+// kept ("… and 2300 more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address with
+// wrong credentials.
 //
 // Records may contain untrusted text. It is escaped and shortened here. All members are thread-safe; only flush()
 // blocks.
@@ -41,10 +42,10 @@ namespace cc::service {
 
 struct AuditLimits {
   std::chrono::milliseconds flush_interval{200};  // between two writes of records for which no request waits
-  std::size_t max_rejections_per_flush = 500;            // records in one such write
-  std::uint64_t max_backlog_records = 200'000;       // with so many records in the journal, reveals are refused
-  std::uint64_t owner_burst_records = 50'000;         // lasting records of one owner at once; then five per second
-  std::uint64_t repeat_burst_records = 1000;          // of them, for events that equal a recent one; then one per minute
+  std::size_t max_rejections_per_flush = 500;     // records in one such write
+  std::uint64_t max_backlog_records = 200'000;    // with so many records in the journal, reveals are refused
+  std::uint64_t owner_burst_records = 50'000;     // lasting records of one owner at once; then five per second
+  std::uint64_t repeat_burst_records = 1000;      // of them, for events that equal a recent one; then one per minute
 };
 
 class AuditWriter {
@@ -65,13 +66,13 @@ class AuditWriter {
 
   struct Stats {
     std::map<std::string, std::uint64_t> logins_by_outcome;  // by outcome, with the names of the audit records
-    std::uint64_t denial_count = 0;                    // number of requests with permission_denied
+    std::uint64_t denial_count = 0;                          // number of requests with permission_denied
   };
   Stats stats() const;  // since the start of this node
   struct Status {
     std::uint64_t backlog_records = 0;  // records
-    bool is_disk_failing = false;    // or hangs
-    bool is_log_lagging = false;      // the backlog is full, or older than a minute
+    bool is_disk_failing = false;       // or hangs
+    bool is_log_lagging = false;        // the backlog is full, or older than a minute
   };
   Status status() const;
   void flush();  // proposes all records and waits a limited time; for tests and shutdown
@@ -80,7 +81,8 @@ class AuditWriter {
   // A token bucket for each owner. One that is not empty can be overdrawn, so a request is never too large for it.
   class TokenBuckets {
    public:
-    TokenBuckets(std::uint64_t capacity, SteadyTime::duration refill_interval) : capacity_(capacity), refill_interval_(refill_interval) {}
+    TokenBuckets(std::uint64_t capacity, SteadyTime::duration refill_interval)
+        : capacity_(capacity), refill_interval_(refill_interval) {}
     SteadyTime::duration retry_delay(const std::string& owner, SteadyTime now) const;  // zero if it is not empty
     void consume(const std::string& owner, std::uint64_t tokens, SteadyTime now);
 
@@ -91,15 +93,15 @@ class AuditWriter {
   };
   struct RejectionBatch {
     std::vector<JournalRecord> records;
-    std::unordered_map<std::string, std::size_t> index;     // in `records`, by what makes refusals equal
+    std::unordered_map<std::string, std::size_t> index;           // in `records`, by what makes refusals equal
     std::unordered_map<std::string, std::size_t> count_by_owner;  // number of records, by known owner
-    std::size_t anonymous_count = 0;                           // number of records of unauthenticated clients
+    std::size_t anonymous_count = 0;                              // number of records of unauthenticated clients
     std::uint64_t dropped_count = 0, dropped_anonymous_count = 0;
   };
 
   void add_rejection(JournalRecord rejection) REQUIRES(mutex_);
-  void add_success(const Hash128& dedup_key, const std::string& owner, const std::function<JournalRecord()>& make_record,
-                   std::vector<JournalRecord>& out) REQUIRES(mutex_);
+  void add_success(const Hash128& dedup_key, const std::string& owner,
+                   const std::function<JournalRecord()>& make_record, std::vector<JournalRecord>& out) REQUIRES(mutex_);
   void flush_repeats(bool force) REQUIRES(mutex_);
   void take_rejections(std::vector<JournalRecord>& out) REQUIRES(mutex_);
   Result<> check_budget_locked(const std::string& owner) const REQUIRES(mutex_);
@@ -114,7 +116,8 @@ class AuditWriter {
   mutable Mutex mutex_;
   CondVar changed_;
   std::vector<JournalRecord> reveals_ GUARDED_BY(mutex_);
-  std::vector<DoneCallback> pending_callbacks_ GUARDED_BY(mutex_);  // for `reveals_`, and for those that are being written
+  std::vector<DoneCallback> pending_callbacks_
+      GUARDED_BY(mutex_);                                    // for `reveals_`, and for those that are being written
   std::vector<JournalRecord> successes_ GUARDED_BY(mutex_);  // for which no request waits
   RejectionBatch rejections_ GUARDED_BY(mutex_);
   // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.

@@ -28,7 +28,7 @@ void flush(TestNode& node, AuditWriter& trail) {
   flushing.join();
 }
 
-// Writes refusals and logins only when it is flushed. Its folder is a base, because it must outlive the writer.
+// Writes refusals and logins only when it is flushed. Its directory is a base, because it must outlive the writer.
 struct StandaloneWriter : TempDirectory, AuditWriter {
   explicit StandaloneWriter(TestNode& node, AuditLimits limits = {})
       : AuditWriter(path() / "audit", node.services().log, node.clock(), only_when_flushed(limits)) {}
@@ -45,9 +45,9 @@ Result<> reveal_range(AuditWriter& trail, const std::string& user, int first, in
     reveals.push_back({.target = std::to_string(i), .release_number = 7});
   std::promise<Result<>> written;
   auto result = written.get_future();
-  trail.record_durably({.record = {.actor = user, .action = "config.reveal", .outcome = "done"}, .owner = user},
-                       reveals,
-                       [written = std::move(written)](Result<> outcome) mutable { written.set_value(std::move(outcome)); });
+  trail.record_durably(
+      {.record = {.actor = user, .action = "config.reveal", .outcome = "done"}, .owner = user}, reveals,
+      [written = std::move(written)](Result<> outcome) mutable { written.set_value(std::move(outcome)); });
   return result.get();
 }
 
@@ -192,7 +192,8 @@ TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
   };
   EXPECT_FALSE(publish(node.admin_context()));
   EXPECT_TRUE(publish(urgent));
-  EXPECT_TRUE(node.run(record_reveals(node.services(), urgent, {{.target = "dev/shop/default/a.txt", .release_number = 1}})));
+  EXPECT_TRUE(
+      node.run(record_reveals(node.services(), urgent, {{.target = "dev/shop/default/a.txt", .release_number = 1}})));
   trail.charge_budget(audit_budget_key(urgent, true), 2 * AuditLimits{}.owner_burst_records);
   EXPECT_FALSE(publish(urgent)) << "a loop of emergencies";
 
@@ -221,13 +222,13 @@ TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
 TEST(AuditWriter, RecordsCanBeQueried) {
   TestNode node;
   node.services().audit.record({.time = node.clock().wall_time(),
-                               .actor = "vera",
-                               .client_ip = "10.0.0.9",
-                               .request_id = "r1",
-                               .action = "login",
-                               .target = "vera",
-                               .outcome = "unauthenticated",
-                               .message = "wrong password"});
+                                .actor = "vera",
+                                .client_ip = "10.0.0.9",
+                                .request_id = "r1",
+                                .action = "login",
+                                .target = "vera",
+                                .outcome = "unauthenticated",
+                                .message = "wrong password"});
   const auto records = node.audit_records({.action = "login"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].time, node.clock().wall_time());
@@ -254,11 +255,11 @@ TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
 TEST(AuditWriter, MakesInvalidTextPrintable) {
   TestNode node;
   node.services().audit.record({.time = node.clock().wall_time(),
-                               .actor = "anonymous",
-                               .action = "user.read",
-                               .target = "\xff\x1b[31m配置",
-                               .outcome = "unauthenticated",
-                               .message = "no \xc3\n"});
+                                .actor = "anonymous",
+                                .action = "user.read",
+                                .target = "\xff\x1b[31m配置",
+                                .outcome = "unauthenticated",
+                                .message = "no \xc3\n"});
   const auto records = node.audit_records({.action = "user.read"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].target, "\\xFF\\x1B[31m配置");

@@ -14,7 +14,7 @@ struct RequestContext;
 struct ServiceContext;
 
 struct SecretReveal {
-  std::string target;         // the address of the config
+  std::string target;                // the address of the config
   std::uint64_t release_number = 0;  // of the release; 0: a content that is no release, such as a draft
   auto operator<=>(const SecretReveal&) const = default;
 };

@@ -16,8 +16,8 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/configs.h"
 #include "server/service/gray/rollouts.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -37,7 +37,8 @@ Result<> authorize_publishing(ServiceContext& services, const RequestContext& ct
   return {};
 }
 
-Task<Result<ChangeRequest>> load_change_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number) {
+Task<Result<ChangeRequest>> load_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                std::uint64_t number) {
   // Contents that the caller may not read are not loaded. require_all_visible() then refuses the request.
   const state::VisibilityFilter readable = make_visibility_filter(ctx, Permission::read_draft);
   co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
@@ -46,8 +47,8 @@ Task<Result<ChangeRequest>> load_change_request(ServiceContext& services, const 
 }
 
 // `seen_revision`: the revision of the contents that the user has seen.
-Task<Result<ChangeRequest>> load_publishable_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number,
-                                               std::optional<Revision> seen_revision) {
+Task<Result<ChangeRequest>> load_publishable_request(ServiceContext& services, const RequestContext& ctx,
+                                                     std::uint64_t number, std::optional<Revision> seen_revision) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_publish));
   CO_TRY(ChangeRequest request, co_await load_change_request(services, ctx, number));
   if (seen_revision.value_or(0) > request.revision) {  // on another node, which is ahead of this one
@@ -81,8 +82,8 @@ Task<Result<>> add_abandoned_grays(ServiceContext& services, const RequestContex
 }
 
 // Creates the publish command for one config, with all checks of a normal publish.
-Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config,
-                                              WarningsByAddress& warnings) {
+Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& services, const RequestContext& ctx,
+                                                          const ProposedConfig& config, WarningsByAddress& warnings) {
   const ConfigAddress& address = config.address;
   const std::string name = address.to_string();
   log::PublishConfigs::Item item;
@@ -94,7 +95,8 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
     co_return item;
   }
   // The policy hides the errors from all callers. One who may see the content gets its checksums.
-  if (is_secret_proposal(services, config) && !ctx.caller->matches_actor(config.author)) try_reveal_secret(ctx, name, 0);
+  if (is_secret_proposal(services, config) && !ctx.caller->matches_actor(config.author))
+    try_reveal_secret(ctx, name, 0);
   auto content = decrypt_without_access_check(services.keyring.get(), name, config.content);
   if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(services, address));
@@ -102,8 +104,8 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
   // For every caller: all readers of the request see why its schedule has failed.
   policy.redact_errors = is_secret_proposal(services, config);
   // Reviewed content may contain secrets in clear.
-  CO_TRY(ContentCheckResult checked,
-         co_await check_and_encrypt_content(services, ctx, policy, name, config.format, *content, to_plaintext_policy(true)));
+  CO_TRY(ContentCheckResult checked, co_await check_and_encrypt_content(services, ctx, policy, name, config.format,
+                                                                        *content, to_plaintext_policy(true)));
   if (!secret) warnings[name] = checked.warnings;
   item.set_format(std::string(to_string(config.format)));
   if (config.secret) item.set_secret(*config.secret);
@@ -114,13 +116,15 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
 }
 
 // Publishes for all instances, or with `gray` for some instances.
-Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const RequestContext& ctx, const PublishChangeRequestOptions& options,
-                                              const GrayChange* gray, WarningsByAddress& warnings) {
+Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const RequestContext& ctx,
+                                              const PublishChangeRequestOptions& options, const GrayChange* gray,
+                                              WarningsByAddress& warnings) {
   CO_TRYV(validate_text_field(services.limits, options.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
-    CO_TRY(const ChangeRequest request, co_await load_publishable_request(services, ctx, options.number, options.revision));
+    CO_TRY(const ChangeRequest request,
+           co_await load_publishable_request(services, ctx, options.number, options.revision));
     log::Command command;
     log::PublishChangeRequest& payload = *command.mutable_publish_change_request();
     payload.set_number(options.number);
@@ -138,7 +142,8 @@ Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const Re
       CO_TRYV(prepare_steps(services, GraySteps(), prepared));
       const GrayRule rule = prepared.rule.value_or(GrayRule());
       for (const ProposedConfig& config : request.configs) {
-        if (!config.gray_releases_to_abandon.empty()) co_return fail(errors::RollbackRequestNotForGray{.number = request.number});
+        if (!config.gray_releases_to_abandon.empty())
+          co_return fail(errors::RollbackRequestNotForGray{.number = request.number});
         CO_TRYV(co_await check_gray_coverage(services, ctx, config.address, rule, final_share(prepared, {})));
       }
       to_proto(prepared, *payload.mutable_gray());
@@ -151,7 +156,8 @@ Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const Re
 
 // Publishes with the permissions of the user who scheduled it. If another leader has tried this already, the result is
 // the same.
-Task<Result<>> publish_as_scheduled(ServiceContext& services, RequestContext ctx, const ChangeRequest& request, Timestamp due) {
+Task<Result<>> publish_as_scheduled(ServiceContext& services, RequestContext ctx, const ChangeRequest& request,
+                                    Timestamp due) {
   const Timestamp now = services.clock.wall_time();
   if (now - due > kMaxPublishDelay) {
     co_return fail(errors::ScheduleMissed{.time = format_timestamp(due), .delay = format_duration(kMaxPublishDelay)});
@@ -170,14 +176,15 @@ Task<Result<>> publish_as_scheduled(ServiceContext& services, RequestContext ctx
 
 }  // namespace
 
-Task<Result<PublishResult>> publish_change_request(ServiceContext& services, const RequestContext& ctx, PublishChangeRequestOptions options) {
+Task<Result<PublishResult>> publish_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                   PublishChangeRequestOptions options) {
   WarningsByAddress warnings;
   CO_TRY(log::Outcome outcome, co_await propose_publishing(services, ctx, options, nullptr, warnings));
   co_return to_publish_result(services, ctx, std::move(outcome), std::move(warnings));
 }
 
 Task<Result<ChangeRequestResult>> start_gray_change_request(ServiceContext& services, const RequestContext& ctx,
-                                                          PublishChangeRequestOptions options, GrayChange gray) {
+                                                            PublishChangeRequestOptions options, GrayChange gray) {
   CO_TRYV(validate_gray_name(gray.name));
   if (gray.rule) CO_TRYV(validate_gray_rule(*gray.rule));
   WarningsByAddress warnings;
@@ -185,8 +192,9 @@ Task<Result<ChangeRequestResult>> start_gray_change_request(ServiceContext& serv
   co_return ChangeRequestResult{.number = options.number, .replayed = outcome.is_duplicate()};
 }
 
-Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number,
-                                                        std::optional<Timestamp> publish_at, std::optional<Revision> revision) {
+Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                          std::uint64_t number, std::optional<Timestamp> publish_at,
+                                                          std::optional<Revision> revision) {
   if (!ctx.emergency_reason.empty()) co_return fail(errors::EmergencyCannotBeScheduled{});
   const Timestamp now = services.clock.wall_time();
   if (publish_at && *publish_at <= now) {
@@ -205,11 +213,13 @@ Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& servic
 Task<Result<>> publish_due_change_request(ServiceContext& services, state::DueChangeRequest due) {
   CO_TRY(const RequestContext system, co_await make_system_context(services));
   CO_TRY(const ChangeRequest request, co_await load_change_request(services, system, due.number));
-  if (request.publish_at != due.due_at) co_return Result<>{};  // the schedule was changed, or another leader has published it
+  if (request.publish_at != due.due_at)
+    co_return Result<>{};  // the schedule was changed, or another leader has published it
   const auto published = co_await publish_as_scheduled(services, system, request, due.due_at);
   if (published) co_return published;
   const Error& error = published.error();
-  if (error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted) co_return published;
+  if (error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted)
+    co_return published;
   log::Command command;
   log::ScheduleChangeRequest& payload = *command.mutable_schedule_change_request();
   payload.set_number(due.number);

@@ -15,16 +15,16 @@
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
 #include "documents/diff/key_summary.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/change_requests/errors.h"
 #include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/audit/audit_writer.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/history/history_source.h"
 #include "server/service/errors.h"
-#include "server/service/run_on_worker.h"
+#include "server/service/history/history_source.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/change_requests/errors.h"
@@ -62,8 +62,8 @@ Result<> authorize_all(ServiceContext& services, const RequestContext& ctx, Perm
 Result<> authorize_any(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                        const ChangeRequest& request) {
   const state::VisibilityFilter allowed = make_visibility_filter(ctx, permission);
-  const auto first =
-      std::ranges::find_if(request.configs, [&](const ProposedConfig& candidate) { return allowed(candidate.address); });
+  const auto first = std::ranges::find_if(request.configs,
+                                          [&](const ProposedConfig& candidate) { return allowed(candidate.address); });
   return authorize(services, ctx, permission, action,
                    (first != request.configs.end() ? *first : request.configs.front()).address);
 }
@@ -82,7 +82,8 @@ void put_seen_configs(const ChangeRequest& request, const contract::ReviewReques
 Task<Result<ChangeRequest>> find_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number,
                                          state::VisibilityFilter with_content = no_content) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_read));
-  CO_TRY(ChangeRequest request, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(ChangeRequest request,
+         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.get_change_request(number, with_content);
          }));
   CO_TRYV(require_visible(services, ctx, AuditAction::change_request_read, request));
@@ -90,9 +91,11 @@ Task<Result<ChangeRequest>> find_request(ServiceContext& services, const Request
 }
 
 // Reads and decrypts the draft. `hidden`: errors must not show its content, because the caller may not see it.
-Task<Result<>> load_draft_content(ServiceContext& services, const RequestContext& ctx, ChangeRequestItem& input, bool& hidden, std::string& author) {
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::query,
-                                           [&](const state::Queries& queries) { return queries.get_draft(input.address); }));
+Task<Result<>> load_draft_content(ServiceContext& services, const RequestContext& ctx, ChangeRequestItem& input,
+                                  bool& hidden, std::string& author) {
+  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.get_draft(input.address);
+         }));
   if (draft.revision != *input.draft_revision) {
     co_return fail(errors::DraftSavedAgain{.author = draft.author, .key = draft.address, .revision = draft.revision});
   }
@@ -102,21 +105,24 @@ Task<Result<>> load_draft_content(ServiceContext& services, const RequestContext
   if (draft.secret && !input.secret) input.secret = true;
   hidden = is_draft_hidden(services, ctx, input.address, draft);
   author = draft.author;
-  CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, std::move(draft), is_secret(services, input.address)));
+  CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, std::move(draft),
+                                             is_secret(services, input.address)));
   input.content = std::move(draft.content);
   input.format = draft.format;
   co_return Result<>{};
 }
 
 // Checks the content with the rules for publishing, and encrypts it like a draft.
-Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const RequestContext& ctx, ChangeRequestItem input) {
+Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const RequestContext& ctx,
+                                               ChangeRequestItem input) {
   const ConfigAddress& address = input.address;
   const std::string name = address.to_string();
   log::ChangeItem item;
   to_proto(address, *item.mutable_address());
   if (input.expected_revision) to_proto(ExpectedRevision(*input.expected_revision), *item.mutable_expected());
   item.set_rolled_back_from(input.rolled_back_from);
-  item.mutable_abandoned_gray_names()->Add(input.gray_releases_to_abandon.begin(), input.gray_releases_to_abandon.end());
+  item.mutable_abandoned_gray_names()->Add(input.gray_releases_to_abandon.begin(),
+                                           input.gray_releases_to_abandon.end());
   if (input.remove || input.keep) {
     item.set_remove(input.remove);
     item.set_keep(input.keep);
@@ -136,8 +142,9 @@ Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const R
   if (!input.allow_empty && !input.draft_revision) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
   const Format format = input.format ? *input.format : default_config_format(services, address, content);
-  const auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
-                                               content, to_plaintext_policy(input.rolled_back_from != 0));
+  const auto checked =
+      co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
+                                         content, to_plaintext_policy(input.rolled_back_from != 0));
   end_secret_validation(ctx);
   if (!checked && hidden) {
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
@@ -151,7 +158,8 @@ Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const R
   co_return item;
 }
 
-Result<> authorize_inputs(ServiceContext& services, const RequestContext& ctx, const ChangeRequestUpdate& change, AuditAction action) {
+Result<> authorize_inputs(ServiceContext& services, const RequestContext& ctx, const ChangeRequestUpdate& change,
+                          AuditAction action) {
   if (change.configs.size() > kMaxProposed) {
     return fail(errors::ChangeRequestTooManyConfigs{.limit = kMaxProposed});
   }
@@ -184,8 +192,9 @@ std::uint64_t retained_content_bytes(const std::vector<ChangeRequestItem>& confi
 }
 
 // `total`: bytes of the contents that the change request keeps.
-Task<Result<>> put_items(ServiceContext& services, const RequestContext& ctx, const std::vector<ChangeRequestItem>& configs,
-                         std::uint64_t total, log::PutChangeRequest& out) {
+Task<Result<>> put_items(ServiceContext& services, const RequestContext& ctx,
+                         const std::vector<ChangeRequestItem>& configs, std::uint64_t total,
+                         log::PutChangeRequest& out) {
   for (const ChangeRequestItem& input : configs) {
     CO_TRY(log::ChangeItem item, co_await make_change_item(services, ctx, input));
     total += item.content().size();
@@ -205,7 +214,7 @@ ConfigAddress item_address(const log::ChangeItem& item) {
 
 // Whether `test` holds for each item and the request's config with its key, and the request has no other configs.
 bool all_items_match(const log::PutChangeRequest& payload, const ChangeRequest& request,
-               const std::function<bool(const log::ChangeItem&, const ProposedConfig&)>& test) {
+                     const std::function<bool(const log::ChangeItem&, const ProposedConfig&)>& test) {
   if (request.configs.size() != static_cast<std::size_t>(payload.items_size())) return false;
   std::map<ConfigAddress, const ProposedConfig*> configs;
   for (const ProposedConfig& config : request.configs)
@@ -216,8 +225,8 @@ bool all_items_match(const log::PutChangeRequest& payload, const ChangeRequest& 
   });
 }
 
-// The request that put_change_request() updates in place of opening `payload`, with its contents; its number is 0 if there
-// is none. `secret`: the configs that are secret now. Blocks.
+// The request that put_change_request() updates in place of opening `payload`, with its contents; its number is 0 if
+// there is none. `secret`: the configs that are secret now. Blocks.
 Result<ChangeRequest> find_equal_request(const state::Queries& queries, const encryption::Keyring* keyring,
                                          const RequestContext& ctx, const log::PutChangeRequest& payload,
                                          const std::set<ConfigAddress>& secret) {
@@ -237,14 +246,16 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
                             .content = old.content,
                             .is_secret = old.masked || secret.contains(old.address),
                             .author = old.author};
-    return old.remove || reveal_text(keyring, ctx, stored) == decrypt_without_access_check(keyring, name, item.content());
+    return old.remove ||
+           reveal_text(keyring, ctx, stored) == decrypt_without_access_check(keyring, name, item.content());
   };
   const state::VisibilityFilter editable = make_visibility_filter(ctx, Permission::edit_draft);
   const ChangeRequestFilter filter{
       .environment = payload.items(0).address().environment(), .application = {}, .author = {}, .status = {}};
   TRY(const auto open, queries.list_change_requests(filter, {.limit = PageRequest::kMaxLimit, .cursor = {}}, editable));
   for (const ChangeRequest& candidate : open.items) {
-    const bool is_from_pipeline = caller.kind == identity::Caller::Kind::access_key && caller.matches_actor(candidate.author);
+    const bool is_from_pipeline =
+        caller.kind == identity::Caller::Kind::access_key && caller.matches_actor(candidate.author);
     if ((candidate.status != "sent_back" && !is_from_pipeline) || candidate.hidden_config_count != 0) continue;
     if (!all_items_match(payload, candidate, is_comparable)) continue;
     TRY(ChangeRequest request, queries.get_change_request(candidate.number, editable));
@@ -255,13 +266,14 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
 
 // After a rotation of the encryption key, an equal content has other bytes. It keeps the stored ones, because the state
 // compares these. `existing`: with its contents. Blocks.
-void keep_equal_contents(const encryption::Keyring* keyring, const ChangeRequest& existing, log::PutChangeRequest& payload) {
+void keep_equal_contents(const encryption::Keyring* keyring, const ChangeRequest& existing,
+                         log::PutChangeRequest& payload) {
   for (log::ChangeItem& item : *payload.mutable_items()) {
     const auto old = std::ranges::find(existing.configs, item_address(item), &ProposedConfig::address);
     if (old == existing.configs.end() || old->content.empty() || old->content == item.content()) continue;
     const std::string name = old->address.to_string();
-    if (item.content().empty() ||
-        decrypt_without_access_check(keyring, name, old->content) != decrypt_without_access_check(keyring, name, item.content()))
+    if (item.content().empty() || decrypt_without_access_check(keyring, name, old->content) !=
+                                      decrypt_without_access_check(keyring, name, item.content()))
       continue;
     item.set_content(old->content);
     item.set_md5(md5_hex(old->content));
@@ -269,14 +281,15 @@ void keep_equal_contents(const encryption::Keyring* keyring, const ChangeRequest
 }
 
 // The state compares the new contents with those of `existing`, and the answer tells whether they were equal.
-void record_replaced_secret_access(const ServiceContext& services, const RequestContext& ctx, const ChangeRequest& existing,
-                            const log::PutChangeRequest& payload) {
+void record_replaced_secret_access(const ServiceContext& services, const RequestContext& ctx,
+                                   const ChangeRequest& existing, const log::PutChangeRequest& payload) {
   std::set<ConfigAddress> replaced;
   for (const log::ChangeItem& item : payload.items()) {
     if (!item.keep()) replaced.insert(item_address(item));
   }
   for (const ProposedConfig& old : existing.configs) {
-    if (replaced.contains(old.address) && !ctx.caller->matches_actor(old.author) && (old.masked || is_secret(services, old.address)))
+    if (replaced.contains(old.address) && !ctx.caller->matches_actor(old.author) &&
+        (old.masked || is_secret(services, old.address)))
       try_reveal_secret(ctx, old.address.to_string(), 0);
   }
 }
@@ -309,11 +322,13 @@ ChangeRequest strip_contents(const ServiceContext& services, const RequestContex
   return request;
 }
 
-contract::ProposedConfigDetails describe_proposed_config(const RequestContext& ctx, const encryption::Keyring* keyring, const ProposedConfig& config,
-                                  const ReleasePtr& published, bool secret, bool masked, bool closed) {
+contract::ProposedConfigDetails describe_proposed_config(const RequestContext& ctx, const encryption::Keyring* keyring,
+                                                         const ProposedConfig& config, const ReleasePtr& published,
+                                                         bool secret, bool masked, bool closed) {
   const std::string name = config.address.to_string();
   const bool exists = published && !published->deleted;
-  contract::ProposedConfigDetails response{contract::to_proposed_config_summary(config), exists ? published->number : 0};
+  contract::ProposedConfigDetails response{contract::to_proposed_config_summary(config),
+                                           exists ? published->number : 0};
   response.masked = masked && !closed;
   if (closed) {
     response.draft_revision = 0;
@@ -331,27 +346,28 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
   }
   std::string content =
       reveal_text(keyring, ctx,
-                {.address = name, .content = config.content, .is_secret = secret, .author = config.author})
+                  {.address = name, .content = config.content, .is_secret = secret, .author = config.author})
           .value_or("");
   std::string before = exists ? reveal_content(ctx, *mask_unless_permitted(*ctx.caller, published)) : "";
-  response.diff = format_unified_diff(before, content,
-                            exists ? fmt::format("{} (release {})", name, published->number) : "(nothing published)",
-                            config.remove ? "(deleted)" : name);
+  response.diff = format_unified_diff(
+      before, content, exists ? fmt::format("{} (release {})", name, published->number) : "(nothing published)",
+      config.remove ? "(deleted)" : name);
   response.content = std::move(content);
   response.published_content = std::move(before);
   return response;
 }
 
 // What a publish of the change request would change. Secret configs are left out for all callers. Blocks.
-KeyDiffSummary summarize_open_request(const std::vector<contract::ProposedConfigDetails>& configs, const std::vector<bool>& secret) {
+KeyDiffSummary summarize_open_request(const std::vector<contract::ProposedConfigDetails>& configs,
+                                      const std::vector<bool>& secret) {
   KeySummarizer summarizer;
   for (std::size_t i = 0; i < configs.size(); ++i) {
     const contract::ProposedConfigDetails& config = configs[i];
     if (secret[i]) {
       summarizer.add_unsummarized();
     } else {
-      summarizer.add_config(config.address.to_string(), config.published_format.value_or(Format::text), *config.published_content,
-                     config.format.value_or(Format::text), *config.content);
+      summarizer.add_config(config.address.to_string(), config.published_format.value_or(Format::text),
+                            *config.published_content, config.format.value_or(Format::text), *config.content);
     }
   }
   return summarizer.summarize(kMaxSummarizedKeys);
@@ -382,7 +398,8 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
     ReleasePtr base = std::make_shared<const Release>();
     if (proposed.base_release != 0) {
       auto found = source.load_release(proposed.address, proposed.base_release);
-      if (!found && found.error().code != Code::not_found) remaining_bytes = 0;  // the archive is down: do not wait for it again
+      if (!found && found.error().code != Code::not_found)
+        remaining_bytes = 0;  // the archive is down: do not wait for it again
       if (!found) continue;
       base = std::move(found->value);
     }
@@ -392,17 +409,17 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
     if (config.masked) continue;
     std::string content = reveal_text(keyring, ctx, stored).value_or("");
     remaining_bytes -= std::min<std::uint64_t>(remaining_bytes, base->content.size() + content.size());
-    config.diff =
-        format_unified_diff(reveal_content(ctx, *base), content,
-                     base->number != 0 ? fmt::format("{} (release {})", name, base->number) : "(nothing published)",
-                     proposed.remove ? "(deleted)" : name);
+    config.diff = format_unified_diff(
+        reveal_content(ctx, *base), content,
+        base->number != 0 ? fmt::format("{} (release {})", name, base->number) : "(nothing published)",
+        proposed.remove ? "(deleted)" : name);
     config.content = std::move(content);
     config.published_content = reveal_content(ctx, *base);
   }
 }
 
-// Adds the differences and the summary of a published change request, as far as the history has them, and up to `remaining_bytes`
-// bytes of contents. Blocks.
+// Adds the differences and the summary of a published change request, as far as the history has them, and up to
+// `remaining_bytes` bytes of contents. Blocks.
 void put_published_changes(const RequestContext& ctx, const HistorySource& source, const std::vector<bool>& secret,
                            std::uint64_t remaining_bytes, contract::ChangeRequestWithContent& response) {
   KeySummarizer summarizer;
@@ -416,7 +433,8 @@ void put_published_changes(const RequestContext& ctx, const HistorySource& sourc
     }
     const auto releases = releases_around(source, config);
     if (!releases) {
-      if (releases.error().code != Code::not_found) remaining_bytes = 0;  // the archive is down: do not wait for it again
+      if (releases.error().code != Code::not_found)
+        remaining_bytes = 0;  // the archive is down: do not wait for it again
       summarizer.add_unsummarized();
       continue;
     }
@@ -439,8 +457,9 @@ void put_published_changes(const RequestContext& ctx, const HistorySource& sourc
 }
 
 // Marks the configs that too few users can approve, and returns the first users who can approve one. Blocks.
-Result<std::vector<std::string>> put_possible_approvers(const state::Queries& queries, const state::VisibilityFilter& visible,
-                                                        std::size_t limit, ChangeRequest& request) {
+Result<std::vector<std::string>> put_possible_approvers(const state::Queries& queries,
+                                                        const state::VisibilityFilter& visible, std::size_t limit,
+                                                        ChangeRequest& request) {
   TRY(state::EligibleApprovers found, queries.find_eligible_approvers(request.number, visible, limit));
   for (ProposedConfig& config : request.configs)
     config.insufficient_approvers = found.unapprovable_configs.contains(config.address);
@@ -449,35 +468,42 @@ Result<std::vector<std::string>> put_possible_approvers(const state::Queries& qu
 
 // The configs whose change requests the caller sees, with or without their contents.
 state::VisibilityFilter visible_or_inspected(const RequestContext& ctx) {
-  return [drafts = make_visibility_filter(ctx, Permission::read_draft), inspected = make_visibility_filter(ctx, Permission::inspect)](
-             const ConfigAddress& address) { return drafts(address) || inspected(address); };
+  return [drafts = make_visibility_filter(ctx, Permission::read_draft),
+          inspected = make_visibility_filter(ctx, Permission::inspect)](const ConfigAddress& address) {
+    return drafts(address) || inspected(address);
+  };
 }
 
 // What an auditor gets: no content, and no comment on one. Nothing if the caller is no auditor of a config of the
 // request, or may read the content of one.
-Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(ServiceContext& services, const RequestContext& ctx,
+Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(ServiceContext& services,
+                                                                                const RequestContext& ctx,
                                                                                 std::uint64_t number) {
   using Response = std::optional<contract::ChangeRequestWithContent>;
   const auto only_inspects = [](const Grant& grant) {
     return role_allows(grant.role, Permission::inspect) && !role_allows(grant.role, Permission::read_draft);
   };
   if (std::ranges::none_of(ctx.caller->grants, only_inspects)) co_return Response();
-  CO_TRY(ChangeRequest request, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(ChangeRequest request,
+         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.get_change_request(number, no_content);
          }));
-  const state::VisibilityFilter drafts = make_visibility_filter(ctx, Permission::read_draft), listed = visible_or_inspected(ctx);
+  const state::VisibilityFilter drafts = make_visibility_filter(ctx, Permission::read_draft),
+                                listed = visible_or_inspected(ctx);
   if (std::ranges::none_of(request.configs, listed, &ProposedConfig::address))
     CO_TRYV(require_visible(services, ctx, AuditAction::change_request_read, request));  // as if it did not exist
   if (std::ranges::any_of(request.configs, drafts, &ProposedConfig::address)) co_return Response();
   remove_hidden_configs(request, listed);
   contract::ChangeRequestWithContent response;
-  CO_TRY(response.possible_approvers, co_await query_state(services, ctx, WorkKind::parse, [&](const state::Queries& queries) {
+  CO_TRY(response.possible_approvers,
+         co_await query_state(services, ctx, WorkKind::parse, [&](const state::Queries& queries) {
            return put_possible_approvers(queries, listed, kMaxPossibleApprovers, request);
          }));
   for (ProposedConfig& config : request.configs) {
     config.size = 0;
     const ReleasePtr published = services.view.find(config.address.to_string());
-    response.configs.push_back(describe_proposed_config(ctx, nullptr, config, published, false, true, request.is_closed()));
+    response.configs.push_back(
+        describe_proposed_config(ctx, nullptr, config, published, false, true, request.is_closed()));
     response.configs.back().masked = true;
   }
   for (ReviewEvent& event : request.events) {
@@ -496,21 +522,24 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
 
 }  // namespace
 
-Result<> require_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action, ChangeRequest& request) {
+Result<> require_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                         ChangeRequest& request) {
   TRYV(mask_denial_as_not_found(authorize_any(services, ctx, Permission::read_draft, action, request),
-                    errors::ChangeRequestNotFound{.number = request.number}));
+                                errors::ChangeRequestNotFound{.number = request.number}));
   remove_hidden_configs(request, make_visibility_filter(ctx, Permission::read_draft));
   return {};
 }
 
-Result<> require_all_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action, const ChangeRequest& request) {
+Result<> require_all_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                             const ChangeRequest& request) {
   if (request.hidden_config_count == 0) return {};
   const Error rejection = errors::ChangeRequestHasOtherConfigs{.number = request.number, .author = request.author};
   record_audit(services, ctx, ctx.caller->name, action, request.audit_target(), &rejection);
   return fail(rejection);
 }
 
-Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, const RequestContext& ctx, ChangeRequestUpdate change) {
+Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                     ChangeRequestUpdate change) {
   const bool is_new = change.number == 0;
   const AuditAction action = is_new ? AuditAction::change_request_open : AuditAction::change_request_update;
   if (is_new && change.configs.empty()) co_return fail(errors::ChangeRequestWithoutConfigs{});
@@ -523,7 +552,8 @@ Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, c
   ChangeRequest existing;
   const bool was_rotated = services.keyring && services.keyring->key_count() > 1;
   if (!is_new) {
-    const state::VisibilityFilter with_content = was_rotated ? make_visibility_filter(ctx, Permission::edit_draft) : no_content;
+    const state::VisibilityFilter with_content =
+        was_rotated ? make_visibility_filter(ctx, Permission::edit_draft) : no_content;
     CO_TRY(existing, co_await find_request(services, ctx, change.number, with_content));
     CO_TRYV(authorize_all(services, ctx, Permission::edit_draft, action, existing));
   }
@@ -543,18 +573,18 @@ Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, c
       for (const ChangeRequestItem& candidate : change.configs)
         if (is_secret(services, candidate.address)) secret.insert(candidate.address);
       CO_TRY(existing, co_await query_state(services, ctx, WorkKind::parse,
-                                         [&, keyring = services.keyring](const state::Queries& queries) {
-                                           return find_equal_request(queries, keyring.get(), ctx, payload, secret);
-                                         }));
+                                            [&, keyring = services.keyring](const state::Queries& queries) {
+                                              return find_equal_request(queries, keyring.get(), ctx, payload, secret);
+                                            }));
       if (existing.number != 0) put_as_update(ctx, existing, payload);
     }
     record_replaced_secret_access(services, ctx, existing, payload);
     if (was_rotated && existing.number != 0) {
-      CO_TRYV(
-          co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline&) -> Result<> {
-            keep_equal_contents(keyring.get(), existing, payload);
-            return {};
-          }));
+      CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse,
+                                     [&, keyring = services.keyring](const Deadline&) -> Result<> {
+                                       keep_equal_contents(keyring.get(), existing, payload);
+                                       return {};
+                                     }));
     }
     if (change.reviewers)
       payload.mutable_reviewers()->mutable_names()->Assign(change.reviewers->begin(), change.reviewers->end());
@@ -565,10 +595,13 @@ Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, c
   co_return to_change_request_result(*outcome);
 }
 
-Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services, const RequestContext& ctx, contract::ReviewRequest review,
-                                                      std::optional<Revision> seen_revision) {
+Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                        contract::ReviewRequest review,
+                                                        std::optional<Revision> seen_revision) {
   const std::uint64_t number = review.request.number;
-  const auto has_comment = [&](const ConfigAddress& address) { return review.line && address.to_string() == review.address; };
+  const auto has_comment = [&](const ConfigAddress& address) {
+    return review.line && address.to_string() == review.address;
+  };
   CO_TRY(const ChangeRequest request, co_await find_request(services, ctx, number, has_comment));
   const auto action = find_review_action(review.verdict);
   if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
@@ -600,13 +633,14 @@ Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services
   co_return to_change_request_result(outcome);
 }
 
-Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(ServiceContext& services, const RequestContext& ctx,
-                                                                      contract::ChangeRequestQuery query) {
+Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(ServiceContext& services,
+                                                                         const RequestContext& ctx,
+                                                                         contract::ChangeRequestQuery query) {
   query.filter.caller = ctx.caller->name;
   const ChangeRequestFilter& filter = query.filter;
   if (!ctx.caller->has_permission_anywhere(Permission::inspect, filter.environment, filter.application)) {
     CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::change_request_list,
-                                filter.environment, filter.application));
+                               filter.environment, filter.application));
   }
   CO_TRY(Page<ChangeRequest> found,
          co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
@@ -619,7 +653,7 @@ Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(Service
 }
 
 Task<Result<contract::ChangeRequestResponse>> read_change_request(ServiceContext& services, const RequestContext& ctx,
-                                                               std::uint64_t number) {
+                                                                  std::uint64_t number) {
   CO_TRY(ChangeRequest request, co_await find_request(services, ctx, number));
   if (request.approvals_missing != 0) {
     CO_TRYV(co_await query_state(services, ctx, WorkKind::parse, [&](const state::Queries& queries) {
@@ -629,11 +663,13 @@ Task<Result<contract::ChangeRequestResponse>> read_change_request(ServiceContext
   co_return contract::ChangeRequestResponse{strip_contents(services, ctx, std::move(request))};
 }
 
-Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(ServiceContext& services, const RequestContext& ctx,
+Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(ServiceContext& services,
+                                                                                  const RequestContext& ctx,
                                                                                   std::uint64_t number) {
   CO_TRY(auto inspected, co_await inspect_request(services, ctx, number));
   if (inspected) co_return *std::move(inspected);
-  CO_TRY(ChangeRequest request, co_await find_request(services, ctx, number, make_visibility_filter(ctx, Permission::read_draft)));
+  CO_TRY(ChangeRequest request,
+         co_await find_request(services, ctx, number, make_visibility_filter(ctx, Permission::read_draft)));
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
   for (const ProposedConfig& config : request.configs) {
@@ -646,18 +682,19 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   CO_TRYV(co_await query_state(
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const state::Queries& queries) -> Result<> {
         TRY(response.possible_approvers,
-            put_possible_approvers(queries, make_visibility_filter(ctx, Permission::read_draft), kMaxPossibleApprovers, request));
+            put_possible_approvers(queries, make_visibility_filter(ctx, Permission::read_draft), kMaxPossibleApprovers,
+                                   request));
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
-          response.configs.push_back(describe_proposed_config(ctx, keyring.get(), request.configs[i], published[i], secret[i],
-                                              masked[i], request.is_closed()));
+          response.configs.push_back(describe_proposed_config(ctx, keyring.get(), request.configs[i], published[i],
+                                                              secret[i], masked[i], request.is_closed()));
         }
         if (!request.is_closed()) response.summary = summarize_open_request(response.configs, secret);
         decrypt_comments(keyring.get(), ctx, request.events);
         return {};
       }));
   if (request.is_closed()) {
-    const auto put_changes = [&, keyring = services.keyring,
-                              remaining_bytes = services.limits.max_transfer_bytes](const HistorySource& source) -> Result<> {
+    const auto put_changes = [&, keyring = services.keyring, remaining_bytes = services.limits.max_transfer_bytes](
+                                 const HistorySource& source) -> Result<> {
       if (request.status == "published") {
         put_published_changes(ctx, source, secret, remaining_bytes, response);
       } else {

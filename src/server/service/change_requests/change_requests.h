@@ -31,8 +31,8 @@ using contract::ChangeRequestItem;
 struct ChangeRequestUpdate {
   std::uint64_t number = 0;  // 0: a new change request
   std::optional<std::string> title{}, description{};
-  std::vector<ChangeRequestItem> configs{};                  // replace all contents; none: unchanged
-  std::optional<ExpectedRevision> expected{};                   // expected state of the contents
+  std::vector<ChangeRequestItem> configs{};             // replace all contents; none: unchanged
+  std::optional<ExpectedRevision> expected{};           // expected state of the contents
   std::optional<std::vector<std::string>> reviewers{};  // replace the named reviewers
 };
 
@@ -44,25 +44,31 @@ struct ChangeRequestResult {
 
 // Leaves the part of the request that the caller may read. not_found, as for a number that does not exist, if there is
 // none. The refusal is audited.
-Result<> require_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action, ChangeRequest& request);
+Result<> require_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                         ChangeRequest& request);
 // For what concerns all configs: permission_denied, with an audit record, if require_visible() has removed one.
-Result<> require_all_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action, const ChangeRequest& request);
+Result<> require_all_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                             const ChangeRequest& request);
 
 // Contents are checked with the rules for publishing. conflict if a config has changed since its draft was created.
-// Each change requests a new review; new contents remove the approvals. With RequestContext::dry_run it only checks the change,
-// and returns no number. In place of a new request, one with equal contents is updated if it was sent back, or if the
-// caller is an access key and has opened it: each run of a pipeline may have another title.
-Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, const RequestContext& ctx, ChangeRequestUpdate change);
+// Each change requests a new review; new contents remove the approvals. With RequestContext::dry_run it only checks the
+// change, and returns no number. In place of a new request, one with equal contents is updated if it was sent back, or
+// if the caller is an access key and has opened it: each run of a pipeline may have another title.
+Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                     ChangeRequestUpdate change);
 
 // `seen_revision`: the revision of the reviewed contents; required for an approval.
-Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services, const RequestContext& ctx, contract::ReviewRequest review,
-                                                      std::optional<Revision> seen_revision);
+Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                        contract::ReviewRequest review,
+                                                        std::optional<Revision> seen_revision);
 
-Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(ServiceContext& services, const RequestContext& ctx,
-                                                                      contract::ChangeRequestQuery query);
+Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(ServiceContext& services,
+                                                                         const RequestContext& ctx,
+                                                                         contract::ChangeRequestQuery query);
 Task<Result<contract::ChangeRequestResponse>> read_change_request(ServiceContext& services, const RequestContext& ctx,
-                                                               std::uint64_t number);
-Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(ServiceContext& services, const RequestContext& ctx,
+                                                                  std::uint64_t number);
+Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(ServiceContext& services,
+                                                                                  const RequestContext& ctx,
                                                                                   std::uint64_t number);
 
 // Publishes all contents in one commit, or none, with all checks of a normal publish.
@@ -71,16 +77,18 @@ struct PublishChangeRequestOptions {
   std::string comment{};               // comment for the history; "": the title
   std::optional<Revision> revision{};  // revision of the contents that the user has seen
 };
-Task<Result<PublishResult>> publish_change_request(ServiceContext& services, const RequestContext& ctx, PublishChangeRequestOptions options);
+Task<Result<PublishResult>> publish_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                   PublishChangeRequestOptions options);
 // Starts a gray release of this name for each config, with the contents of the change request, or changes these gray
 // releases. The change request stays open; publishing it ends them. `gray`: without key, content and expected revision.
 Task<Result<ChangeRequestResult>> start_gray_change_request(ServiceContext& services, const RequestContext& ctx,
-                                                          PublishChangeRequestOptions options, GrayChange gray);
+                                                            PublishChangeRequestOptions options, GrayChange gray);
 
 // Sets the time at which the leader publishes it for the caller, whose permissions are checked again at that time;
 // nullopt: cancels this.
-Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& services, const RequestContext& ctx, std::uint64_t number,
-                                                        std::optional<Timestamp> publish_at, std::optional<Revision> revision);
+Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& services, const RequestContext& ctx,
+                                                          std::uint64_t number, std::optional<Timestamp> publish_at,
+                                                          std::optional<Revision> revision);
 // Publishes a due change request. If that fails, the change request stays open and contains the reason. unavailable,
 // timeout: the caller must retry.
 Task<Result<>> publish_due_change_request(ServiceContext& services, state::DueChangeRequest due);

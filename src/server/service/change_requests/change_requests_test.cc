@@ -47,7 +47,8 @@ class ChangeRequestsTest : public testing::Test {
 
 TEST_F(ChangeRequestsTest, RejectsChangedAndOutdatedDrafts) {
   const auto draft = node.run(save_draft(
-      node.services(), as("li"), {.address = kReviewed, .content = "a: 2\n", .format = {}, .expected_revision = {}, .base_release = {}}));
+      node.services(), as("li"),
+      {.address = kReviewed, .content = "a: 2\n", .format = {}, .expected_revision = {}, .base_release = {}}));
   ASSERT_TRUE(draft);
   EXPECT_EQ(open("zhang", {.address = kReviewed, .draft_revision = draft->revision - 1}).error().code, Code::conflict);
   ASSERT_TRUE(open("zhang", {.address = kReviewed, .draft_revision = draft->revision}));
@@ -75,8 +76,9 @@ TEST_F(ChangeRequestsTest, KeepsConfigsAsTheyAre) {
   EXPECT_EQ(now.configs[1].content, "b: 2\n");
   EXPECT_EQ(now.configs[1].base_release, 0u) << "it must still be updated, because it does not contain b: 9";
 
-  EXPECT_EQ(put(1, {{.address = ConfigAddress::parse("prod/shop/default/none.yaml").value(), .keep = true}}).error().code,
-            Code::not_found);
+  EXPECT_EQ(
+      put(1, {{.address = ConfigAddress::parse("prod/shop/default/none.yaml").value(), .keep = true}}).error().code,
+      Code::not_found);
   EXPECT_EQ(put(0, {{.address = other, .keep = true}}).error().code, Code::invalid_argument);
 }
 
@@ -103,7 +105,8 @@ TEST_F(ChangeRequestsTest, PublishesAScheduledRequestAsTheUserWhoScheduledIt) {
   ASSERT_TRUE(node.run(publish_due_change_request(node.services(), {.number = 1, .due_at = due})));
   EXPECT_EQ(content(), "a: 2\n");
   EXPECT_EQ(node.view().find(kReviewed.to_string())->author, "li");
-  EXPECT_TRUE(node.run(publish_due_change_request(node.services(), {.number = 1, .due_at = due}))) << "it is done already";
+  EXPECT_TRUE(node.run(publish_due_change_request(node.services(), {.number = 1, .due_at = due})))
+      << "it is done already";
 }
 
 TEST_F(ChangeRequestsTest, DoesNotPublishARequestWhoseScheduleWasCancelledAtThePreviousLeader) {
@@ -184,7 +187,8 @@ TEST_F(ChangeRequestsTest, StartsAGrayReleaseThatCanBePromoted) {
   const auto started = start();
   ASSERT_TRUE(started) << started.error().message;
   EXPECT_EQ(content(), "a: 1\n");
-  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray_releases->find("canary")->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray_releases->find("canary")->content.unchecked_bytes(),
+            "a: 2\n");
   const auto promoted = node.run(promote_gray_release(node.services(), as("li"), kReviewed, "canary", "", {}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(content(), "a: 2\n");
@@ -195,8 +199,8 @@ TEST_F(ChangeRequestsTest, StartsAGrayReleaseThatCanBePromoted) {
 TEST_F(ChangeRequestsTest, EndsItsOtherGrayReleasesWhenOneIsPromoted) {
   const auto start = [&](const std::string& name) {
     approve("zhang", 1);
-    const auto started = node.run(
-        start_gray_change_request(node.services(), as("li"), {.number = 1}, {.address = {}, .name = name, .share = 2000}));
+    const auto started = node.run(start_gray_change_request(node.services(), as("li"), {.number = 1},
+                                                            {.address = {}, .name = name, .share = 2000}));
     ASSERT_TRUE(started) << started.error().message;
   };
   ASSERT_TRUE(open("li", {.address = kReviewed, .content = "a: 2\n"}));
@@ -230,8 +234,8 @@ TEST_F(ChangeRequestsTest, RequiresPermissionAndAReasonForAnEmergency) {
   RequestContext ctx = as("li");
   ctx.emergency_reason = "the shop is down";
   const auto publish_so = [&] {
-    return node.run(
-        service::publish(node.services(), ctx, {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
+    return node.run(service::publish(node.services(), ctx,
+                                     {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
   };
   EXPECT_EQ(publish_so().error().code, Code::permission_denied);
   node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});
@@ -262,7 +266,8 @@ TEST_F(ChangeRequestsTest, RequiresPermissionForAnEmergencyInAllApplicationsOfAG
   ASSERT_TRUE(node.run(service::publish(node.services(), admin, {.address = other, .content = "b: 1\n"})));
   ASSERT_TRUE(node.run(put_change_request(
       node.services(), as("li"),
-      {.title = "Both", .configs = {{.address = kReviewed, .content = "a: 2\n"}, {.address = other, .content = "b: 2\n"}}})));
+      {.title = "Both",
+       .configs = {{.address = kReviewed, .content = "a: 2\n"}, {.address = other, .content = "b: 2\n"}}})));
   approve("zhang", 1);
   ASSERT_TRUE(node.run(start_gray_change_request(node.services(), as("li"), {.number = 1},
                                                  {.address = {}, .name = "canary", .share = 2000})));

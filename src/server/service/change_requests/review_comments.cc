@@ -73,11 +73,13 @@ bool is_secret_proposal(const ServiceContext& services, const ProposedConfig& co
 }
 
 bool is_hidden_from_caller(const ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config) {
-  return !ctx.caller->matches_actor(config.author) && is_secret_proposal(services, config) && !can_reveal(*ctx.caller, config.address);
+  return !ctx.caller->matches_actor(config.author) && is_secret_proposal(services, config) &&
+         !can_reveal(*ctx.caller, config.address);
 }
 
 Result<> add_review_comment(const ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
-                     const contract::ReviewRequest& review, std::optional<Revision> seen_revision, log::ReviewChangeRequest& out) {
+                            const contract::ReviewRequest& review, std::optional<Revision> seen_revision,
+                            log::ReviewChangeRequest& out) {
   const ReviewEvent new_thread{.user = {}, .action = {}, .text = {}, .address = review.address};
   const ReviewEvent* first = &new_thread;
   if (review.thread != 0) {
@@ -85,8 +87,8 @@ Result<> add_review_comment(const ServiceContext& services, const RequestContext
     out.set_thread(first->id);
   }
   const std::string& key = first->address;
-  const auto found =
-      std::ranges::find(request.configs, key, [](const ProposedConfig& candidate) { return candidate.address.to_string(); });
+  const auto found = std::ranges::find(request.configs, key,
+                                       [](const ProposedConfig& candidate) { return candidate.address.to_string(); });
   const ProposedConfig* const config = found == request.configs.end() ? nullptr : &*found;
   if (!review.address.empty() && config == nullptr)
     return fail(errors::ReviewConfigNotInRequest{.key = key, .number = request.number});
@@ -100,13 +102,14 @@ Result<> add_review_comment(const ServiceContext& services, const RequestContext
   out.set_line(*review.line);
   out.set_revision(seen_revision.value_or(request.revision));
   // Hidden content is not checked, because the error would show its length.
-  if (request.is_closed() || out.revision() != request.revision || config->remove || is_hidden_from_caller(services, ctx, *config))
+  if (request.is_closed() || out.revision() != request.revision || config->remove ||
+      is_hidden_from_caller(services, ctx, *config))
     return {};
   const auto content = reveal_text(services.keyring.get(), ctx,
-                                 {.address = key,
-                                  .content = config->content,
-                                  .is_secret = is_secret_proposal(services, *config),
-                                  .author = config->author});
+                                   {.address = key,
+                                    .content = config->content,
+                                    .is_secret = is_secret_proposal(services, *config),
+                                    .author = config->author});
   if (!content) return {};
   TRY(const std::string quote, quote_line(key, *content, *review.line));
   out.set_quote(encrypt(quote));
@@ -114,14 +117,15 @@ Result<> add_review_comment(const ServiceContext& services, const RequestContext
 }
 
 Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
-                                  log::PutChangeRequest& out) {
+                                 log::PutChangeRequest& out) {
   const auto configs = index_by_address(request);
   std::map<std::string, CommentsByLine> comments;
   for (const ReviewEvent& event : request.events) {
     const auto config = configs.find(event.address);
     if (event.current_line == 0 || config == configs.end()) continue;
     const ProposedConfig& proposed = *config->second;
-    if (ctx.caller->matches_actor(proposed.author) || !is_secret_proposal(services, proposed) || try_reveal_secret(ctx, event.address, 0))
+    if (ctx.caller->matches_actor(proposed.author) || !is_secret_proposal(services, proposed) ||
+        try_reveal_secret(ctx, event.address, 0))
       comments[event.address].emplace(event.current_line, event.id);
   }
   if (comments.empty() || out.items().empty()) co_return Result<>{};
@@ -141,7 +145,8 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
                      after = decrypt_without_access_check(keyring.get(), key, item.content());
           const auto format = parse_format(item.format());
           if (before && after && format)
-            follow_lines(comments.at(key), map_unchanged_lines(replaced.at(key)->format, *before, *format, *after), out);
+            follow_lines(comments.at(key), map_unchanged_lines(replaced.at(key)->format, *before, *format, *after),
+                         out);
         }
         return {};
       });
@@ -160,7 +165,8 @@ void mask_comments(const ServiceContext& services, const RequestContext& ctx, Ch
       event.current_line = 0;
       event.outdated = false;
     }
-    const bool is_own = !request.is_closed() && (caller.matches_actor(event.user) || caller.matches_actor(event.content_author));
+    const bool is_own =
+        !request.is_closed() && (caller.matches_actor(event.user) || caller.matches_actor(event.content_author));
     const bool concerns_secret = is_about_secret(services, event, config);
     if (concerns_secret) mark_response_private(ctx);
     event.masked = concerns_secret && !is_own && !try_reveal_secret(ctx, event.address, 0);

@@ -21,15 +21,16 @@ bool is_secret_proposal(const ServiceContext& services, const ProposedConfig& co
 // The rule is the same as for drafts: the author can always see the content.
 bool is_hidden_from_caller(const ServiceContext& services, const RequestContext& ctx, const ProposedConfig& config);
 
-// Checks config, line and thread of the review, and adds them with its text. `seen_revision`: the revision of the contents that
-// the user has seen. requires: `request` has the content of the commented line
+// Checks config, line and thread of the review, and adds them with its text. `seen_revision`: the revision of the
+// contents that the user has seen. requires: `request` has the content of the commented line
 Result<> add_review_comment(const ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
-                     const contract::ReviewRequest& review, std::optional<Revision> seen_revision, log::ReviewChangeRequest& out);
+                            const contract::ReviewRequest& review, std::optional<Revision> seen_revision,
+                            log::ReviewChangeRequest& out);
 
 // Adds the lines that the comments of `request` have in the new contents of the command. Not for contents that are
 // hidden from the caller: a comment that keeps its line would confirm a guess.
 Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext& ctx, const ChangeRequest& request,
-                                  log::PutChangeRequest& out);
+                                 log::PutChangeRequest& out);
 
 // Removes from the events what the caller may not see. Opens the other comments on secrets.
 void mask_comments(const ServiceContext& services, const RequestContext& ctx, ChangeRequest& request);

@@ -22,34 +22,40 @@ contract::Problem to_check_problem(const Error& error, bool is_error = true) {
   const boost::json::object details = parse_error_details(error);
   const boost::json::value* const reason = details.if_contains("reason");
   return contract::make_problem(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
-                              std::nullopt);
+                                std::nullopt);
 }
 
 std::vector<contract::Problem> collect_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                            const Deadline& deadline) {
+                                                const Deadline& deadline) {
   std::vector<contract::Problem> problems;
   for (const lint::Problem& found : lint_content(policy, format, content, deadline)) {
-    Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
+    Error error =
+        errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
     problems.push_back(contract::make_problem(found.severity == lint::Severity::error,
-                                            std::move(error).with_context(policy.address.name), found.message, found));
+                                              std::move(error).with_context(policy.address.name), found.message,
+                                              found));
   }
   return problems;
 }
 
 // If the config exists, its environment exists, too.
-Task<Result<bool>> environment_exists(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+Task<Result<bool>> environment_exists(ServiceContext& services, const RequestContext& ctx,
+                                      const ConfigAddress& address) {
   if (services.view.find_packed(address.to_string()) != nullptr) co_return true;
-  CO_TRY(const auto environments, co_await query_state(services, ctx, WorkKind::query,
-                                              [](const state::Queries& queries) { return queries.list_environments(); }));
+  CO_TRY(const auto environments,
+         co_await query_state(services, ctx, WorkKind::query,
+                              [](const state::Queries& queries) { return queries.list_environments(); }));
   co_return std::ranges::find(environments, address.environment, &Environment::name) != environments.end();
 }
 
 }  // namespace
 
-Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx, contract::CheckConfigRequest request) {
+Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::CheckConfigRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::config_check, address));
-  contract::CheckConfigResponse result{.format = request.format.value_or(default_config_format(services, address, request.content)), .problems = {}};
+  contract::CheckConfigResponse result{
+      .format = request.format.value_or(default_config_format(services, address, request.content)), .problems = {}};
   if (auto size = validate_content_size(services.limits, request.content, address.name); !size) {
     result.problems.push_back(to_check_problem(size.error()));
     co_return result;
@@ -69,7 +75,8 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   if (!has_environment) {
     result.problems.push_back(to_check_problem(errors::ValidatedEnvironmentNotFound{.name = address.environment}));
   }
-  if (auto name = validate_new_address(services, address); !name) result.problems.push_back(to_check_problem(name.error()));
+  if (auto name = validate_new_address(services, address); !name)
+    result.problems.push_back(to_check_problem(name.error()));
   // Only a warning, because empty=true allows publishing.
   if (auto emptied = check_content_not_cleared(services, address, request.content); !emptied)
     result.problems.push_back(to_check_problem(emptied.error(), false));

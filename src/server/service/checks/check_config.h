@@ -10,6 +10,7 @@
 namespace cc::service {
 
 // Requires the permission to edit drafts of the config. Syntax errors: only the first is reported.
-Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx, contract::CheckConfigRequest request);
+Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::CheckConfigRequest request);
 
 }  // namespace cc::service

@@ -17,7 +17,8 @@ ClientLanguage detect_client_language(std::string_view protocol, std::string_vie
   };
   if (protocol == "spring") return ClientLanguage::java;
   if (user_agent == "node") return ClientLanguage::node;
-  const auto* const marker = std::ranges::find_if(kMarkers, [&](const auto& entry) { return user_agent.contains(entry.first); });
+  const auto* const marker =
+      std::ranges::find_if(kMarkers, [&](const auto& entry) { return user_agent.contains(entry.first); });
   return marker == std::end(kMarkers) ? ClientLanguage::unknown : marker->second;
 }
 

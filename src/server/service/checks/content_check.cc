@@ -10,8 +10,8 @@
 #include "model/name_validation.h"
 #include "model/noun.h"
 #include "server/service/checks/errors.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/response_queue.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
@@ -30,13 +30,16 @@ bool needs_no_parser(const ContentPolicy& policy, Format format) {
 Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view name) {
   if (content.size() <= limits.max_content_bytes) return {};
   return fail(
-      errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.max_content_bytes)},
-      boost::json::serialize(boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
+      errors::ContentTooLarge{
+          .name = name, .size = format_size(content.size()), .limit = format_size(limits.max_content_bytes)},
+      boost::json::serialize(
+          boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
 }
 
 Result<> validate_text_field(const SizeLimits& limits, std::string_view text, std::string_view field_name) {
   if (text.size() > limits.max_comment_bytes) {
-    return fail(errors::TextTooLong{.what = localize_noun(field_name), .size = text.size(), .limit = limits.max_comment_bytes});
+    return fail(
+        errors::TextTooLong{.what = localize_noun(field_name), .size = text.size(), .limit = limits.max_comment_bytes});
   }
   if (const auto offset = find_invalid_utf8(text); offset != std::string_view::npos) {
     return fail(errors::TextNotUtf8{.what = localize_noun(field_name), .byte = offset});
@@ -59,7 +62,8 @@ Result<> validate_new_address(const ServiceContext& services, const ConfigAddres
   return composed;
 }
 
-Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
+Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address,
+                                   std::string_view content) {
   if (!is_blank_text(content)) return {};
   const ReleasePtr published = services.view.find(address.to_string());
   if (!published || published->deleted || has_blank_content(*published)) return {};
@@ -71,7 +75,8 @@ bool needs_worker_thread(std::string_view content) {
 }
 
 WorkKind select_parse_work_kind(std::string_view content) {
-  return content.size() < kLargeContentBytes && !might_have_yaml_aliases(content) ? WorkKind::validate : WorkKind::parse;
+  return content.size() < kLargeContentBytes && !might_have_yaml_aliases(content) ? WorkKind::validate
+                                                                                  : WorkKind::parse;
 }
 
 WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view content) {
@@ -79,29 +84,31 @@ WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view co
 }
 
 Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name, const Deadline& deadline) {
+                                         std::string_view name, const Deadline& deadline) {
   auto warnings = enforce_content_policy(policy, format, content, deadline);
   if (!warnings) return fail(std::move(warnings).error().with_context(name));
   return ContentCheckResult{.md5 = md5_hex(content),
-                        .sha256 = sha256_hex(content),
-                        .warnings = *std::move(warnings),
-                        .schema_revision = policy.schema_revision()};
+                            .sha256 = sha256_hex(content),
+                            .warnings = *std::move(warnings),
+                            .schema_revision = policy.schema_revision()};
 }
 
-Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
-                                                 Format format, std::string_view content, std::string_view name) {
+Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
+                                                     const ContentPolicy& policy, Format format,
+                                                     std::string_view content, std::string_view name) {
   if (needs_no_parser(policy, format) && content.size() < kLargeContentBytes)
     co_return check_content(policy, format, content, name);
   // A check can take milliseconds. Turns would not do: each read of another owner would wait for one.
   const identity::Owner owner = ctx.owner();
-  if (policy.schemas.empty() && !needs_worker_thread(content) && !services.cpu_budget.is_exhausted(services.clock, owner)) {
+  if (policy.schemas.empty() && !needs_worker_thread(content) &&
+      !services.cpu_budget.is_exhausted(services.clock, owner)) {
     Result<ContentCheckResult> checked;
     services.cpu_budget.run(services.clock, owner, [&] { checked = check_content(policy, format, content, name); });
     co_return checked;
   }
-  co_return co_await run_on_worker(services, ctx, select_check_work_kind(policy, content), [&](const Deadline& deadline) {
-    return check_content(policy, format, content, name, deadline);
-  });
+  co_return co_await run_on_worker(
+      services, ctx, select_check_work_kind(policy, content),
+      [&](const Deadline& deadline) { return check_content(policy, format, content, name, deadline); });
 }
 
 }  // namespace cc::service

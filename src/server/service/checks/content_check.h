@@ -27,7 +27,8 @@ Format default_config_format(const ServiceContext& services, const ConfigAddress
 Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address);
 
 // Refuses blank content for a config that has content: usually it comes from a script that failed.
-Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
+Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address,
+                                   std::string_view content);
 
 struct ContentCheckResult {
   std::string md5, sha256;
@@ -35,7 +36,7 @@ struct ContentCheckResult {
   // The release whose encrypted values the content was compared with; 0: there was none. Absent: not compared, since
   // nothing is encrypted yet.
   std::optional<Revision> base_revision{};
-  Revision schema_revision = 0;  // the newest schema when the content was checked
+  Revision schema_revision = 0;  // the latest schema when the content was checked
 };
 
 // Whether parsing the content needs a worker thread.
@@ -46,9 +47,10 @@ WorkKind select_parse_work_kind(std::string_view content);
 WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view content);
 // Checks `content` with the parsers of clients, and calculates checksums. Blocks.
 Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                     std::string_view name, const Deadline& deadline = {});
+                                         std::string_view name, const Deadline& deadline = {});
 // The same, on a worker thread when it is slow. The arguments must stay valid until it returns.
-Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
-                                                 Format format, std::string_view content, std::string_view name);
+Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
+                                                     const ContentPolicy& policy, Format format,
+                                                     std::string_view content, std::string_view name);
 
 }  // namespace cc::service

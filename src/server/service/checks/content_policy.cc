@@ -6,9 +6,9 @@
 
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
-#include "documents/search/address_pattern.h"
 #include "documents/lint/warning_codes.h"
 #include "documents/schema/schema.h"
+#include "documents/search/address_pattern.h"
 #include "model/formats.h"
 #include "server/service/checks/errors.h"
 
@@ -16,8 +16,8 @@ namespace cc::service {
 namespace {
 
 constexpr std::string_view kAll = "all";
-constexpr std::size_t kMaxListed = 100;  // maximum number of problems in a response; editors do not show more
-constexpr std::size_t kMaxStoredWarnings = 20;     // maximum number of warnings that are stored with a release
+constexpr std::size_t kMaxListed = 100;         // maximum number of problems in a response; editors do not show more
+constexpr std::size_t kMaxStoredWarnings = 20;  // maximum number of warnings that are stored with a release
 constexpr std::size_t kMaxInMessage = 3;
 
 lint::Parsers resolve_parsers(const auto& names) {
@@ -39,7 +39,8 @@ void escalate_refused_warnings(const ContentPolicy& policy, std::vector<lint::Pr
   for (lint::Problem& problem : problems) {
     if (!is_refused(policy, problem)) continue;
     problem.severity = lint::Severity::error;
-    add_remark(problem, errors::EnvironmentRefusesWarning{.environment = policy.address.environment, .code = problem.code});
+    add_remark(problem,
+               errors::EnvironmentRefusesWarning{.environment = policy.address.environment, .code = problem.code});
   }
 }
 
@@ -85,7 +86,8 @@ Error content_problems_error(const ContentPolicy& policy, const std::vector<lint
       error = std::move(error).with_advice(
           errors::FurtherContentProblem{.line = problem.line, .column = problem.column, .problem = text});
     }
-    items.push_back(boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", problem.message}});
+    items.push_back(
+        boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", problem.message}});
   }
   boost::json::object details = items.front().get_object();
   if (items.size() > kMaxInMessage)
@@ -126,7 +128,7 @@ std::vector<lint::Problem> add_format_remark(std::vector<lint::Problem> problems
 }
 
 std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, Format format, std::string_view content,
-                                                schema::EvaluationBudget& budget) {
+                                                  schema::EvaluationBudget& budget) {
   std::vector<std::string_view> texts;
   texts.reserve(policy.schemas.size());
   for (const state::Schema* entry : policy.schemas)
@@ -140,12 +142,14 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, For
   // Parsers of other formats are ignored.
   const bool named = !lint::filter_parsers(format, policy.parsers).empty();
   std::vector<lint::Problem> problems;
-  if (!named || !policy.refused_warnings.empty()) problems = lint::lint_content(format, content, lint::default_parsers());
+  if (!named || !policy.refused_warnings.empty())
+    problems = lint::lint_content(format, content, lint::default_parsers());
   const bool any_refused = std::ranges::any_of(problems, [&](const lint::Problem& problem) {
     return problem.severity == lint::Severity::error || is_refused(policy, problem);
   });
   if (named && !any_refused) problems = lint::lint_content(format, content, policy.parsers);
-  const bool uses_detected = !named && !any_refused && !problems.empty() && !lint::filter_parsers(format, policy.detected_parsers).empty();
+  const bool uses_detected =
+      !named && !any_refused && !problems.empty() && !lint::filter_parsers(format, policy.detected_parsers).empty();
   if (uses_detected) problems = lint::lint_content(format, content, policy.detected_parsers);
   if (policy.is_from_apollo) {
     std::erase_if(problems, [&](const lint::Problem& problem) {
@@ -161,7 +165,7 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, For
 }
 
 std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                              schema::EvaluationBudget& budget) {
+                                                schema::EvaluationBudget& budget) {
   std::vector<lint::Problem> problems = find_parser_problems(policy, format, content);
   if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
   // Schema errors are added last, so that they are not lost in a long list of warnings.
@@ -175,7 +179,8 @@ std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Forma
   if (infer_enforced_format(policy.address.name) != Format::text || schema::supports_schema(format) ||
       !has_applicable_schemas(policy, read_as))
     return {};
-  const LocalizedMessage reason = errors::FormatFixedBySchema{.format = to_string(format), .required = to_string(read_as)};
+  const LocalizedMessage reason =
+      errors::FormatFixedBySchema{.format = to_string(format), .required = to_string(read_as)};
   return {lint::Problem{.severity = lint::Severity::error,
                         .code = schema::kViolationCode,
                         .message = format_message(reason, ErrorLanguage::english),
@@ -184,7 +189,7 @@ std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Forma
 
 // Only the problems that concern the schemas. requires: `content` passes validate_syntax()
 std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                              const Deadline& deadline) {
+                                                const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
   schema::EvaluationBudget budget{.deadline = deadline};
   if (const Format read_as = effective_format(policy); read_as != format && has_applicable_schemas(policy, read_as)) {
@@ -205,11 +210,16 @@ lint::Parsers configured_parsers(const identity::ContentRules& rules, const std:
 
 ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret) {
   const identity::ContentRules& rules = services.user_directory->content_rules();
-  ContentPolicy policy{
-      .address = address, .is_secret = is_secret, .parsers = configured_parsers(rules, address.application), .detected_parsers = {}, .refused_warnings = {}};
+  ContentPolicy policy{.address = address,
+                       .is_secret = is_secret,
+                       .parsers = configured_parsers(rules, address.application),
+                       .detected_parsers = {},
+                       .refused_warnings = {}};
   if (policy.parsers.empty() && services.instances != nullptr)
-    policy.detected_parsers = resolve_parsers(services.instances->detect_parsers(address.environment, address.application, services.clock.wall_time()));
-  if (const auto refused = rules.refused_warnings_by_environment.find(address.environment); refused != rules.refused_warnings_by_environment.end())
+    policy.detected_parsers = resolve_parsers(
+        services.instances->detect_parsers(address.environment, address.application, services.clock.wall_time()));
+  if (const auto refused = rules.refused_warnings_by_environment.find(address.environment);
+      refused != rules.refused_warnings_by_environment.end())
     policy.refused_warnings = refused->second;
   if (!services.schemas->items.empty()) {
     policy.all_schemas = services.schemas;
@@ -226,13 +236,14 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
 }
 
 std::vector<lint::Problem> lint_content(const ContentPolicy& policy, Format format, std::string_view content,
-                                       const Deadline& deadline) {
+                                        const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
   schema::EvaluationBudget budget{.deadline = deadline};
   const Format read_as = effective_format(policy);
   if (read_as != format && (has_applicable_schemas(policy, read_as) || refuses_format_warnings(policy, read_as))) {
     std::vector<lint::Problem> problems = find_format_problems(policy, read_as, content, budget);
-    if (lint::compute_verdict(problems) == lint::Verdict::reject) return add_format_remark(std::move(problems), read_as);
+    if (lint::compute_verdict(problems) == lint::Verdict::reject)
+      return add_format_remark(std::move(problems), read_as);
   }
   return find_format_problems(policy, format, content, budget);
 }
@@ -250,8 +261,8 @@ Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_v
   return fail(content_problems_error(policy, problems).with_context(name));
 }
 
-Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, Format format, std::string_view content,
-                                               const Deadline& deadline) {
+Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, Format format,
+                                                          std::string_view content, const Deadline& deadline) {
   std::vector<lint::Problem> problems = lint_content(policy, format, content, deadline);
   if (lint::compute_verdict(problems) == lint::Verdict::reject) {
     TRYV(check_deadline(deadline));

@@ -11,8 +11,10 @@ namespace {
 TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
   constexpr std::string_view kContent = "port: 1\nPort: 2\ncountry: NO\n";
   const lint::Parsers go{*lint::resolve_parser("go-yaml")};
-  ContentPolicy rules{
-      .address = ConfigAddress::parse("prod/shop/default/a.yaml").value(), .parsers = {}, .detected_parsers = go, .refused_warnings = {"yaml-case"}};
+  ContentPolicy rules{.address = ConfigAddress::parse("prod/shop/default/a.yaml").value(),
+                      .parsers = {},
+                      .detected_parsers = go,
+                      .refused_warnings = {"yaml-case"}};
   const std::vector<lint::Problem> seen = lint_content(rules, Format::yaml, kContent);
   ASSERT_EQ(seen.size(), 1);
   EXPECT_EQ(seen[0].code, "yaml-case");
@@ -33,7 +35,8 @@ TEST(ContentPolicy, ReadersDoNotLiftARefusal) {
 }
 
 TEST(ContentPolicy, AnotherFormatDoesNotLiftARefusal) {
-  ContentPolicy rules{.address = ConfigAddress::parse("prod/shop/default/a.yaml").value(), .refused_warnings = {"yaml-yes-no"}};
+  ContentPolicy rules{.address = ConfigAddress::parse("prod/shop/default/a.yaml").value(),
+                      .refused_warnings = {"yaml-yes-no"}};
   EXPECT_FALSE(enforce_content_policy(rules, Format::properties, "country: NO\n"));
   EXPECT_FALSE(enforce_content_policy(rules, Format::text, "country: NO\na: 1\na: 2\n"));
   rules.address.name = "a.json";

@@ -22,10 +22,11 @@ float combine_measurements(contract::MetricSeries::Aggregation aggregation, floa
   return aggregation == sum ? a + b : aggregation == max ? std::max(a, b) : std::min(a, b);
 }
 
-// `samples`: newest first. Another release may have other series, so they are found by their names.
+// `samples`: latest first. Another release may have other series, so they are found by their names.
 void merge_series(const peer::MetricsResponse::Series& series, std::size_t max_samples,
                   std::vector<RecentMetrics::Sample>& samples) {
-  const auto* const definition = std::ranges::find(contract::kMetricSeries, series.name(), &contract::MetricSeries::name);
+  const auto* const definition =
+      std::ranges::find(contract::kMetricSeries, series.name(), &contract::MetricSeries::name);
   if (definition == contract::kMetricSeries.end()) return;
   const auto column = static_cast<std::size_t>(definition - contract::kMetricSeries.begin());
   for (std::size_t i = 0; const float value : series.values()) {
@@ -41,7 +42,7 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
   request.mutable_metrics()->set_max_samples(static_cast<std::uint32_t>(max_samples));
 
   ClusterMetrics out;
-  std::vector<RecentMetrics::Sample>& samples = out.window.samples;  // newest first, until the end
+  std::vector<RecentMetrics::Sample>& samples = out.window.samples;  // latest first, until the end
   Timestamp latest{};
   for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
     const auto parsed = consensus::parse_proto<peer::MetricsResponse>(response.payload);
@@ -65,13 +66,16 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
 
 }  // namespace
 
-Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node, std::size_t max_samples) {
+Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, const RequestContext& ctx, NodeId node,
+                                                   std::size_t max_samples) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::metrics_read, "metrics"));
-  co_return co_await run_on_worker(services, ctx, WorkKind::fan_out, [&](const Deadline& deadline) -> Result<ClusterMetrics> {
-    FanOut fan_out(services, deadline, node);
-    if (!fan_out.has_remaining_nodes()) return fail(errors::MetricsOfUnknownNode{.node = node.text()});
-    return collect_metrics(fan_out, max_samples);
-  });
+  co_return co_await run_on_worker(services, ctx, WorkKind::fan_out,
+                                   [&](const Deadline& deadline) -> Result<ClusterMetrics> {
+                                     FanOut fan_out(services, deadline, node);
+                                     if (!fan_out.has_remaining_nodes())
+                                       return fail(errors::MetricsOfUnknownNode{.node = node.text()});
+                                     return collect_metrics(fan_out, max_samples);
+                                   });
 }
 
 std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request) {

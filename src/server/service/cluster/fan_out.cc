@@ -6,17 +6,17 @@
 #include <utility>
 
 #include "server/service/access/key_usage.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/cluster/cluster_metrics.h"
 #include "server/service/cluster/status.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_queries.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/wire.h"
 
 namespace cc::service {
 
 std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
-                                                const encryption::Keyring* keyring) {
+                                               const encryption::Keyring* keyring) {
   const auto server = std::ranges::find(status.members, node, &consensus::Status::MemberStatus::id);
   if (keyring == nullptr || (server != status.members.end() && server->type == consensus::MemberType::voter))
     return {std::string(encryption::kAllEnvironments)};
@@ -25,7 +25,7 @@ std::vector<std::string> get_peer_environments(const NodeId& node, const consens
 }
 
 Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
-                                    const std::vector<std::string>& peer_environments) {
+                                        const std::vector<std::string>& peer_environments) {
   const auto parsed = consensus::parse_proto<peer::Query>(request);
   if (!parsed) return consensus::unknown_message_error();
   switch (parsed->topic_case()) {
@@ -53,7 +53,8 @@ FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& 
                            .key_usage = services.sessions.key_usage_tracker()},
              std::move(deadline), only_node) {}
 
-FanOut::FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node) : local_sources_(local_sources), deadline_(std::move(deadline)) {
+FanOut::FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node)
+    : local_sources_(local_sources), deadline_(std::move(deadline)) {
   consensus::Status status = local_sources_.cluster.status();
   is_reachability_known_ = has_member_progress(status);
   self_ = status.node_id;
@@ -65,12 +66,12 @@ FanOut::FanOut(const FanOutSources& local_sources, Deadline deadline, const Node
 }
 
 std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
-                                        const std::function<bool(const NodeId&)>& node_filter) {
+                                            const std::function<bool(const NodeId&)>& node_filter) {
   std::vector<consensus::Status::MemberStatus> servers = remaining_nodes_;
   if (node_filter) std::erase_if(servers, [&](const auto& member) { return !node_filter(member.id); });
   constexpr std::size_t kMinBytes = 16u << 10;
   const std::size_t max_bytes = std::clamp(kMaxBytesPerRound / std::max<std::size_t>(servers.size(), 1), kMinBytes,
-                                     consensus::PeerQuery::kMaxBytes);
+                                           consensus::PeerQuery::kMaxBytes);
   const auto timeout = std::min<std::chrono::milliseconds>(kPeerTimeout, deadline_.remaining());
   const SteadyTime end = std::chrono::steady_clock::now() + timeout;
 
@@ -78,24 +79,27 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
   for (const consensus::Status::MemberStatus& server : servers) {
     std::promise<std::optional<Response>> promise;
     pending.emplace_back(server.id, promise.get_future());
-    auto on_response = [&clock = local_sources_.clock, node = server.id, site = server.site, sent = local_sources_.clock.wall_time(),
-                 promise = std::move(promise)](Result<std::string> bytes) mutable {
+    auto on_response = [&clock = local_sources_.clock, node = server.id, site = server.site,
+                        sent = local_sources_.clock.wall_time(),
+                        promise = std::move(promise)](Result<std::string> bytes) mutable {
       if (!bytes) return promise.set_value(std::nullopt);
-      promise.set_value(
-          Response{.node = node, .site = site, .payload = *std::move(bytes), .sent_at = sent, .received_at = clock.wall_time()});
+      promise.set_value(Response{
+          .node = node, .site = site, .payload = *std::move(bytes), .sent_at = sent, .received_at = clock.wall_time()});
     };
     std::string request = make_request(server.id, max_bytes).SerializeAsString();
     if (server.id == self_) {
       on_response(handle_peer_request(local_sources_, request, {std::string(encryption::kAllEnvironments)}));
     } else {
-      local_sources_.cluster.call_peer({.target_node = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
-                      std::move(on_response));
+      local_sources_.cluster.call_peer(
+          {.target_node = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
+          std::move(on_response));
     }
   }
 
   std::vector<Response> responses;
   for (auto& [node, future] : pending) {
-    std::optional<Response> response = future.wait_until(end) == std::future_status::ready ? future.get() : std::nullopt;
+    std::optional<Response> response =
+        future.wait_until(end) == std::future_status::ready ? future.get() : std::nullopt;
     if (response) {
       responses.push_back(*std::move(response));
     } else {

@@ -21,7 +21,7 @@ class Query;
 
 namespace cc::encryption {
 class Keyring;
-}  // namespace cc::get_keyring
+}  // namespace cc::encryption
 
 namespace cc::service {
 
@@ -34,18 +34,18 @@ struct ServiceContext;
 struct FanOutSources {
   const Clock& clock;
   RaftCluster& cluster;
-  const InstanceRegistry* instances = nullptr;    // null: it has none
-  const RecentMetrics* metrics = nullptr;  // likewise
-  const KeyUsageTracker* key_usage = nullptr;       // likewise
+  const InstanceRegistry* instances = nullptr;  // null: it has none
+  const RecentMetrics* metrics = nullptr;       // likewise
+  const KeyUsageTracker* key_usage = nullptr;   // likewise
 };
 // The environments whose secrets this node knows the other one to have; get_keyring::kAllEnvironments stands for all.
 // `keyring`: null if contents are not encrypted.
 std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
-                                                const encryption::Keyring* keyring);
-// The consensus::Log::QueryHandler of a node. It checks no permissions: the node that asks has done that. `peer_environments`:
-// get_peer_environments() that node.
+                                               const encryption::Keyring* keyring);
+// The consensus::Log::QueryHandler of a node. It checks no permissions: the node that asks has done that.
+// `peer_environments`: get_peer_environments() that node.
 Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
-                                    const std::vector<std::string>& peer_environments);
+                                        const std::vector<std::string>& peer_environments);
 
 // The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
 class FanOut {
@@ -61,17 +61,19 @@ class FanOut {
     NodeId node;
     std::string site;
     std::string payload{};
-    Timestamp sent_at{}, received_at{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
+    Timestamp sent_at{},
+        received_at{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
   };
   // `max_bytes`: the share of this node's answer.
   using RequestFactory = std::function<peer::Query(const NodeId& node, std::size_t max_bytes)>;
-  // Asks the remaining nodes at the same time, this one too; with `node_filter`, only some of them. A node that does not
-  // answer becomes missing.
-  std::vector<Response> query(const RequestFactory& make_request, const std::function<bool(const NodeId&)>& node_filter = {});
+  // Asks the remaining nodes at the same time, this one too; with `node_filter`, only some of them. A node that does
+  // not answer becomes missing.
+  std::vector<Response> query(const RequestFactory& make_request,
+                              const std::function<bool(const NodeId&)>& node_filter = {});
 
   bool has_remaining_nodes() const { return !remaining_nodes_.empty(); }
-  void mark_missing(const NodeId& node);     // it is missing, and is not asked again
-  void skip_unreachable();           // the same for the nodes that this one, as the leader, has not heard from
+  void mark_missing(const NodeId& node);      // it is missing, and is not asked again
+  void skip_unreachable();                    // the same for the nodes that this one, as the leader, has not heard from
   std::vector<NodeId> missing_nodes() const;  // sorted
 
  private:

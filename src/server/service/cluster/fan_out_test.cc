@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "server/service/instances/instance_queries.h"
 #include "server/service/cluster/cluster_metrics.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/test_node.h"
 #include "store/consensus/wire.h"
 
@@ -38,10 +38,11 @@ class FanOutTest : public testing::Test {
     node.cluster().peer_handler = [this](const consensus::PeerQuery& request) -> Result<std::string> {
       if (request.target_node == down) return fail(Code::unavailable, "down");
       const std::size_t id = request.target_node.number();
-      TRY(std::string response,
-          handle_peer_request(
-              {.clock = node_clock(id), .cluster = node.cluster(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
-              request.payload + unknown_field, {"*"}));
+      TRY(std::string response, handle_peer_request({.clock = node_clock(id),
+                                                     .cluster = node.cluster(),
+                                                     .instances = &tables.at(id),
+                                                     .metrics = &metrics.at(id)},
+                                                    request.payload + unknown_field, {"*"}));
       response += unknown_field;
       if (rewrite) response = rewrite(response);
       EXPECT_LE(response.size(), request.max_response_bytes);
@@ -51,10 +52,12 @@ class FanOutTest : public testing::Test {
   }
 
   const Clock& node_clock(std::size_t id) { return id == 2 ? ahead : node.clock(); }
-  void read(std::size_t at, std::string name, ReleaseNumber release_number, std::chrono::seconds ago = {}, std::string key = kKey) {
+  void read(std::size_t at, std::string name, ReleaseNumber release_number, std::chrono::seconds ago = {},
+            std::string key = kKey) {
     const InstanceDescriptor sender{.instance_name = std::move(name), .owner = "key:1", .has_explicit_name = true};
-    tables.at(at).record_read(sender, key, {.release_number = release_number, .revision = release_number, .content_id = release_number}, true,
-                            {.time = node_clock(at).wall_time() - ago});
+    tables.at(at).record_read(
+        sender, key, {.release_number = release_number, .revision = release_number, .content_id = release_number}, true,
+        {.time = node_clock(at).wall_time() - ago});
   }
   RequestContext call_with(std::vector<Grant> grants) {
     identity::Caller caller;
@@ -69,10 +72,13 @@ class FanOutTest : public testing::Test {
   }
   InstancePage list(const RequestContext& ctx, std::size_t limit = 100, std::string after = {}) {
     return node
-        .run(list_instances(node.services(), ctx, {.address = "", .is_prefix = true, .cursor = std::move(after)}, limit))
+        .run(
+            list_instances(node.services(), ctx, {.address = "", .is_prefix = true, .cursor = std::move(after)}, limit))
         .value();
   }
-  CountInstancesResult count(const RequestContext& ctx) { return node.run(count_instances(node.services(), ctx, {kKey})).value(); }
+  CountInstancesResult count(const RequestContext& ctx) {
+    return node.run(count_instances(node.services(), ctx, {kKey})).value();
+  }
 
   std::array<InstanceRegistry, 4> tables;  // by node
   std::array<RecentMetrics, 4> metrics;
@@ -94,7 +100,8 @@ TEST_F(FanOutTest, TakesTheNewestRecordWhateverTheClocksSay) {
   EXPECT_EQ(found.items[0].node, 3);
   EXPECT_EQ(found.items[0].site, "east");
   EXPECT_EQ(found.items[0].last_seen_at, node.clock().wall_time() - 10s);
-  EXPECT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
+  EXPECT_THAT(count(admin).items,
+              ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
 }
 
 TEST_F(FanOutTest, TakesTheHigherRevisionOfRecordsOfTheSameSecond) {
@@ -110,7 +117,8 @@ TEST_F(FanOutTest, NamesTheNodesThatDoNotAnswer) {
   EXPECT_THAT(list(admin).missing_nodes, ElementsAre(NodeId(2)));
   const CountInstancesResult counts = count(admin);
   EXPECT_THAT(counts.missing_nodes, ElementsAre(NodeId(2)));
-  EXPECT_THAT(counts.items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
+  EXPECT_THAT(counts.items,
+              ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
 }
 
 TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
@@ -125,22 +133,27 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
 
   const InstanceDescriptor sender{.instance_name = "a", .owner = "key:1", .traits = {.reads_directories = true}};
   const Timestamp outage = node_clock(3).wall_time() - 2min;
-  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = outage - 1s});
+  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
+                        {.time = outage - 1s});
   tables[3].release_handle(tables[3].record_poll(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
-  ASSERT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.lost = 1}}));
+  ASSERT_THAT(count(admin).items,
+              ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.lost = 1}}));
   EXPECT_THAT(without(), SizeIs(0));
 }
 
 TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
-  const InstanceDescriptor sender{.instance_name = "a", .owner = "key:1", .traits = {.protocol = "consul", .reads_directories = true}};
+  const InstanceDescriptor sender{
+      .instance_name = "a", .owner = "key:1", .traits = {.protocol = "consul", .reads_directories = true}};
   const FanOutSources own{.clock = node.clock(), .cluster = node.cluster(), .instances = &tables[1]};
   node.cluster().status_hook = [inner = node.cluster().status_hook](consensus::Status& status) {
     inner(status);
     for (consensus::Status::MemberStatus& item : status.members)
       item.reachable = true;
   };
-  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = node_clock(3).wall_time() - 2min});
-  const InstanceRegistry::Handle wait = tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
+  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
+                        {.time = node_clock(3).wall_time() - 2min});
+  const InstanceRegistry::Handle wait =
+      tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
   EXPECT_THAT(query_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
   tables[2].release_handle(wait, true, false, node_clock(2).wall_time() - 11s);
@@ -152,8 +165,9 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
 TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1", .owner = "key:1"};
   const auto read_behind_proxy = [&](const char* address) {
-    tables[1].record_read({.instance_name = address, .owner = "key:1", .traits = {.poll_ip = poller.instance_name}}, kKey,
-                        {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = node_clock(1).wall_time()});
+    tables[1].record_read({.instance_name = address, .owner = "key:1", .traits = {.poll_ip = poller.instance_name}},
+                          kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
+                          {.time = node_clock(1).wall_time()});
     return count(admin).items.at(0).state_counts;
   };
   Release release;
@@ -201,9 +215,9 @@ TEST_F(FanOutTest, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
   for (const char* key : {"dev/bill/default/a", "dev/hidden/default/a", "prod/mail/default/a", kKey})
     read(2, "a", 1, {}, key);
   const RequestContext ctx = call_with({{.scope = {.environment = "prod", .application = {}, .team = {}}},
-                               {.scope = {.environment = {}, .application = {}, .team = "finance"}}});
+                                        {.scope = {.environment = {}, .application = {}, .team = "finance"}}});
   EXPECT_THAT(list(ctx).items, ElementsAre(testing::Field(&Instance::config_address, "dev/bill/default/a"),
-                                            testing::Field(&Instance::config_address, "prod/mail/default/a")));
+                                           testing::Field(&Instance::config_address, "prod/mail/default/a")));
   EXPECT_THAT(count(ctx).items, IsEmpty());
   EXPECT_FALSE(sent.contains("hidden") || sent.contains("shop"));
 }
@@ -235,8 +249,10 @@ TEST_F(FanOutTest, CountsMoreInstancesThanOneAnswerHolds) {
     read(2, std::to_string(i), 1, 10s);
     if (i % 100 == 0) read(3, std::to_string(i), 2);
   }
-  EXPECT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 21'780}},
-                                              ReleaseInstanceCounts{.address = kKey, .release_number = 2, .state_counts = {.unknown = 220}}));
+  EXPECT_THAT(
+      count(admin).items,
+      ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 21'780}},
+                  ReleaseInstanceCounts{.address = kKey, .release_number = 2, .state_counts = {.unknown = 220}}));
 }
 
 TEST_F(FanOutTest, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
@@ -250,7 +266,8 @@ TEST_F(FanOutTest, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
               ElementsAre(ElementsAre(7, 0, 2, 0, 2, 4, 200, 6, 90), ElementsAre(30, 1, 2, 1, 2, 7, 200, 6, 70)));
   EXPECT_EQ(all.window.start, node.clock().wall_time() - 10s);
   EXPECT_THAT(all.missing_nodes, ElementsAre(NodeId(3)));
-  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, 2, 10)).value().responding_nodes, ElementsAre(NodeId(2)));
+  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, 2, 10)).value().responding_nodes,
+              ElementsAre(NodeId(2)));
   EXPECT_EQ(node.run(query_cluster_metrics(node.services(), admin, 9, 10)).error().code, Code::not_found);
 }
 

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 
 namespace cc::service {
@@ -54,7 +54,8 @@ Result<> validate_membership_change(const MemberChange& change) {
 }
 
 Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node) {
-  if (!services.keyring || std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id) == 0)
+  if (!services.keyring ||
+      std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id) == 0)
     return {};
   return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
 }
@@ -78,12 +79,15 @@ bool is_already_applied(const consensus::Status& status, const MemberChange& cha
   }
 }
 
-Task<Result<>> submit_membership_change(ServiceContext& services, const RequestContext& ctx, const MemberChange& change) {
-  auto result = co_await await_log_response(services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
-    services.cluster->change_membership(change, timeout, [on_response = std::move(on_response)](Result<> outcome) mutable {
-      outcome ? on_response(std::string()) : on_response(fail(std::move(outcome).error()));
-    });
-  });
+Task<Result<>> submit_membership_change(ServiceContext& services, const RequestContext& ctx,
+                                        const MemberChange& change) {
+  auto result = co_await await_log_response(
+      services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
+        services.cluster->change_membership(
+            change, timeout, [on_response = std::move(on_response)](Result<> outcome) mutable {
+              outcome ? on_response(std::string()) : on_response(fail(std::move(outcome).error()));
+            });
+      });
   if (result) co_return Result<>{};
   Error error = std::move(result).error();
   if (error.code == Code::unavailable || error.code == Code::timeout)
@@ -94,7 +98,8 @@ Task<Result<>> submit_membership_change(ServiceContext& services, const RequestC
 
 }  // namespace
 
-Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx, consensus::MembershipChange change) {
+Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx,
+                                 consensus::MembershipChange change) {
   const AuditAction action = membership_audit_action(change.kind);
   const std::string target = membership_audit_target(change);
   CO_TRYV(authorize(services, ctx, Permission::operate, action, target));

@@ -11,6 +11,7 @@ namespace cc::service {
 // Changes the group, and waits until the change is committed, or the new leader is elected. Writes an audit record.
 // Idempotent: no error if the group is already in the requested state. After unavailable and timeout the change may
 // still take effect.
-Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx, consensus::MembershipChange change);
+Task<Result<>> change_membership(ServiceContext& services, const RequestContext& ctx,
+                                 consensus::MembershipChange change);
 
 }  // namespace cc::service

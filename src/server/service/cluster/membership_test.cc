@@ -45,13 +45,14 @@ TEST_F(MembershipTest, ForwardsChangesToTheGroupAndTheAuditLog) {
 TEST_F(MembershipTest, RequiresThePermissionToOperate) {
   node.create_user("vera", {{.role = Role::developer, .scope = {}}});
   node.create_user("olga", {{.role = Role::operator_, .scope = {}}});
-  const auto refused =
-      node.run(change_membership(node.services(), node.make_context(node.make_bearer_token("vera")), {.kind = Kind::remove, .node_id = 1}));
+  const auto refused = node.run(change_membership(node.services(), node.make_context(node.make_bearer_token("vera")),
+                                                  {.kind = Kind::remove, .node_id = 1}));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
   EXPECT_THAT(node.cluster().membership_changes, IsEmpty());
   EXPECT_EQ(node.audit_records({.action = "node.remove"}).at(0).outcome, "permission_denied");
-  EXPECT_TRUE(node.run(change_membership(node.services(), node.make_context(node.make_bearer_token("olga")), {.kind = Kind::remove, .node_id = 1})));
+  EXPECT_TRUE(node.run(change_membership(node.services(), node.make_context(node.make_bearer_token("olga")),
+                                         {.kind = Kind::remove, .node_id = 1})));
 }
 
 TEST_F(MembershipTest, RejectsInvalidChangesWithTheCorrectForm) {
@@ -66,7 +67,9 @@ TEST_F(MembershipTest, RejectsInvalidChangesWithTheCorrectForm) {
 }
 
 TEST_F(MembershipTest, ReturnsAndRecordsRejectionsOfTheGroup) {
-  node.cluster().on_membership_change = [](const GroupChange&) { return fail(Code::invalid_argument, "it has no vote"); };
+  node.cluster().on_membership_change = [](const GroupChange&) {
+    return fail(Code::invalid_argument, "it has no vote");
+  };
   const auto refused = change({.kind = Kind::promote, .node_id = 2});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
@@ -77,7 +80,8 @@ TEST_F(MembershipTest, IsIdempotent) {
   node.cluster().on_membership_change = [](const GroupChange&) { return fail(Code::already_exists, "it is"); };
   pretend_member(4, "10.0.0.4:7848", consensus::MemberType::joining);
   EXPECT_TRUE(change({.kind = Kind::add_voter, .node_id = 4, .address = "10.0.0.4:7848"}));
-  EXPECT_FALSE(change({.kind = Kind::add_voter, .node_id = 4, .address = "10.0.0.5:7848"})) << "the address of another node";
+  EXPECT_FALSE(change({.kind = Kind::add_voter, .node_id = 4, .address = "10.0.0.5:7848"}))
+      << "the address of another node";
   EXPECT_FALSE(change({.kind = Kind::add_observer, .node_id = 4, .address = "10.0.0.4:7848"}));
   EXPECT_FALSE(change({.kind = Kind::promote, .node_id = 4})) << "it does not vote yet";
   EXPECT_FALSE(change({.kind = Kind::remove, .node_id = 4}));
@@ -86,7 +90,9 @@ TEST_F(MembershipTest, IsIdempotent) {
 }
 
 TEST_F(MembershipTest, ReportsThatAnUnansweredChangeMayContinue) {
-  node.cluster().on_membership_change = [](const GroupChange&) { return fail(Code::unavailable, "there is no leader"); };
+  node.cluster().on_membership_change = [](const GroupChange&) {
+    return fail(Code::unavailable, "there is no leader");
+  };
   const auto unknown = change({.kind = Kind::remove, .node_id = 4});
   ASSERT_FALSE(unknown);
   EXPECT_EQ(unknown.error().code, Code::unavailable);

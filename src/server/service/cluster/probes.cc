@@ -69,7 +69,8 @@ Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTim
     in_time = cancelled.failed();
   }
   const bool found = services.recent_probes.contains(id);
-  ProbeResult result{.found = found, .arrived_while_waiting = found && in_time && !was_present, .revision = services.view.revision()};
+  ProbeResult result{
+      .found = found, .arrived_while_waiting = found && in_time && !was_present, .revision = services.view.revision()};
   if (services.archive != nullptr) result.archive_status = services.archive->status(result.revision);
   if (services.edge_copy != nullptr) result.edge_copy_status = services.edge_copy->status();
   co_return result;

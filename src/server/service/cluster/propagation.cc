@@ -20,13 +20,15 @@ constexpr std::chrono::seconds kPropagationTimeout{5};
 // Null if `revision` is settled. Otherwise its timer ends when it is.
 std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& services, Revision revision) {
   if (revision <= propagated_revision(services)) return nullptr;
-  const auto later = std::ranges::lower_bound(services.pending_propagations, revision, {}, &PendingPropagation::previous_revision);
+  const auto later =
+      std::ranges::lower_bound(services.pending_propagations, revision, {}, &PendingPropagation::previous_revision);
   PendingPropagation& change = *std::prev(later);
   if (change.waiter) return change.waiter;
   change.waiter = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
-  services.log.notify_when_propagated(change.index, [&inbox = *services.log_responses, request = change.waiter]() mutable {
-    inbox.post({.request = std::move(request), .response = std::string()});
-  });
+  services.log.notify_when_propagated(change.index,
+                                      [&inbox = *services.log_responses, request = change.waiter]() mutable {
+                                        inbox.post({.request = std::move(request), .response = std::string()});
+                                      });
   return change.waiter;
 }
 
@@ -36,7 +38,8 @@ void track_propagation(ServiceContext& services) {
   propagated_revision(services);  // drops those that are settled
   const consensus::Index index = services.log.delivered_index();
   if (index > services.log.propagated_index())
-    services.pending_propagations.push_back({.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
+    services.pending_propagations.push_back(
+        {.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
 }
 
 Revision propagated_revision(ServiceContext& services) {
@@ -80,7 +83,7 @@ Task<> await_config_propagated(ServiceContext& services, const ConfigAddress& ad
 }
 
 Task<> await_applications_propagated(ServiceContext& services, std::string_view environment,
-                                  std::span<const std::string> applications) {
+                                     std::span<const std::string> applications) {
   const auto make_prefix_key = [&](std::string_view application) {
     return view::WatchKey{.address = fmt::format("{}/{}/", environment, application), .is_prefix = true};
   };

@@ -21,8 +21,8 @@ namespace cc::service {
 
 // A change of the view of one I/O thread that may not be settled yet.
 struct PendingPropagation {
-  Revision previous_revision = 0;               // of the view
-  consensus::Index index = 0;        // the change is settled when this entry is
+  Revision previous_revision = 0;             // of the view
+  consensus::Index index = 0;                 // the change is settled when this entry is
   std::shared_ptr<PendingLogRequest> waiter;  // shared by all who wait; null until the first
 };
 using PropagationQueue = std::deque<PendingPropagation>;  // oldest first
@@ -45,6 +45,6 @@ Task<> await_configs_propagated(ServiceContext& services, std::vector<view::Watc
 // The same for one config; for all configs of these applications and of the shared one.
 Task<> await_config_propagated(ServiceContext& services, const ConfigAddress& address);
 Task<> await_applications_propagated(ServiceContext& services, std::string_view environment,
-                                  std::span<const std::string> applications);
+                                     std::span<const std::string> applications);
 
 }  // namespace cc::service

@@ -16,10 +16,12 @@ class LogRaftCluster final : public RaftCluster {
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override {
     log_.read_barrier(timeout, std::move(on_done));
   }
-  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override {
+  void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
+                         consensus::Log::DoneCallback on_done) override {
     log_.change_membership(std::move(change), timeout, std::move(on_done));
   }
-  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) override {
+  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
+                 consensus::Log::ResponseCallback on_response) override {
     log_.query_peer(std::move(request), timeout, std::move(on_response));
   }
 

@@ -16,9 +16,10 @@ class RaftCluster {
   virtual bool is_single_node() const noexcept = 0;
   virtual consensus::Status status() const = 0;
   virtual void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) = 0;
-  virtual void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) = 0;
+  virtual void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout,
+                                 consensus::Log::DoneCallback on_done) = 0;
   virtual void call_peer(consensus::PeerQuery request, consensus::Log::Timeout timeout,
-                    consensus::Log::ResponseCallback on_response) = 0;
+                         consensus::Log::ResponseCallback on_response) = 0;
 };
 
 std::unique_ptr<RaftCluster> make_raft_cluster(consensus::Log& log);  // `log` must outlive it

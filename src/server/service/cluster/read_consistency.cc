@@ -26,7 +26,8 @@ constexpr long kMaxBarriers = 16'384;
 // Registers a wait with the session, which wakes it when the node stops.
 class ScopedSessionWaiter {
  public:
-  ScopedSessionWaiter(SessionPtr session, std::function<void()> wake) : session_(std::move(session)), wake_(std::move(wake)) {
+  ScopedSessionWaiter(SessionPtr session, std::function<void()> wake)
+      : session_(std::move(session)), wake_(std::move(wake)) {
     session_->add_waiter(wake_);
   }
   ScopedSessionWaiter(const ScopedSessionWaiter&) = delete;
@@ -68,16 +69,17 @@ Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, Stea
 Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline, AbortPolicy abort_policy) {
   if (services.barrier_refcount.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
   const auto send_barrier = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response) {
-    services.cluster->read_barrier(timeout,
-                                [on_response = std::move(on_response), barrier_ref = services.barrier_refcount](Result<> result) mutable {
-                                  result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
-                                });
+    services.cluster->read_barrier(timeout, [on_response = std::move(on_response),
+                                             barrier_ref = services.barrier_refcount](Result<> result) mutable {
+      result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
+    });
   };
   CO_TRYV(co_await await_log_response(services, deadline, send_barrier, abort_policy));
   co_return Result<>{};
 }
 
-Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline, ReadConsistency consistency) {
+Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline,
+                                 ReadConsistency consistency) {
   if (consistency.strong) {
     if (auto reached = co_await await_read_barrier(services, deadline); !reached) {
       co_return fail(std::move(reached).error().with_advice(errors::ReadWithoutStrongConsistency{}));
@@ -90,7 +92,8 @@ Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, S
 Task<Result<>> await_client_revision(ServiceContext& services, SessionPtr session, Revision revision) {
   if (services.view.revision() >= revision || services.cluster->is_single_node()) co_return Result<>{};
   if (const consensus::Status log = services.cluster->status(); !log.stale || log.catching_up) {
-    const SteadyTime wait_deadline = services.clock.now() + (services.cluster->is_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
+    const SteadyTime wait_deadline =
+        services.clock.now() + (services.cluster->is_stale() ? kStaleClientRevisionTimeout : kClientRevisionTimeout);
     if (co_await await_revision(services, std::move(session), wait_deadline, revision)) co_return Result<>{};
   }
   if (!services.cluster->is_stale() && !services.stopping) co_return Result<>{};

@@ -22,11 +22,13 @@ constexpr std::chrono::seconds kCatchUpTimeout{10};
 
 // Waits until this node has everything that any node acknowledged before the call. unavailable when no leader responded
 // in time.
-Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline, AbortPolicy abort_policy = AbortPolicy::if_stalled);
+Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
+                                  AbortPolicy abort_policy = AbortPolicy::if_stalled);
 
 // Waits until this I/O thread has the requested revision. unavailable when no leader responded in time. timeout, with
 // the node's revision, when min_revision is not reached within kCatchUpTimeout.
-Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline, ReadConsistency consistency);
+Task<Result<>> await_consistency(ServiceContext& services, SessionPtr session, SteadyTime deadline,
+                                 ReadConsistency consistency);
 
 // For protocols whose clients name a revision that may come from another site, but also from another server or from
 // before a restore. Waits a moment for it, unless this node has no leader. Succeeds if the revision has arrived, or

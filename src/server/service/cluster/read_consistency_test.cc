@@ -16,9 +16,10 @@ class ReadConsistencyTest : public testing::Test {
  protected:
   Revision publish(const std::string& content = "x") {
     return node
-        .run(service::publish(
-            node.services(), node.admin_context(),
-            {.address = ConfigAddress::parse("dev/shop/default/a").value(), .content = content, .format = Format::text}))
+        .run(service::publish(node.services(), node.admin_context(),
+                              {.address = ConfigAddress::parse("dev/shop/default/a").value(),
+                               .content = content,
+                               .format = Format::text}))
         .value()
         .revision;
   }

@@ -24,10 +24,10 @@ class RecentMetrics {
   void add(Timestamp now, const Sample& sample);
 
   struct Window {
-    Timestamp start{};                 // time of the first sample; the others follow at intervals of kSampleInterval
+    Timestamp start{};            // time of the first sample; the others follow at intervals of kSampleInterval
     std::vector<Sample> samples;  // oldest first
   };
-  // The newest samples, `max_samples` at most.
+  // The latest samples, `max_samples` at most.
   Window latest_window(std::size_t max_samples) const;
 
  private:

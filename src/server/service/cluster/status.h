@@ -25,7 +25,7 @@ std::string handle_members_request(const consensus::Status& raft_status);
 // A follower asks the leader which members are reachable, and each node asks those that are slow or stalled. Requires a
 // login or an access key. The checksum reads the whole state, and requires the permission `operate`.
 Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, const RequestContext& ctx,
-                                               contract::NodeStatusRequest request = {});
+                                                    contract::NodeStatusRequest request = {});
 
 // In English: whether this node is stalled or slow, and its oldest unfinished work. Empty if it is neither.
 std::string describe_slowness(const consensus::Status& raft_status);

@@ -40,16 +40,18 @@ std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome) {
   return rollout;
 }
 
-PublishResult to_publish_result(const ServiceContext& services, const RequestContext& ctx, log::Outcome outcome, WarningsByAddress warnings) {
-  PublishResult change{.published = {},
-                .revision = outcome.revision(),
-                .created = outcome.created(),
-                .replayed = outcome.is_duplicate(),
-                .emergency = !ctx.emergency_reason.empty(),
-                .dry_run = ctx.dry_run,
-                .gray_group_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
-                .rollout = to_rollout_status(outcome),
-                .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
+PublishResult to_publish_result(const ServiceContext& services, const RequestContext& ctx, log::Outcome outcome,
+                                WarningsByAddress warnings) {
+  PublishResult change{
+      .published = {},
+      .revision = outcome.revision(),
+      .created = outcome.created(),
+      .replayed = outcome.is_duplicate(),
+      .emergency = !ctx.emergency_reason.empty(),
+      .dry_run = ctx.dry_run,
+      .gray_group_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
+      .rollout = to_rollout_status(outcome),
+      .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
   for (log::PublishResult& item : *outcome.mutable_published()) {
     const bool deleted = item.sha256().empty();
@@ -83,8 +85,8 @@ void to_proto(const ConfigAddress& address, log::ConfigAddress& out) {
   out.set_name(address.name);
 }
 
-Result<> resolve_expected_revision(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                           std::optional<ExpectedRevision>& expected) {
+Result<> resolve_expected_revision(const ServiceContext& services, const RequestContext& ctx,
+                                   const ConfigAddress& address, std::optional<ExpectedRevision>& expected) {
   if (!expected || expected->match_any || expected->revision == 0) return {};
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
   if (published == nullptr || published->gray_releases() == nullptr) return {};

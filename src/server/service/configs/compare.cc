@@ -5,15 +5,15 @@
 #include <span>
 #include <utility>
 
-#include "documents/diff/key_diff.h"
 #include "documents/diff/equal_sections.h"
+#include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
-#include "documents/promote/promote_text.h"
 #include "documents/keys/value_kind.h"
+#include "documents/promote/promote_text.h"
 #include "server/service/authorization.h"
-#include "server/service/promotion/environment_keys.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
+#include "server/service/promotion/environment_keys.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -49,12 +49,12 @@ bool is_config_path(std::string_view scope) {
 }
 
 // With tombstones, in order of key. `after`: a name relative to the place, or "".
-std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext& services, const RequestContext& ctx, const std::string& scope,
-                                                 const std::string& after) {
+std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext& services, const RequestContext& ctx,
+                                                           const std::string& scope, const std::string& after) {
   std::vector<view::PackedReleasePtr> found;
   if (!is_config_path(scope)) {
-    found = list_readable_configs(services.view, *ctx.caller, scope + '/', after.empty() ? "" : scope + '/' + after, SIZE_MAX,
-                          view::TombstonePolicy::include);
+    found = list_readable_configs(services.view, *ctx.caller, scope + '/', after.empty() ? "" : scope + '/' + after,
+                                  SIZE_MAX, view::TombstonePolicy::include);
   } else if (after.empty() && can_read_prefix(*ctx.caller, scope)) {
     found = services.view.list_by_prefix(scope, "", 1, view::TombstonePolicy::include);
     std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
@@ -84,10 +84,12 @@ std::vector<ConfigPair> pair_by_name(const contract::CompareRequest& request, st
   return pairs;
 }
 
-ComparedSide current_side(const RequestContext& ctx, const contract::CompareRequest& request, const view::PackedRelease& packed) {
+ComparedSide current_side(const RequestContext& ctx, const contract::CompareRequest& request,
+                          const view::PackedRelease& packed) {
   // The same value has different ciphertexts in different configs, but one in all releases of a config. Encrypted
   // values are environment-specific, which only shows while they are encrypted.
-  const bool decrypt = !request.ignore_environment_keys && request.left.as_of.index() == 0 && request.right.as_of.index() == 0;
+  const bool decrypt =
+      !request.ignore_environment_keys && request.left.as_of.index() == 0 && request.right.as_of.index() == 0;
   const ReleasePtr release = packed.unpack();
   const bool can_see = !request.skip_secrets && can_reveal(*ctx.caller, release->address);
   return {.release = decrypt && can_see ? decrypt_values_if_permitted(*ctx.caller, release) : release,
@@ -129,8 +131,9 @@ KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
 
 // compare_keys(), with the `mask` and `naming` of diff_keys().
 std::optional<std::vector<KeyDiff>> diff_keys_masked(Format left_format, std::string_view left, Format right_format,
-                                                    std::string_view right, bool is_secret, const Deadline& deadline,
-                                                    std::string_view mask, const KeyMatching::NameNormalizer& naming = {}) {
+                                                     std::string_view right, bool is_secret, const Deadline& deadline,
+                                                     std::string_view mask,
+                                                     const KeyMatching::NameNormalizer& naming = {}) {
   // The key of a line is a part of its text.
   if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
   auto changed = diff_keys(left_format, left, right_format, right, deadline, mask, naming);
@@ -143,8 +146,8 @@ std::optional<std::vector<KeyDiff>> diff_keys_masked(Format left_format, std::st
 
 // nullopt if both are equal, or neither exists.
 std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                                              bool is_secret, bool is_hidden, const Deadline& deadline,
-                                              std::string_view mask) {
+                                          bool is_secret, bool is_hidden, const Deadline& deadline,
+                                          std::string_view mask) {
   if (!left && !right) return std::nullopt;
   ConfigDiff compared{.name = {}};
   if (left) compared.left_release = left->number;
@@ -156,8 +159,8 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
   } else if (left == right ||
              (reveal_content(ctx, *left) == reveal_content(ctx, *right) && left->format == right->format)) {
     return std::nullopt;
-  } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format, reveal_content(ctx, *right),
-                                     is_secret, deadline, mask)) {
+  } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format,
+                                          reveal_content(ctx, *right), is_secret, deadline, mask)) {
     compared.kind = keys->empty() ? DiffKind::text_changed : DiffKind::keys_changed;
     compared.keys = *std::move(keys);
   }
@@ -167,25 +170,27 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
 // The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
 // are masked.
 std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view content, std::string_view promoted,
-                                       const PromotionRules& rules, const Deadline& deadline) {
+                                           const PromotionRules& rules, const Deadline& deadline) {
   if (!can_flatten(left.format) && (rules.is_secret || is_credential_file(left.address.name, content)))
     return {to_compared_key({.key = left.address.name, .before = "", .after = ""}, true)};
-  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask, rules.name_normalizer())
+  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask,
+                          rules.name_normalizer())
       .value_or(std::vector<KeyDiff>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
 ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                                const std::vector<EnvironmentKeyPatterns>& keys, const Deadline& deadline,
-                                std::vector<KeyDiff>& specific) {
+                               const std::vector<EnvironmentKeyPatterns>& keys, const Deadline& deadline,
+                               std::vector<KeyDiff>& specific) {
   if (!left || !right || left == right || left->format != right->format) return left;
   const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return left;
-  const PromotionRules rules{.environment_specific_keys = KeyPatterns(application_key_patterns(keys, right->address.application)),
-                             .is_secret = left->secret || right->secret,
-                             .source_environment = left->address.environment,
-                             .target_environment = right->address.environment};
+  const PromotionRules rules{
+      .environment_specific_keys = KeyPatterns(application_key_patterns(keys, right->address.application)),
+      .is_secret = left->secret || right->secret,
+      .source_environment = left->address.environment,
+      .target_environment = right->address.environment};
   auto promoted = promote_text(left->format, right->address.name, on_left, on_right, rules, deadline);
   if (!promoted || promoted->content == on_left) return left;
   specific = diff_environment_keys(*left, on_left, promoted->content, rules, deadline);
@@ -201,7 +206,8 @@ std::uint64_t size_or_zero(const ReleasePtr& release) {
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
 Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySource& source,
                                    const contract::CompareRequest& request, const ConfigPair& pair,
-                                   const std::optional<std::vector<EnvironmentKeyPatterns>>& keys, CompareResponse& out) {
+                                   const std::optional<std::vector<EnvironmentKeyPatterns>>& keys,
+                                   CompareResponse& out) {
   ComparedSide before, after;
   if (pair.left) {
     TRY(before, load_side_at(source, current_side(ctx, request, *pair.left), request.left.as_of));
@@ -214,12 +220,13 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   const auto size = [&] { return is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release); };
   const std::uint64_t read_cost = kPairCost + size() / kParseToReadCostRatio;
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
-  ConfigDiff specific{.name = std::string(pair.name), .kind = DiffKind::keys_changed, .left_release = {}, .right_release = {}};
+  ConfigDiff specific{
+      .name = std::string(pair.name), .kind = DiffKind::keys_changed, .left_release = {}, .right_release = {}};
   if (keys && !is_hidden)
     before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
   if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));
-  auto compared =
-      compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(), keys ? kSecretMask : "");
+  auto compared = compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(),
+                                  keys ? kSecretMask : "");
   if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
   if (compared) {
     compared->name = pair.name;
@@ -234,7 +241,8 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
 // be missing in one of the places, which the comparison shows.
 Result<> check_scope_exists(const state::Queries& queries, const std::string& scope, bool has_configs,
                             bool other_has_configs) {
-  const ConfigAddress parts = ConfigAddress::from_parts(split_config_address(is_config_path(scope) ? scope : scope + '/'));
+  const ConfigAddress parts =
+      ConfigAddress::from_parts(split_config_address(is_config_path(scope) ? scope : scope + '/'));
   TRY(const auto environments, queries.list_environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
     return fail(errors::UnknownEnvironment{.name = parts.environment});
@@ -268,7 +276,7 @@ Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits)
 }
 
 std::optional<std::vector<KeyDiff>> compare_keys(Format left_format, std::string_view left, Format right_format,
-                                                     std::string_view right, bool is_secret, const Deadline& deadline) {
+                                                 std::string_view right, bool is_secret, const Deadline& deadline) {
   return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
 }
 
@@ -287,7 +295,8 @@ void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleaseP
   replace(right, std::move(shorter->back()));
 }
 
-Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const RequestContext& ctx, contract::CompareRequest request) {
+Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const RequestContext& ctx,
+                                             contract::CompareRequest request) {
   const CompareSide &left = request.left, &right = request.right;
   for (const CompareSide* scope : {&left, &right}) {
     CO_TRYV(validate_scope_path(scope->scope, services.limits));

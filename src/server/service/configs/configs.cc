@@ -5,20 +5,23 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/reads/readable_configs.h"
 #include "server/service/errors.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/reads/readable_configs.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
 
 state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permission permission) {
-  return [caller = ctx.caller, permission](const ConfigAddress& address) { return caller->has_permission(permission, address); };
+  return [caller = ctx.caller, permission](const ConfigAddress& address) {
+    return caller->has_permission(permission, address);
+  };
 }
 
-Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueEncryptionMode value_mode) {
+Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                               ValueEncryptionMode value_mode) {
   TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, address));
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (release && !release->deleted) services.read_counts->add(release->address.environment);
@@ -26,16 +29,17 @@ Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& c
   return reveal_or_mask(services, ctx, std::move(release));
 }
 
-Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                              ReleaseNumber release_number) {
+Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
+                                                   const ConfigAddress& address, ReleaseNumber release_number) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::release_read, address));
   ReleasePtr published = services.view.find(address.to_string());
   QueryResult<ReleasePtr> found;
   if (published && !published->deleted && published->number == release_number) {
     found.value = std::move(published);
   } else {
-    CO_TRY(found, co_await query_history(services, ctx, WorkKind::query,
-                                         [&](const HistorySource& source) { return source.load_release(address, release_number); }));
+    CO_TRY(found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+             return source.load_release(address, release_number);
+           }));
   }
   // Older releases are for comparison, not for applications: encrypted values are not decrypted.
   CO_TRY(found.value, reveal_or_mask(services, ctx, with_encrypted_values(std::move(found.value))));
@@ -44,8 +48,9 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
 
 namespace {
 
-log::Command make_publish_command(const ServiceContext& services, const RequestContext& ctx, const PublishRequest& request, Format format,
-                        const ContentCheckResult& check_result) {
+log::Command make_publish_command(const ServiceContext& services, const RequestContext& ctx,
+                                  const PublishRequest& request, Format format,
+                                  const ContentCheckResult& check_result) {
   const ConfigAddress& address = request.address;
   log::Command command;
   log::PublishConfigs& payload = *command.mutable_publish_configs();
@@ -84,9 +89,11 @@ Task<Result<PublishResult>> publish(ServiceContext& services, const RequestConte
   ProposalRetryPolicy retry;
   WarningsByAddress warnings;
   do {
-    const ContentPolicy policy = make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
+    const ContentPolicy policy =
+        make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
     CO_TRY(ContentCheckResult check_result,
-           co_await check_and_encrypt_content(services, ctx, policy, address.name, format, request.content, to_plaintext_policy(request.force)));
+           co_await check_and_encrypt_content(services, ctx, policy, address.name, format, request.content,
+                                              to_plaintext_policy(request.force)));
     outcome = co_await propose(services, ctx, make_publish_command(services, ctx, request, format, check_result));
     warnings[address.to_string()] = std::move(check_result.warnings);
   } while (co_await retry.should_retry(services, ctx, outcome));
@@ -94,8 +101,9 @@ Task<Result<PublishResult>> publish(ServiceContext& services, const RequestConte
   co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
 }
 
-Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name, bool force,
-                         log::PublishConfigs::Item& out, WarningsByAddress& warnings) {
+Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                    std::string_view name, bool force, log::PublishConfigs::Item& out,
+                                    WarningsByAddress& warnings) {
   // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
   // is published.
   auto draft = co_await query_state(services, ctx, WorkKind::query,
@@ -111,10 +119,11 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
     format = draft->format;
     draft_md5 = draft->md5;
     const bool hidden = is_draft_hidden(services, ctx, address, *draft);
-    CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
+    CO_TRY(draft,
+           decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
     if (secret) CO_TRYV(check_not_masked(draft->content, name));
-    auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
-                                           draft->content, to_plaintext_policy(force));
+    auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret),
+                                                      name, format, draft->content, to_plaintext_policy(force));
     end_secret_validation(ctx);
     if (!checked && hidden) {
       co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = draft->author});
@@ -131,14 +140,16 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
   out.set_format(std::string(to_string(format)));
   if (check_result.schema_revision != 0) out.set_schema_revision(check_result.schema_revision);
   if (draft && services.keyring) {
-    set_command_content(services.keyring.get(), address, secret, std::move(draft->content), std::move(check_result), out);
+    set_command_content(services.keyring.get(), address, secret, std::move(draft->content), std::move(check_result),
+                        out);
     out.set_has_draft_content(true);
   }
   out.set_md5(std::move(draft_md5));
   co_return Result<>{};
 }
 
-Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx, PublishDraftRequest request) {
+Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
+                                          PublishDraftRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
@@ -164,8 +175,9 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
   co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
 }
 
-Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string comment,
-                                   std::optional<ExpectedRevision> expected) {
+Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
+                                          const ConfigAddress& address, std::string comment,
+                                          std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::config_delete, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
@@ -178,19 +190,21 @@ Task<Result<PublishResult>> delete_config(ServiceContext& services, const Reques
   co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
-Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
-                                                    PageRequest page) {
+Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,
+                                                           state::ConfigFilter filter, PageRequest page) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
-                              filter.application));
+                             filter.application));
   filter.decrypt_content = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
-                                               std::string_view content) -> std::optional<std::string> {
+                                                           std::string_view content) -> std::optional<std::string> {
     if (!can_decrypt(keyring.get(), address)) return std::nullopt;
-    return reveal_text(keyring.get(), ctx, {.address = address, .content = content, .is_secret = true, .release_number = release_number});
+    return reveal_text(keyring.get(), ctx,
+                       {.address = address, .content = content, .is_secret = true, .release_number = release_number});
   };
   filter.exclude_secrets = ctx.caller->kind == identity::Caller::Kind::anonymous;
   filter.visible_scopes = readable_scopes(*ctx.caller);
   filter.secret_scopes = readable_scopes(*ctx.caller, Permission::reveal);
-  const WorkKind work = filter.search_target == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
+  const WorkKind work =
+      filter.search_target == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
   CO_TRY(auto found, co_await query_state(services, ctx, work, [&](const state::Queries& queries) {
            return queries.list_configs(filter, page, make_visibility_filter(ctx, Permission::read));
          }));

@@ -11,8 +11,8 @@
 #include "documents/lint/problem.h"
 #include "model/types.h"
 #include "server/service/configs/expected_revision.h"
-#include "server/service/history/history_source.h"
 #include "server/service/context.h"
+#include "server/service/history/history_source.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::service {
@@ -26,10 +26,11 @@ struct PublishedConfig {
   bool unchanged = false;  // not changed, because the same content was already published
   std::string format;
   bool deleted = false;
-  bool is_first_release = false;  // the config has never existed before; after a restore, its version can be higher than 1
+  bool is_first_release =
+      false;  // the config has never existed before; after a restore, its version can be higher than 1
   std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
   std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
-  std::string rollout_skip_reason{};                     // why it needed no steps, although its environment requires them
+  std::string rollout_skip_reason{};         // why it needed no steps, although its environment requires them
 };
 
 struct PublishResult {
@@ -40,9 +41,10 @@ struct PublishResult {
   bool emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
   std::vector<std::string> gray_group_configs{};  // for a gray release: the other configs for which the same was done
-  std::vector<PublishedConfig> shadowed_by_gray{};  // for a dry run: key and gray_releases of configs with gray releases
-  std::optional<RolloutStatus> rollout{};    // also after a dry run, then without a name
-  std::vector<std::string> abandoned_rollouts{};      // names of the rollouts that it has replaced
+  std::vector<PublishedConfig>
+      shadowed_by_gray{};                         // for a dry run: key and gray_releases of configs with gray releases
+  std::optional<RolloutStatus> rollout{};         // also after a dry run, then without a name
+  std::vector<std::string> abandoned_rollouts{};  // names of the rollouts that it has replaced
 };
 
 struct PublishRequest {
@@ -52,8 +54,8 @@ struct PublishRequest {
   std::optional<bool> secret;    // absent: unchanged, even if the config was deleted before
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;
-  bool force = false;              // makes a new release of the same content, so that watchers are notified again
-  bool allow_empty = false;       // accepts blank content for a config that has content
+  bool force = false;                // makes a new release of the same content, so that watchers are notified again
+  bool allow_empty = false;          // accepts blank content for a config that has content
   bool via_compat_protocol = false;  // its client reads back what it wrote, so it is refused if it needs a rollout
   std::string declared_type{}, encrypted_data_key{};  // as in log::PublishConfigs::Membership
 };
@@ -70,27 +72,30 @@ struct PublishDraftRequest {
 
 // How encrypted values are returned.
 enum class ValueEncryptionMode {
-  decrypted,   // decrypted, if the caller may see them
+  decrypted,  // decrypted, if the caller may see them
   encrypted,  // encrypted, for clients that edit the config and publish it again
 };
 // The release that the caller's instance gets, or the tombstone, from this thread's memory; null if the config has
 // never existed. Secret configs are masked by show() in server/service/secrets/secret_visibility.h.
-Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
+Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                               ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
 // not_found if there is no such release.
-Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                              ReleaseNumber release_number);
+Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx,
+                                                   const ConfigAddress& address, ReleaseNumber release_number);
 
 Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
 // Checks the draft's content, publishes it, and removes the draft. conflict if the draft is not the expected one or was
 // saved in the meantime, or if the config has changed since the draft was created (unless `expected` is the new
 // revision).
-Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx, PublishDraftRequest request);
-Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string comment,
-                                   std::optional<ExpectedRevision> expected);
+Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
+                                          PublishDraftRequest request);
+Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
+                                          const ConfigAddress& address, std::string comment,
+                                          std::optional<ExpectedRevision> expected);
 
 // Lists only configs that the caller may read.
-Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
-                                                    PageRequest page);
+Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,
+                                                           state::ConfigFilter filter, PageRequest page);
 
 // A filter for Queries that selects the configs that the caller may see. Any thread may call it.
 state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permission permission);

@@ -18,10 +18,13 @@ using testing::HasSubstr;
 const ConfigAddress kAddress = ConfigAddress::parse("dev/shop/default/application.yaml").value();
 
 Result<PublishResult> publish(TestNode& node, const RequestContext& ctx, const std::string& content,
-                       std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
-  return node.run(service::publish(
-      node.services(), ctx,
-      {.address = address, .content = content, .format = std::nullopt, .comment = "why", .expected_revision = expected}));
+                              std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
+  return node.run(service::publish(node.services(), ctx,
+                                   {.address = address,
+                                    .content = content,
+                                    .format = std::nullopt,
+                                    .comment = "why",
+                                    .expected_revision = expected}));
 }
 
 Code result_code(const auto& result) {
@@ -72,12 +75,12 @@ TEST(Publish, AcceptsOneOfTwoChangesBasedOnTheSameRevision) {
   TestNode node;
   const auto seen = publish(node, node.admin_context(), "a: 1\n")->revision;
   const RequestContext first_ctx = node.admin_context(), other = node.admin_context();
-  auto first = node.start(
-      service::publish(node.services(), first_ctx,
-                       {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
-  auto second = node.start(
-      service::publish(node.services(), other,
-                       {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
+  auto first = node.start(service::publish(
+      node.services(), first_ctx,
+      {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
+  auto second = node.start(service::publish(
+      node.services(), other,
+      {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
   const auto a = first->wait_for_result(), b = second->wait_for_result();
   EXPECT_NE(a.has_value(), b.has_value());
   EXPECT_EQ((a ? b : a).error().code, Code::conflict);
@@ -113,9 +116,9 @@ TEST(Publish, KeepsTheFormatUntilAnotherIsGiven) {
   TestNode node;
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/settings").value();
   const auto with = [&](std::string content, std::optional<Format> format) {
-    return node.run(
-        service::publish(node.services(), node.admin_context(),
-                         {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected_revision = {}}));
+    return node.run(service::publish(
+        node.services(), node.admin_context(),
+        {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected_revision = {}}));
   };
   ASSERT_TRUE(with("{}", Format::json));
   EXPECT_EQ(result_code(with("no json", std::nullopt)), Code::invalid_argument);
@@ -130,9 +133,12 @@ TEST(Publish, LimitsSizeAndComment) {
   const auto large = publish(node, node.admin_context(), std::string(101, '#'));
   ASSERT_EQ(result_code(large), Code::exhausted);
   EXPECT_THAT(large.error().details_json, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
-  const auto long_comment = node.run(service::publish(
-      node.services(), node.admin_context(),
-      {.address = kAddress, .content = "", .format = std::nullopt, .comment = std::string(4097, 'x'), .expected_revision = {}}));
+  const auto long_comment = node.run(service::publish(node.services(), node.admin_context(),
+                                                      {.address = kAddress,
+                                                       .content = "",
+                                                       .format = std::nullopt,
+                                                       .comment = std::string(4097, 'x'),
+                                                       .expected_revision = {}}));
   EXPECT_EQ(result_code(long_comment), Code::invalid_argument);
 }
 
@@ -151,22 +157,26 @@ TEST(Publish, RequiresPermissionAndRecordsRefusals) {
 
 TEST(Publish, RejectsAnUnknownEnvironment) {
   TestNode node;
-  EXPECT_EQ(result_code(publish(node, node.admin_context(), "", {}, ConfigAddress::parse("pord/a/b/c").value())), Code::not_found);
+  EXPECT_EQ(result_code(publish(node, node.admin_context(), "", {}, ConfigAddress::parse("pord/a/b/c").value())),
+            Code::not_found);
 }
 
 TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   TestNode node;
   const RequestContext admin = node.admin_context();
-  ASSERT_TRUE(node.run(
-      save_draft(node.services(), admin, {.address = kAddress, .content = "{}", .format = Format::json, .expected_revision = {}})));
-  const auto change = node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), admin,
+                          {.address = kAddress, .content = "{}", .format = Format::json, .expected_revision = {}})));
+  const auto change =
+      node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "{}");
   EXPECT_EQ(release->format, Format::json);
   EXPECT_EQ(release->sha256, sha256_hex("{}"));
   EXPECT_EQ(result_code(node.run(read_draft(node.services(), admin, kAddress))), Code::not_found);
-  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))),
+            Code::not_found);
 }
 
 TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
@@ -183,7 +193,8 @@ TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
 TEST(PublishDraft, KeepsADraftWithInvalidContent) {
   TestNode node;
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))), Code::invalid_argument);
+  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))),
+            Code::invalid_argument);
   EXPECT_TRUE(node.run(read_draft(node.services(), node.admin_context(), kAddress)));
 }
 
@@ -206,12 +217,15 @@ TEST(PublishDraft, RejectsADraftThatWasSavedAfterTheCheck) {
 
 TEST(PublishDraft, CanBeLimitedToTheReviewedDraft) {
   TestNode node;
-  const auto reviewed = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
-  const auto newer = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n"}));
-  EXPECT_EQ(result_code(node.run(
-                publish_draft(node.services(), node.admin_context(), {.address = kAddress, .expected_draft_revision = reviewed->revision}))),
+  const auto reviewed =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto newer =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n"}));
+  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(),
+                                               {.address = kAddress, .expected_draft_revision = reviewed->revision}))),
             Code::conflict);
-  EXPECT_TRUE(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .expected_draft_revision = newer->revision})));
+  EXPECT_TRUE(node.run(publish_draft(node.services(), node.admin_context(),
+                                     {.address = kAddress, .expected_draft_revision = newer->revision})));
   EXPECT_EQ(node.view().find(kAddress.to_string())->content.unchecked_bytes(), "a: 2\n");
 }
 
@@ -227,16 +241,19 @@ TEST(Delete, LeavesATombstoneAndContinuesTheVersions) {
   ASSERT_TRUE(tombstone && *tombstone);
   EXPECT_TRUE((*tombstone)->deleted);
   EXPECT_EQ((*tombstone)->revision, deleted->revision);
-  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", {}))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", {}))),
+            Code::not_found);
   EXPECT_EQ(publish(node, node.admin_context(), "a: 2\n")->published[0].release_number, 2u);
 }
 
 TEST(Delete, SupportsConditionsAndRequiresItsOwnPermission) {
   TestNode node;
   const auto revision = publish(node, node.admin_context(), "a: 1\n")->revision;
-  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", revision - 1))), Code::conflict);
+  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", revision - 1))),
+            Code::conflict);
   node.create_user("dora", {{.role = Role::developer}});
-  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.make_context(node.make_bearer_token("dora")), kAddress, "", {}))),
+  EXPECT_EQ(result_code(node.run(
+                delete_config(node.services(), node.make_context(node.make_bearer_token("dora")), kAddress, "", {}))),
             Code::permission_denied);
   EXPECT_TRUE(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", revision)));
 }
@@ -245,7 +262,8 @@ TEST(Read, RequiresPermission) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "other"}}});
-  EXPECT_EQ(result_code(read_config(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress)), Code::permission_denied);
+  EXPECT_EQ(result_code(read_config(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress)),
+            Code::permission_denied);
   EXPECT_EQ(result_code(read_config(node.services(), node.anonymous_context(), kAddress)), Code::unauthenticated);
 }
 
@@ -253,8 +271,14 @@ TEST(Read, ReturnsEveryVersion) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   publish(node, node.admin_context(), "a: 2\n");
-  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 1)).value().value->content.unchecked_bytes(), "a: 1\n");
-  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 2)).value().value->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 1))
+                .value()
+                .value->content.unchecked_bytes(),
+            "a: 1\n");
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 2))
+                .value()
+                .value->content.unchecked_bytes(),
+            "a: 2\n");
   EXPECT_EQ(result_code(node.run(read_release(node.services(), node.admin_context(), kAddress, 3))), Code::not_found);
 }
 
@@ -269,18 +293,21 @@ TEST(List, ShowsOnlyReadableConfigs) {
   for (const auto& item : page->items)
     keys.push_back(item.address_text);
   EXPECT_THAT(keys, ElementsAre("dev/shop/default/a", "prod/shop/default/c"));
-  EXPECT_EQ(result_code(node.run(list_configs(node.services(), node.anonymous_context(), {}, {}))), Code::unauthenticated);
+  EXPECT_EQ(result_code(node.run(list_configs(node.services(), node.anonymous_context(), {}, {}))),
+            Code::unauthenticated);
 }
 
 TEST(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
   TestNode node;
-  const auto first = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto first =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
   ASSERT_TRUE(first);
   EXPECT_EQ(first->md5, md5_hex("a: 1\n"));
-  ASSERT_TRUE(node.run(
-      save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n", .expected_revision = first->revision})));
-  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
-                                        {.address = kAddress, .content = "a: 3\n", .expected_revision = first->revision}))),
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
+                                  {.address = kAddress, .content = "a: 2\n", .expected_revision = first->revision})));
+  EXPECT_EQ(result_code(
+                node.run(save_draft(node.services(), node.admin_context(),
+                                    {.address = kAddress, .content = "a: 3\n", .expected_revision = first->revision}))),
             Code::conflict);
   const auto draft = node.run(read_draft(node.services(), node.admin_context(), kAddress));
   ASSERT_TRUE(draft);
@@ -289,13 +316,15 @@ TEST(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
 
 TEST(Drafts, AcceptInvalidContentAndReportIt) {
   TestNode node;
-  const auto unfinished = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\na: 2\n"}));
+  const auto unfinished =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\na: 2\n"}));
   ASSERT_TRUE(unfinished && unfinished->validation_error);
   EXPECT_THAT(unfinished->validation_error->message, HasSubstr("application.yaml: line 2"));
   EXPECT_THAT(unfinished->validation_error->details_json, HasSubstr("\"line\":2"));
   EXPECT_EQ(unfinished->md5, md5_hex("a: 1\na: 2\n"));
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->content, "a: 1\na: 2\n");
-  const auto finished = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto finished =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
   EXPECT_FALSE(finished->validation_error);
   EXPECT_EQ(finished->md5, md5_hex("a: 1\n"));
 }
@@ -304,16 +333,18 @@ TEST(Drafts, MustBeTextWithinTheSizeLimit) {
   TestNode node;
   node.services().limits.max_content_bytes = 10;
   EXPECT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "\xff"}))),
+  EXPECT_EQ(result_code(
+                node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "\xff"}))),
             Code::invalid_argument);
-  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = std::string(11, 'x')}))),
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
+                                            {.address = kAddress, .content = std::string(11, 'x')}))),
             Code::exhausted);
 }
 
 TEST(Drafts, KeepTheirFormatWhenSavedAgain) {
   TestNode node;
-  ASSERT_TRUE(
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "x", .format = Format::text})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
+                                  {.address = kAddress, .content = "x", .format = Format::text})));
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "y"})));
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->format, Format::text);
 }
@@ -342,8 +373,10 @@ TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(release->rolled_back_from, 1u);
-  EXPECT_EQ(result_code(node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 9, "", {}))), Code::not_found);
-  EXPECT_EQ(result_code(node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 1, "", change->revision - 1))),
+  EXPECT_EQ(result_code(node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 9, "", {}))),
+            Code::not_found);
+  EXPECT_EQ(result_code(node.run(
+                roll_back_config(node.services(), node.admin_context(), kAddress, 1, "", change->revision - 1))),
             Code::conflict);
   const auto history = node.run(service::list_releases(node.services(), node.admin_context(), kAddress, {}));
   ASSERT_TRUE(history);
@@ -357,8 +390,8 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
   publish(node, node.admin_context(), "a: 2\n");
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 3\n"})));
   const auto sides = [&](const char* before, const char* after) {
-    return node.run(
-        load_diff_contents(node.services(), node.admin_context(), kAddress, DiffSide::parse(before).value(), DiffSide::parse(after).value()));
+    return node.run(load_diff_contents(node.services(), node.admin_context(), kAddress, DiffSide::parse(before).value(),
+                                       DiffSide::parse(after).value()));
   };
   EXPECT_EQ(sides("1", "draft")->before, "a: 1\n");
   EXPECT_EQ(sides("1", "draft")->after, "a: 3\n");
@@ -372,13 +405,14 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
 TEST(Compare, ComparesAFirstDraftWithAnEmptyText) {
   TestNode node;
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
-  const auto sides = node.run(load_diff_contents(node.services(), node.admin_context(), kAddress, {}, {.kind = DiffSide::Kind::draft}));
+  const auto sides = node.run(
+      load_diff_contents(node.services(), node.admin_context(), kAddress, {}, {.kind = DiffSide::Kind::draft}));
   ASSERT_TRUE(sides);
   EXPECT_EQ(sides->before, "");
   node.create_user("vera", {{.role = Role::viewer}});
-  EXPECT_EQ(
-      result_code(node.run(load_diff_contents(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress, {}, {.kind = DiffSide::Kind::draft}))),
-      Code::permission_denied);
+  EXPECT_EQ(result_code(node.run(load_diff_contents(node.services(), node.make_context(node.make_bearer_token("vera")),
+                                                    kAddress, {}, {.kind = DiffSide::Kind::draft}))),
+            Code::permission_denied);
 }
 
 TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
@@ -391,8 +425,8 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
     EXPECT_THAT(refused.error(), HasReason("empty_content_replaces_version",
                                            {{"version", 1}, {"key", "dev/shop/default/application.yaml"}}));
   }
-  EXPECT_TRUE(
-      node.run(service::publish(node.services(), node.admin_context(), {.address = kAddress, .content = "", .allow_empty = true})));
+  EXPECT_TRUE(node.run(service::publish(node.services(), node.admin_context(),
+                                        {.address = kAddress, .content = "", .allow_empty = true})));
   EXPECT_TRUE(publish(node, node.admin_context(), "\n")) << "it is blank already";
 }
 
@@ -415,7 +449,8 @@ TEST(Names, RejectDecomposedLetters) {
   const auto refused = publish(node, node.admin_context(), "a: 1\n", {}, decomposed);
   EXPECT_EQ(result_code(refused), Code::invalid_argument);
   EXPECT_THAT(refused.error().message, HasSubstr("ガ.yaml")) << "which can be copied";
-  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = decomposed, .content = "a: 1\n"}))),
+  EXPECT_EQ(result_code(node.run(
+                save_draft(node.services(), node.admin_context(), {.address = decomposed, .content = "a: 1\n"}))),
             Code::invalid_argument);
 }
 

@@ -10,8 +10,8 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -60,18 +60,23 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
              return load_draft_format(queries, address, fallback);
            }));
   }
-  auto check_result = co_await check_content_async(services, ctx, make_content_policy(services, address, is_secret(services, address)),
-                                           *request.format, request.content, address.name);
+  auto check_result =
+      co_await check_content_async(services, ctx, make_content_policy(services, address, is_secret(services, address)),
+                                   *request.format, request.content, address.name);
   if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
   if (published && published->revealed_copy && try_reveal_secret(ctx, published->address_text, published->number)) {
     CO_TRY(request.content,
-           co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
-             const encryption::Document before{.format = published->format, .content = reveal_content(ctx, *published)};
-             // Invalid content is treated as text.
-             const encryption::Document after{.format = check_result ? *request.format : Format::text, .content = request.content};
-             return encryption::restore_encrypted_values(*keyring, address, before, after, encryption::PlaintextPolicy::allow, deadline);
-           }));
+           co_await run_on_worker(
+               services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
+                 const encryption::Document before{.format = published->format,
+                                                   .content = reveal_content(ctx, *published)};
+                 // Invalid content is treated as text.
+                 const encryption::Document after{.format = check_result ? *request.format : Format::text,
+                                                  .content = request.content};
+                 return encryption::restore_encrypted_values(*keyring, address, before, after,
+                                                             encryption::PlaintextPolicy::allow, deadline);
+               }));
   }
   const std::string md5 = md5_hex(request.content);
   Result<log::Outcome> outcome;
@@ -89,16 +94,17 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
   co_return DraftResult{.address = address.to_string(),
-                       .md5 = md5,
-                       .revision = outcome->revision(),
-                       .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
-                       .replayed = outcome->is_duplicate(),
-                       .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
-                       .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
+                        .md5 = md5,
+                        .revision = outcome->revision(),
+                        .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
+                        .replayed = outcome->is_duplicate(),
+                        .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
+                        .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
 }
 
-Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                       std::optional<ExpectedRevision> expected, bool force) {
+Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
+                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected,
+                                        bool force) {
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_discard, address));
   log::Command command;
   log::DiscardDraft& payload = *command.mutable_discard_draft();
@@ -113,8 +119,9 @@ Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestC
 Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
                                       PageRequest page) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
-                              filter.application));
-  filter.decrypt_content = [keyring = services.keyring](std::string_view address, ReleaseNumber, std::string_view content) {
+                             filter.application));
+  filter.decrypt_content = [keyring = services.keyring](std::string_view address, ReleaseNumber,
+                                                        std::string_view content) {
     return decrypt_without_access_check(keyring.get(), address, content);  // for sizes and checksums
   };
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
@@ -124,7 +131,8 @@ Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestCon
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(draft.address));
     const bool secret = is_secret(services, address, draft), is_author = ctx.caller->matches_actor(draft.author);
     if (secret && is_author) mark_response_private(ctx);
-    if (!can_decrypt(services.keyring.get(), draft.address) || (secret && !is_author && !try_reveal_metadata(ctx, address)))
+    if (!can_decrypt(services.keyring.get(), draft.address) ||
+        (secret && !is_author && !try_reveal_metadata(ctx, address)))
       mask_draft(draft);
   }
   co_return found;

@@ -19,11 +19,12 @@ namespace cc::service {
 struct SaveDraftRequest {
   ConfigAddress address;
   std::string content;
-  std::optional<Format> format;      // absent: the format of the draft, otherwise of the config, otherwise by its name
-  std::optional<ExpectedRevision> expected_revision;  // revision of the draft; absent: there is none, or it is the caller's own
-  std::optional<ReleaseNumber> base_release;       // the release on which the content is based; absent: the newest
-  bool force = false;                // also replaces another user's draft
-  bool allow_empty = false;         // accepts blank content for a config that has content
+  std::optional<Format> format;  // absent: the format of the draft, otherwise of the config, otherwise by its name
+  std::optional<ExpectedRevision>
+      expected_revision;                      // revision of the draft; absent: there is none, or it is the caller's own
+  std::optional<ReleaseNumber> base_release;  // the release on which the content is based; absent: the latest
+  bool force = false;                         // also replaces another user's draft
+  bool allow_empty = false;                   // accepts blank content for a config that has content
 };
 
 struct DraftResult {
@@ -31,16 +32,18 @@ struct DraftResult {
   Revision revision = 0;
   ReleaseNumber base_release = 0;  // see Draft::base_version
   bool replayed = false;
-  std::optional<Error> validation_error;           // the reason why it cannot be published; absent for a discarded draft
+  std::optional<Error> validation_error;  // the reason why it cannot be published; absent for a discarded draft
   std::vector<lint::Problem> warnings{};  // about its content
 };
 
 // Drafts of secret configs are masked by server/service/secrets/secret_visibility.h, also in lists.
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
 Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestContext& ctx, SaveDraftRequest request);
-Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                       std::optional<ExpectedRevision> expected, bool force);
+Task<Result<DraftResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
+                                        const ConfigAddress& address, std::optional<ExpectedRevision> expected,
+                                        bool force);
 // Lists the drafts that the caller may see, without content.
-Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter, PageRequest page);
+Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestContext& ctx, state::ConfigFilter filter,
+                                      PageRequest page);
 
 }  // namespace cc::service

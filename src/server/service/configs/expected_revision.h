@@ -14,8 +14,8 @@ struct ExpectedRevision {
     return expected;
   }
 
-  Revision revision;  // 0: it must not exist
-  bool match_any = false;   // any revision, but it must exist
+  Revision revision;       // 0: it must not exist
+  bool match_any = false;  // any revision, but it must exist
 };
 
 }  // namespace cc::service

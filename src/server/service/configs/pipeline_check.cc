@@ -47,7 +47,7 @@ struct PipelineFile {
 // A content that is no longer served, because people or the leader have intervened.
 struct ReplacedContent {
   ReleasePtr content;  // null: the config was deleted then
-  Error description;          // who did what
+  Error description;   // who did what
   bool is_manual = false;
 };
 
@@ -82,7 +82,9 @@ std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view v
   if (value.size() > kMax || value.find_first_of(" \t\r\n,;&?|") != std::string_view::npos) return std::nullopt;
   std::string spaced;
   for (const char c : value)
-    spaced += std::ispunct(static_cast<unsigned char>(c)) != 0 && !std::string_view(".-_").contains(c) ? ' ' : to_ascii_lower(c);
+    spaced += std::ispunct(static_cast<unsigned char>(c)) != 0 && !std::string_view(".-_").contains(c)
+                  ? ' '
+                  : to_ascii_lower(c);
   std::vector<std::string> words;
   for (const std::string_view written : split(spaced, ' ')) {
     if (std::string word = normalize_literal(written); !word.empty()) words.push_back(std::move(word));
@@ -92,7 +94,8 @@ std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view v
 
 // What another value must not have in common with this one, to be a correction of it. That is its words as a whole, and
 // each that `before` lacks. Of a value that is not simple, nobody knows the wrong part: it resembles any other.
-std::vector<std::optional<std::string>> value_fingerprints(std::string_view value, std::optional<std::string_view> before) {
+std::vector<std::optional<std::string>> value_fingerprints(std::string_view value,
+                                                           std::optional<std::string_view> before) {
   const auto words = tokenize_simple_value(value);
   if (!words) return {std::nullopt};
   const auto old = before ? tokenize_simple_value(*before) : std::nullopt;
@@ -122,20 +125,21 @@ void add_fingerprint_effects(const std::vector<ChangedKey>& rows, ValueEffects& 
     for (const FlatKeyValue& part : row.item_values) {
       if (!trim(part.value).empty()) add(part.key, part.value);
     }
-    if (row.kind == ChangedKey::Kind::moved || (row.kind == ChangedKey::Kind::whole_item && removed.contains(*row.after)))
+    if (row.kind == ChangedKey::Kind::moved ||
+        (row.kind == ChangedKey::Kind::whole_item && removed.contains(*row.after)))
       effects.insert({EffectKind::added, "(order)", "", std::nullopt, row.key});
   }
 }
 
 // `content`: nullopt for a deletion. `is_exact`: values that only resemble each other have different effects.
 Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& current, Format format,
-                                std::optional<std::string_view> content, bool is_exact, const Deadline& deadline) {
+                                     std::optional<std::string_view> content, bool is_exact, const Deadline& deadline) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::added : EffectKind::removed, "/", "", "", ""});
   if (current.deleted) return effects;
   const auto rows = diff_keys(current.format, read_for_validation(ctx, current), content ? format : current.format,
-                                 content.value_or(""), deadline);
+                              content.value_or(""), deadline);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
   const bool has_notations = format == Format::yaml || format == Format::json;
   for (const ChangedKey& row : *rows) {
@@ -166,8 +170,10 @@ bool is_access_key(std::string_view author) {
   return author.starts_with("key:");
 }
 
-// `reverting`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay, too.
-std::optional<std::string> find_undone_key(const ValueEffects& proposed, const ValueEffects& reverting, bool keeps_newer) {
+// `reverting`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay,
+// too.
+std::optional<std::string> find_undone_key(const ValueEffects& proposed, const ValueEffects& reverting,
+                                           bool keeps_newer) {
   for (ValueEffect effect : proposed) {
     if ((keeps_newer || effect.kind != EffectKind::replaced) && has_effect(reverting, effect)) return effect.key;
     if (!keeps_newer || effect.kind == EffectKind::added) continue;
@@ -184,7 +190,8 @@ Error intervention_error(const ReleaseInfo& release) {
   if (release.rolled_back_from) description = errors::PipelineRolledBack{.author = release.author, .time = time};
   const std::string& reason = release.emergency_reason.empty() ? release.comment : release.emergency_reason;
   if (reason.empty()) return description;
-  return std::move(description).with_advice(errors::ImportReleaseComment{.comment = escape_unprintable(reason, kMaxQuotedReasonBytes)});
+  return std::move(description)
+      .with_advice(errors::ImportReleaseComment{.comment = escape_unprintable(reason, kMaxQuotedReasonBytes)});
 }
 
 class PipelineCheck {
@@ -220,7 +227,8 @@ class PipelineCheck {
     const Release& baseline = known ? *known : current;
     // Without `known`, all contents but the hidden one would resemble the old one, which would confirm a guess, too.
     const bool is_exact = !known;
-    TRY(const ValueEffects proposed, compute_effects(ctx_, baseline, file.format, content, is_exact, history_.deadline()));
+    TRY(const ValueEffects proposed,
+        compute_effects(ctx_, baseline, file.format, content, is_exact, history_.deadline()));
     bool keeps_newer = since.has_base && !is_reviewed_;
     for (const auto& [old, description, is_manual] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
@@ -231,8 +239,8 @@ class PipelineCheck {
       keeps_newer = keeps_newer && is_manual && !hidden;
       TRY(const ValueEffects reverting,
           compute_effects(ctx_, baseline, old ? old->format : baseline.format,
-                     old ? std::optional<std::string_view>(read_for_validation(ctx_, *old)) : std::nullopt, is_exact,
-                     history_.deadline()));
+                          old ? std::optional<std::string_view>(read_for_validation(ctx_, *old)) : std::nullopt,
+                          is_exact, history_.deadline()));
       const auto key = find_undone_key(proposed, reverting, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(description);
@@ -245,9 +253,9 @@ class PipelineCheck {
 
  private:
   struct Interventions {
-    std::vector<ReplacedContent> replaced;  // releases from the newest to the oldest, then rollouts
+    std::vector<ReplacedContent> replaced;  // releases from the latest to the oldest, then rollouts
     bool has_base = false;                  // it is known when the pipeline last had the config
-    ReleaseInfo latest{};                   // the newest release that is not the copy of a restore
+    ReleaseInfo latest{};                   // the latest release that is not the copy of a restore
   };
 
   bool is_hidden(const Release& release) const { return is_hidden_from_caller(ctx_, release); }
@@ -257,7 +265,8 @@ class PipelineCheck {
     const Release& current = *file.current;
     const auto open = [&](std::string_view stored) {
       return std::optional(
-          reveal_text(keyring_, ctx_, {.address = current.address_text, .content = stored, .is_secret = false}).value_or(""));
+          reveal_text(keyring_, ctx_, {.address = current.address_text, .content = stored, .is_secret = false})
+              .value_or(""));
     };
     if (!file.from_draft) return open(file.stored);
     const auto draft = queries_.get_draft(current.address);
@@ -295,7 +304,7 @@ class PipelineCheck {
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
       const bool is_user_draft = is_access_key(release.author) && release.change_request_id == 0 &&
-                                      !release.draft_author.empty() && !is_access_key(release.draft_author);
+                                 !release.draft_author.empty() && !is_access_key(release.draft_author);
       const bool is_from_files = !release.source_json.empty() && !is_user_draft;
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
@@ -339,10 +348,12 @@ class PipelineCheck {
       ++count;
       TRY(ReleasePtr content, history_.load_gray_content(current.address, period->content_revision));
       if (is_manual && content->source_json.empty()) continue;
-      if (content->change_request_id != 0 && caller_.matches_actor(period->ended_by)) continue;  // it has updated its own request
-      replaced.push_back({std::move(content),
-                          errors::PipelineRolloutStopped{
-                              .name = period->name, .author = period->ended_by, .time = format_timestamp(period->ended_at)}});
+      if (content->change_request_id != 0 && caller_.matches_actor(period->ended_by))
+        continue;  // it has updated its own request
+      replaced.push_back(
+          {std::move(content),
+           errors::PipelineRolloutStopped{
+               .name = period->name, .author = period->ended_by, .time = format_timestamp(period->ended_at)}});
     }
     return {};
   }
@@ -364,8 +375,8 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const l
   const auto add = [&](const log::ConfigAddress& key, const auto& item, bool from_draft, std::string_view draft_md5) {
     ReleasePtr current = services.view.find(format_log_address(key));
     if (!current || item.rolled_back_from() != 0) return;
-    files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(Format::text), item.content(),
-                     from_draft, draft_md5});
+    files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(Format::text),
+                     item.content(), from_draft, draft_md5});
   };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs())
     add(item.address(), item, item.from_draft(), item.from_draft() ? std::string_view(item.md5()) : "");
@@ -389,7 +400,7 @@ std::string get_release_source(const RequestContext& ctx) {
 bool needs_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
   if (ctx.pipeline) {
     return !ctx.pipeline->force && (command.has_publish_configs() || command.has_put_change_request() ||
-                                     command.put_gray_release().has_content());
+                                    command.put_gray_release().has_content());
   }
   // force=true does not skip unchanged contents. Rollbacks and imports have an action.
   const log::PublishConfigs& publishing = command.publish_configs();
@@ -398,7 +409,9 @@ bool needs_pipeline_check(const ServiceContext& services, const RequestContext& 
     return false;
   // Most publishes need no look at the history.
   return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::Item& item) {
-    if (services.user_directory->requires_rollout(item.address().environment(), item.address().application(), item.address().name())) return true;
+    if (services.user_directory->requires_rollout(item.address().environment(), item.address().application(),
+                                                  item.address().name()))
+      return true;
     const ReleasePtr current = services.view.find(format_log_address(item.address()));
     return current && current->rolled_back_from;
   });

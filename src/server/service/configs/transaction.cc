@@ -14,11 +14,11 @@ namespace {
 
 Result<> authorize_write(ServiceContext& services, const RequestContext& ctx, const WriteOperation& write) {
   return write.is_deletion ? authorize(services, ctx, Permission::remove, AuditAction::config_delete, write.address)
-                      : authorize(services, ctx, Permission::publish, AuditAction::config_publish, write.address);
+                           : authorize(services, ctx, Permission::publish, AuditAction::config_publish, write.address);
 }
 
-Task<Result<log::Command>> make_transaction_command(ServiceContext& services, const RequestContext& ctx, const Transaction& transaction,
-                                      WarningsByAddress& warnings) {
+Task<Result<log::Command>> make_transaction_command(ServiceContext& services, const RequestContext& ctx,
+                                                    const Transaction& transaction, WarningsByAddress& warnings) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(transaction.comment);
@@ -32,7 +32,8 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
       continue;
     }
     if (write.draft_revision) {
-      CO_TRYV(co_await add_draft_to_command(services, ctx, write.address, write.address.to_string(), false, item, warnings));
+      CO_TRYV(co_await add_draft_to_command(services, ctx, write.address, write.address.to_string(), false, item,
+                                            warnings));
       to_proto(ExpectedRevision(*write.draft_revision), *item.mutable_expected_draft());
       continue;
     }
@@ -44,12 +45,15 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     const ContentPolicy policy = make_content_policy(services, write.address, is_secret(services, write.address));
     std::string content = write.content;
     CO_TRY(ContentCheckResult check_result,
-           co_await check_and_encrypt_content(services, ctx, policy, write.address.name, format, content, to_plaintext_policy(false)));
+           co_await check_and_encrypt_content(services, ctx, policy, write.address.name, format, content,
+                                              to_plaintext_policy(false)));
     warnings[write.address.to_string()] = check_result.warnings;
     item.set_format(std::string(to_string(format)));
-    if (is_secret(services, write.address)) mark_same_as_published(services.view.find(write.address.to_string()), check_result, item);
+    if (is_secret(services, write.address))
+      mark_same_as_published(services.view.find(write.address.to_string()), check_result, item);
     set_command_warnings(policy.is_secret, check_result.warnings, item);
-    set_command_content(services.keyring.get(), write.address, policy.is_secret, content, std::move(check_result), item);
+    set_command_content(services.keyring.get(), write.address, policy.is_secret, content, std::move(check_result),
+                        item);
     if (write.flags) item.set_flags(*write.flags);
   }
   enable_skip_unchanged(services, ctx, publishing);
@@ -64,7 +68,8 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
 
 }  // namespace
 
-Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction) {
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
+                                               Transaction transaction) {
   for (WriteOperation& write : transaction.writes) {
     CO_TRYV(authorize_write(services, ctx, write));
     CO_TRYV(resolve_expected_revision(services, ctx, write.address, write.expected_revision));

@@ -24,19 +24,20 @@ struct WriteOperation {
   std::optional<std::uint64_t> flags;  // absent: unchanged
   std::optional<ExpectedRevision> expected_revision;
   std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`
-  bool allow_empty = true;         // accepts blank content for a config that has content
+  bool allow_empty = true;                   // accepts blank content for a config that has content
 };
 
 struct Transaction {
   std::vector<WriteOperation> writes;  // each config at most once
   std::string comment;
   std::vector<view::WatchKey> read_set;  // the configs that the client has read, and on which the writes depend
-  bool via_compat_protocol = false;     // as in PublishRequest
+  bool via_compat_protocol = false;      // as in PublishRequest
 };
 
 // Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the
-// expected state, if a draft was saved again, if a config has changed since its draft was created (unless `expected_revision` is
-// the new revision), or if a config in `read_set` has changed since its revision.
-Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction);
+// expected state, if a draft was saved again, if a config has changed since its draft was created (unless
+// `expected_revision` is the new revision), or if a config in `read_set` has changed since its revision.
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
+                                               Transaction transaction);
 
 }  // namespace cc::service

@@ -7,13 +7,13 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/gray/errors.h"
 #include "server/service/gray/gray_guard.h"
 #include "server/service/gray/rollouts.h"
-#include "server/service/run_on_worker.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/encryption/inline_values.h"
@@ -86,22 +86,24 @@ namespace {
 // Encrypts values again that the author has seen decrypted, in the gray release or in the published release, and
 // refuses others in clear. The values of the published release are encrypted first, so that the second step detects
 // secrets that were added in clear to the gray release.
-Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestContext& ctx, const GrayChange& change, Format format,
-                                 std::string& content) {
+Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
+                                     Format format, std::string& content) {
   const ReleasePtr gray = find_gray(services, change.address, change.name);
   if (!services.keyring || !gray || !gray->revealed_copy) co_return Result<>{};
-  const auto encrypt = [&, keyring = services.keyring,
-                     published = services.view.find(change.address.to_string())](const Deadline& deadline) -> Result<> {
+  const auto encrypt = [&, keyring = services.keyring, published = services.view.find(change.address.to_string())](
+                           const Deadline& deadline) -> Result<> {
     if (!validate_syntax(format, content)) return {};  // invalid content is refused later
-    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow, deadline));
-    TRY(content, reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
+    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow,
+                                        deadline));
+    TRY(content,
+        reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
     return {};
   };
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, encrypt);
 }
 
-Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& ctx, const GrayChange& change, log::PutGrayRelease& out,
-                                std::vector<lint::Problem>& warnings) {
+Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
+                                log::PutGrayRelease& out, std::vector<lint::Problem>& warnings) {
   const ConfigAddress& address = change.address;
   const bool secret = is_secret(services, address);
   std::string content = *change.content;
@@ -109,8 +111,9 @@ Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& 
   if (secret) CO_TRYV(check_not_masked(content, address.name));
   const Format format = change.format.value_or(default_config_format(services, address, content));
   CO_TRYV(co_await reencrypt_gray_values(services, ctx, change, format, content));
-  CO_TRY(ContentCheckResult check_result, co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), address.name,
-                                                      format, content, to_plaintext_policy(change.force)));
+  CO_TRY(ContentCheckResult check_result,
+         co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), address.name,
+                                            format, content, to_plaintext_policy(change.force)));
   warnings = std::move(check_result.warnings);
   log::PublishConfigs::Item& item = *out.mutable_content();
   item.set_format(std::string(to_string(format)));
@@ -118,8 +121,8 @@ Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& 
   co_return Result<>{};
 }
 
-Task<Result<log::Command>> make_gray_command(ServiceContext& services, const RequestContext& ctx, const GrayChange& change,
-                                      std::vector<lint::Problem>& warnings) {
+Task<Result<log::Command>> make_gray_command(ServiceContext& services, const RequestContext& ctx,
+                                             const GrayChange& change, std::vector<lint::Problem>& warnings) {
   log::Command command;
   log::PutGrayRelease& payload = *command.mutable_put_gray_release();
   to_proto(change.address, *payload.mutable_address());
@@ -149,7 +152,7 @@ Task<Result<>> check_resumed_steps(ServiceContext& services, const RequestContex
 }
 
 log::EndGrayRelease make_end_gray_command(const ConfigAddress& address, std::string name, std::string comment,
-                           const std::optional<ExpectedRevision>& expected, bool promote) {
+                                          const std::optional<ExpectedRevision>& expected, bool promote) {
   log::EndGrayRelease payload;
   to_proto(address, *payload.mutable_address());
   payload.set_name(std::move(name));
@@ -160,8 +163,8 @@ log::EndGrayRelease make_end_gray_command(const ConfigAddress& address, std::str
 }
 
 // The gray release in the state; without a name if there is none.
-Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                              std::string_view name) {
+Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address, std::string_view name) {
   CO_TRY(const auto releases, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address.to_string(), false, {});
          }));
@@ -172,33 +175,35 @@ Task<Result<GrayRelease>> stored_gray_release(ServiceContext& services, const Re
 
 // Returns the other configs whose gray releases change together with this one. The caller needs the permission to
 // publish for all of them, unless the change `only_stops`: each team can stop what harms its instances.
-Result<std::vector<ConfigAddress>> authorize_others(ServiceContext& services, const RequestContext& ctx, AuditAction action,
-                                                const GrayRelease& gray, bool only_stops) {
+Result<std::vector<ConfigAddress>> authorize_others(ServiceContext& services, const RequestContext& ctx,
+                                                    AuditAction action, const GrayRelease& gray, bool only_stops) {
   std::vector<ConfigAddress> others;
   for (const std::string& other : gray.grouped_configs) {
     others.push_back(ConfigAddress::from_parts(split_config_address(other)));
     if (only_stops) continue;
     TRYV(mask_denial_as_not_found(authorize(services, ctx, Permission::publish, action, others.back()),
-                      errors::GrayHasConfigsOfOthers{.name = gray.name}));
+                                  errors::GrayHasConfigsOfOthers{.name = gray.name}));
   }
   return others;
 }
 
 bool only_pauses(const RequestContext& ctx, const GrayChange& change) {
-  return change.paused == true && !change.content && !change.format && !change.rule && !change.share && !change.comment &&
-         !change.steps && ctx.emergency_reason.empty();
+  return change.paused == true && !change.content && !change.format && !change.rule && !change.share &&
+         !change.comment && !change.steps && ctx.emergency_reason.empty();
 }
 
 void keep_readable_configs(const RequestContext& ctx, std::vector<std::string>& addresses) {
-  std::erase_if(
-      addresses, [&](const std::string& address) { return !ctx.caller->has_permission(Permission::read, ConfigAddress::from_parts(split_config_address(address))); });
+  std::erase_if(addresses, [&](const std::string& address) {
+    return !ctx.caller->has_permission(Permission::read, ConfigAddress::from_parts(split_config_address(address)));
+  });
 }
 
 // Before more instances get the gray releases of these configs: checks their contents like a publish, because schemas
 // and refused warnings may have changed since. Returns the value for `schemas` of the command, without which the log
 // refuses it after a change of a schema.
-Task<Result<Revision>> check_gray_contents(ServiceContext& services, const RequestContext& ctx, const std::vector<ConfigAddress>& addresses,
-                                           std::string_view name, WarningsByAddress& warnings) {
+Task<Result<Revision>> check_gray_contents(ServiceContext& services, const RequestContext& ctx,
+                                           const std::vector<ConfigAddress>& addresses, std::string_view name,
+                                           WarningsByAddress& warnings) {
   const Revision schemas = services.schemas->latest_revision;
   for (const ConfigAddress& address : addresses) {
     const ReleasePtr gray = find_gray(services, address, name);
@@ -207,15 +212,17 @@ Task<Result<Revision>> check_gray_contents(ServiceContext& services, const Reque
     // For every caller: all readers of the gray release see why a step has failed.
     policy.redact_errors = gray->secret || is_secret(services, address);
     const std::string& content = read_for_validation(ctx, *gray, policy);
-    CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, gray->format, content, address.name));
+    CO_TRY(ContentCheckResult check_result,
+           co_await check_content_async(services, ctx, policy, gray->format, content, address.name));
     if (!gray->secret) warnings[address.to_string()] = std::move(check_result.warnings);
   }
   co_return schemas;
 }
 
 // Promotes or abandons it, with the gray releases that change together with it.
-Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                       const log::EndGrayRelease& end, WarningsByAddress& warnings) {
+Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestContext& ctx,
+                                       const ConfigAddress& address, const log::EndGrayRelease& end,
+                                       WarningsByAddress& warnings) {
   const AuditAction action = end.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -250,13 +257,15 @@ void redact_gray_release(const ServiceContext& services, const RequestContext& c
   }
   keep_readable_configs(ctx, release.grouped_configs);
   release.steps.encrypted_guard.clear();
-  if (!ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(split_config_address(release.address))))
+  if (!ctx.caller->has_permission(Permission::publish,
+                                  ConfigAddress::from_parts(split_config_address(release.address))))
     release.steps.prometheus_url = release.steps.query = release.steps.webhook_url = "";
 }
 
 }  // namespace
 
-Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const RequestContext& ctx, GrayChange change) {
+Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                GrayChange change) {
   const ConfigAddress& address = change.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_change, address));
   CO_TRYV(validate_gray_name(change.name));
@@ -300,7 +309,8 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
   co_return changed;
 }
 
-Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses, std::string name) {
+Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses,
+                               std::string name) {
   constexpr int kMaxPages = 100;
   const RequestContext short_ctx = with_short_deadline(services, ctx);
   int pages = 0;
@@ -324,8 +334,9 @@ Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& c
   co_return knows_any;
 }
 
-Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
-                                          std::string comment, std::optional<ExpectedRevision> expected) {
+Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                 const ConfigAddress& address, std::string name, std::string comment,
+                                                 std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_promote, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress warnings;
@@ -337,8 +348,9 @@ Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const
   co_return change;
 }
 
-Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
-                                          std::string comment, std::optional<ExpectedRevision> expected) {
+Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                 const ConfigAddress& address, std::string name, std::string comment,
+                                                 std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_abandon, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress none;
@@ -356,7 +368,8 @@ Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string add
   if (gray.name.empty()) co_return gray_not_found_error(addresses.front(), name);
   for (const std::string& other : gray.grouped_configs)
     addresses.push_back(ConfigAddress::from_parts(split_config_address(other)));
-  const identity::CallerPtr author = services.user_directory->find_caller_by_name(gray.steps_actor, services.clock.wall_time());
+  const identity::CallerPtr author =
+      services.user_directory->find_caller_by_name(gray.steps_actor, services.clock.wall_time());
   for (const ConfigAddress& entry : addresses) {
     if (author && author->has_permission(Permission::publish, entry)) continue;
     co_return fail(errors::GrayStepsOwnerMayNotPublish{.user = gray.steps_actor});
@@ -365,11 +378,11 @@ Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string add
   co_return co_await check_gray_contents(services, ctx, addresses, name, accepted);
 }
 
-Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx, std::string address,
-                                                          bool is_prefix) {
+Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx,
+                                                          std::string address, bool is_prefix) {
   const ConfigAddressParts scope = split_config_address(address);
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
-                              scope.application));
+                             scope.application));
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_gray_releases(address, is_prefix, make_visibility_filter(ctx, Permission::read));
          }));
@@ -383,8 +396,8 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
   co_return found;
 }
 
-Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
-                                     ValueEncryptionMode value_mode) {
+Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                     std::string_view name, ValueEncryptionMode value_mode) {
   TRYV(authorize(services, ctx, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
                  address));
   ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);

@@ -26,11 +26,11 @@ struct GrayChange {
   std::optional<GrayRule> rule{};        // the rule without slots
   std::optional<std::uint32_t> share{};  // number of slots; absent at the start: all
   std::optional<std::string> comment{};
-  std::optional<GraySteps> steps{};    // empty: no automatic steps
-  std::string guard_token{};           // with `steps`: for the requests to their guard
-  std::optional<bool> paused{};          // true: pause the steps; false: continue them
+  std::optional<GraySteps> steps{};            // empty: no automatic steps
+  std::string guard_token{};                   // with `steps`: for the requests to their guard
+  std::optional<bool> paused{};                // true: pause the steps; false: continue them
   std::optional<ExpectedRevision> expected{};  // expected state of the gray release; 0: start it
-  bool force = false;                  // see PublishRequest
+  bool force = false;                          // see PublishRequest
   bool allow_empty = false;
 };
 // Checks the steps of the change, if it has any, and encrypts the address of their guard. `before`: the current steps
@@ -52,30 +52,34 @@ struct GrayChangeResult {
 // With RequestContext::dry_run the release is empty.
 Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const RequestContext& ctx, GrayChange change);
 // Publishes its content as the next release of the config and ends the gray release, in one commit.
-Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
-                                          std::string comment, std::optional<ExpectedRevision> expected);
+Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                 const ConfigAddress& address, std::string name, std::string comment,
+                                                 std::optional<ExpectedRevision> expected);
 // Ends the gray release: its instances get the published release again. The result contains the revision of that
 // release.
-Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
-                                          std::string comment, std::optional<ExpectedRevision> expected);
+Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                                 const ConfigAddress& address, std::string name, std::string comment,
+                                                 std::optional<ExpectedRevision> expected);
 
 // For the leader, before an automatic step or promotion: checks what the node checks when a user does the same, with
-// the current permissions of GrayRelease::steps_actor. Returns the value for `schemas` of the command. permission_denied
-// only if these permissions are gone.
+// the current permissions of GrayRelease::steps_actor. Returns the value for `schemas` of the command.
+// permission_denied only if these permissions are gone.
 Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name);
 
-// The gray releases of one config, or with `is_prefix` of all configs below `address` that the caller may read. For secret
-// configs, checksums require the permission `reveal`; the addresses of health checks require the permission to publish.
-Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx, std::string address,
-                                                          bool is_prefix);
+// The gray releases of one config, or with `is_prefix` of all configs below `address` that the caller may read. For
+// secret configs, checksums require the permission `reveal`; the addresses of health checks require the permission to
+// publish.
+Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx,
+                                                          std::string address, bool is_prefix);
 
 // A gray release for the console. Requires the permission to read drafts. "main": the published release, which requires
 // the permission to read.
-Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
-                                     ValueEncryptionMode value_mode);
+Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                     std::string_view name, ValueEncryptionMode value_mode);
 
 // Whether these configs have instances, and the gray release with this name selects none of them. False also if that
 // is unknown: a node does not answer quickly, its list is still filling, or the leader chooses the first instances.
-Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses, std::string name);
+Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses,
+                               std::string name);
 
 }  // namespace cc::service

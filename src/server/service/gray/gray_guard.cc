@@ -6,8 +6,8 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/encrypted_content.h"
-#include "server/notifications/outbound_client.h"
 #include "server/notifications/options.h"
+#include "server/notifications/outbound_client.h"
 #include "server/service/gray/errors.h"
 #include "server/service/secrets/key_rotation.h"
 
@@ -37,7 +37,8 @@ Result<> check_guard_host(std::string_view hosts, const std::string& url) {
   return fail(errors::GrayGuardHostNotAllowed{.host = with_port});
 }
 
-Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token, GraySteps& steps) {
+Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token,
+                       GraySteps& steps) {
   if (!steps.has_guard()) {
     if (token.empty()) return {};
     return fail(errors::GrayGuardMissingForToken{});
@@ -57,7 +58,8 @@ Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, 
   const notifications::OutboundOptions any_address{.address_policy = notifications::AddressPolicy::unchecked};
   if (!is_header_safe(address) || !notifications::validate_url(any_address, address))
     return fail(errors::InvalidGrayGuardAddress{});
-  if (services.notification_options != nullptr) TRYV(check_guard_host(services.notification_options->allowed_guard_hosts, address));
+  if (services.notification_options != nullptr)
+    TRYV(check_guard_host(services.notification_options->allowed_guard_hosts, address));
   if (!services.keyring) return fail(encryption_not_ready_error());
   steps.encrypted_guard = to_base64url(services.keyring->encrypt(kGuardEncryptionContext, address + '\n' + token));
   const std::string server = notifications::url_origin(address);

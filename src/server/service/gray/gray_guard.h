@@ -23,7 +23,8 @@ Result<> check_guard_host(std::string_view hosts, const std::string& url);
 // Encrypts the address of the guard in `steps` and `token`, and leaves only the server in clear: "https://host:port",
 // followed by "/…" if more was given. An address in this short form keeps the guard of `before`, the current steps of
 // the gray release. Does nothing for steps without a guard.
-Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token, GraySteps& steps);
+Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token,
+                       GraySteps& steps);
 
 // corruption if the keyring does not have its key. requires: steps.has_guard()
 Result<GuardCredentials> decrypt_guard(const encryption::Keyring& keyring, const GraySteps& steps);

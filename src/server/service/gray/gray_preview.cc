@@ -11,8 +11,8 @@
 #include "base/text/text.h"
 #include "model/gray.h"
 #include "server/service/authorization.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/gray/gray.h"
+#include "server/service/instances/instance_queries.h"
 #include "store/state/gray/gray_order.h"
 
 namespace cc::service {
@@ -21,7 +21,8 @@ namespace {
 using GrayReleasesByAddress = std::map<std::string, std::vector<GrayRelease>>;
 
 // The gray release as a change would store it, without a content.
-Result<GrayRelease> previewed_release(const contract::GrayPreviewRequest& request, const GrayReleasesByAddress& running) {
+Result<GrayRelease> previewed_release(const contract::GrayPreviewRequest& request,
+                                      const GrayReleasesByAddress& running) {
   GrayRelease release{.address = {}, .name = request.name, .start_revision = std::numeric_limits<Revision>::max()};
   release.rule.group = request.change_request;
   std::vector<GrayRule> others;

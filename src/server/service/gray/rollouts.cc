@@ -9,8 +9,8 @@
 
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/configs.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -35,7 +35,8 @@ bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const
   if (item.remove() || item.format() != to_string(published.format)) return false;
   if (!can_skip_unchanged(services, ctx, published.address)) return false;
   if (item.from_draft() && !item.has_draft_content()) return false;  // the command lacks the content
-  return decrypt_without_access_check(services.keyring.get(), published.address_text, item.content()) == read_for_validation(ctx, published);
+  return decrypt_without_access_check(services.keyring.get(), published.address_text, item.content()) ==
+         read_for_validation(ctx, published);
 }
 
 }  // namespace
@@ -73,10 +74,13 @@ Task<> add_rollout_hints(ServiceContext& services, const RequestContext& ctx, lo
     changed[i]->set_has_no_instances(unused.contains(addresses[i]));
 }
 
-Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address, GrayRule rule, std::uint32_t share) {
+Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address,
+                                   GrayRule rule, std::uint32_t share) {
   constexpr std::size_t kSample = 10'000;
-  const bool needs_steps = services.user_directory->requires_rollout(address.environment, address.application, address.name);
-  if (!needs_steps || !ctx.emergency_reason.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
+  const bool needs_steps =
+      services.user_directory->requires_rollout(address.environment, address.application, address.name);
+  if (!needs_steps || !ctx.emergency_reason.empty() || (!rule.has_audience() && rule.members.empty()))
+    co_return Result<>{};
   CO_TRYV(allocate_slots(rule, share, {}));
   const InstanceRange range{.address = address.to_string()};
   const GrayMatcher matcher(rule, range.address);
@@ -91,10 +95,10 @@ Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx,
     reached += has_gray || matcher.matches(instance.identity) ? 1 : 0;
   }
   if (reached <= 1 || reached * kGraySlotCount <= total * state::kMaxManualShare) co_return Result<>{};
-  co_return fail(
-      errors::GrayReachesTooMany{
-          .environment = address.environment, .key = range.address, .limit = format_slot_percent(state::kMaxManualShare)},
-      R"({"rule":"steps"})");
+  co_return fail(errors::GrayReachesTooMany{.environment = address.environment,
+                                            .key = range.address,
+                                            .limit = format_slot_percent(state::kMaxManualShare)},
+                 R"({"rule":"steps"})");
 }
 
 Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name) {

@@ -17,7 +17,8 @@ Task<> add_rollout_hints(ServiceContext& services, const RequestContext& ctx, lo
 
 // Where changes need steps, refuses a rule by which more than state::kMaxManualShare of the known instances of the
 // config, and more than one, would have gray releases.
-Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address, GrayRule rule, std::uint32_t share);
+Task<Result<>> check_gray_coverage(ServiceContext& services, RequestContext ctx, const ConfigAddress& address,
+                                   GrayRule rule, std::uint32_t share);
 
 // not_found unless the caller may read one of its configs.
 Task<Result<RolloutStatus>> read_rollout(ServiceContext& services, const RequestContext& ctx, std::string name);

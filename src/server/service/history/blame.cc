@@ -36,8 +36,11 @@ ChangeAttribution to_last_change(const ReleaseInfo& release) {
 }
 
 ChangeAttribution make_unknown_change(const ChangeAttribution& oldest, const char* reason) {
-  return {
-      .unknown_reason = reason, .release_number = oldest.release_number, .revision = oldest.revision, .time = oldest.time, .gray_name = oldest.gray_name};
+  return {.unknown_reason = reason,
+          .release_number = oldest.release_number,
+          .revision = oldest.revision,
+          .time = oldest.time,
+          .gray_name = oldest.gray_name};
 }
 
 Result<FlatConfig> flatten_release_verbatim(const RequestContext& ctx, const ReleasePtr& release) {
@@ -80,7 +83,8 @@ class HistoryWalker {
       for (const ReleaseInfo& info : found.value.items) {
         if (!spend(kEntryCost)) return finish(contract::kHistoryTooLong);
         // The view has another revision for instances that have left a gray release.
-        if (change.gray_name.empty() && info.number == change.release_number && !info.deleted) change = to_last_change(info);
+        if (change.gray_name.empty() && info.number == change.release_number && !info.deleted)
+          change = to_last_change(info);
         if (info.number > expected || (info.deleted && !change.gray_name.empty())) continue;
         if (info.deleted)
           return finish(info.number == expected || is_first(change) ? nullptr : contract::kHistoryDeleted);
@@ -89,9 +93,11 @@ class HistoryWalker {
         TRYV(older);
         if (is_hidden_from_caller(ctx_, *older->value)) return finish(contract::kHistorySecret);
         // A restore skips versions. Nodes delete the oldest releases first, so only the archive can have lost some.
-        if (info.number != expected && older->source != archive::ResultSource::local_node) return finish(contract::kHistoryDeleted);
+        if (info.number != expected && older->source != archive::ResultSource::local_node)
+          return finish(contract::kHistoryDeleted);
         if (!spend(kReleaseCost + older->value->content.size())) return finish(contract::kHistoryTooLong);
-        if (reveal_content(ctx_, *older->value) != reveal_content(ctx_, *from) || older->value->format != from->format) {
+        if (reveal_content(ctx_, *older->value) != reveal_content(ctx_, *from) ||
+            older->value->format != from->format) {
           const std::optional<FlatConfig> parsed = parse(older->value);
           if (!parsed) return finish(contract::kHistoryTooLong);
           if (!visit(change, &*parsed)) return {};
@@ -143,19 +149,21 @@ class ValueTracker {
   struct Value {
     std::size_t document = 0;
     FlatKeyValue flat;
-    std::size_t line = 0;  // in the newest release, from 0
+    std::size_t line = 0;  // in the latest release, from 0
   };
 
   ValueTracker(FlatConfig latest, std::vector<Value> values) : config_(std::move(latest)), values_(std::move(values)) {}
 
-  // Calls `on_changed` for each value that `older` lacks or has in another form, and follows only the others. If none is
-  // left, it stays at the newer release.
-  void step_back(const FlatConfig& older, const std::function<void(const Value&, const FlatKeyValue* before)>& on_changed) {
+  // Calls `on_changed` for each value that `older` lacks or has in another form, and follows only the others. If none
+  // is left, it stays at the newer release.
+  void step_back(const FlatConfig& older,
+                 const std::function<void(const Value&, const FlatKeyValue* before)>& on_changed) {
     const KeyMatching pairing(older.documents, config_.documents);
     std::vector<Value> unchanged;
     for (const Value& value : values_) {
       // A value that is a list item gets its meaning from its place, as the branches of a flag's rule do.
-      const KeyMatching::ListItem& item = *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
+      const KeyMatching::ListItem& item =
+          *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
       const bool has_moved = item.moved && item.key == value.flat.key;
       const FlatKeyValue* const before =
           has_moved ? nullptr : pairing.counterpart_value(KeyMatching::after, value.document, value.flat.key);
@@ -180,22 +188,23 @@ class ValueTracker {
 // `value` must be at a release with the content of `from`. It ends at the release that has changed it.
 Result<KeyBlame> trace_value(HistoryWalker& walker, ReleasePtr from, ChangeAttribution change, ValueTracker& value) {
   KeyBlame found;
-  TRYV(walker.walk(std::move(from), std::move(change), [&](const ChangeAttribution& candidate, const FlatConfig* older) {
-    found.last_change = candidate;
-    if (older == nullptr) return false;
-    bool is_unchanged = true;
-    value.step_back(*older, [&](const ValueTracker::Value&, const FlatKeyValue* before) {
-      is_unchanged = false;
-      if (before != nullptr && !older->release->secret) found.previous_value = before->value;
-    });
-    return is_unchanged;
-  }));
+  TRYV(
+      walker.walk(std::move(from), std::move(change), [&](const ChangeAttribution& candidate, const FlatConfig* older) {
+        found.last_change = candidate;
+        if (older == nullptr) return false;
+        bool is_unchanged = true;
+        value.step_back(*older, [&](const ValueTracker::Value&, const FlatKeyValue* before) {
+          is_unchanged = false;
+          if (before != nullptr && !older->release->secret) found.previous_value = before->value;
+        });
+        return is_unchanged;
+      }));
   return found;
 }
 
 // Follows rollbacks to the change that they have restored.
 Result<ChangeAttribution> trace_origin(HistoryWalker& walker, const HistorySource& source, const ConfigAddress& address,
-                                   ChangeAttribution change, ValueTracker& value) {
+                                       ChangeAttribution change, ValueTracker& value) {
   while (change.rolled_back_from) {
     const auto restored = source.load_release(address, *change.rolled_back_from);
     if (!restored && restored.error().code == Code::not_found)
@@ -224,7 +233,8 @@ Result<ChangeAttribution> gray_last_change(const state::Queries& queries, const 
 class LineBlamer {
  public:
   // `config` must have lines.
-  LineBlamer(const RequestContext& ctx, const FlatConfig& config) : ctx_(ctx), newer_(config.release), by_value_({}, {}) {
+  LineBlamer(const RequestContext& ctx, const FlatConfig& config)
+      : ctx_(ctx), newer_(config.release), by_value_({}, {}) {
     const std::string& content = reveal_content(ctx, *newer_);
     const auto ends = static_cast<std::size_t>(std::ranges::count(content, '\n'));
     unassigned_ = ends + (content.empty() || content.ends_with('\n') ? 0 : 1);
@@ -294,20 +304,22 @@ class LineBlamer {
 
   const RequestContext& ctx_;
   // Lines are those of the blamed release, from 0.
-  ReleasePtr newer_;                         // the oldest content so far
-  std::vector<std::size_t> by_text_;         // for each of its lines: the line, or kNone
-  ValueTracker by_value_;                    // the lines with exactly one value
+  ReleasePtr newer_;                       // the oldest content so far
+  std::vector<std::size_t> by_text_;       // for each of its lines: the line, or kNone
+  ValueTracker by_value_;                  // the lines with exactly one value
   std::vector<std::size_t> line_changes_;  // index in changes_, or kNone
-  std::size_t unassigned_ = 0;                     // number of lines without a change
+  std::size_t unassigned_ = 0;             // number of lines without a change
   std::vector<ChangeAttribution> changes_;
 };
 
 }  // namespace
 
-Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, const RequestContext& ctx, contract::BlameRequest request) {
+Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, const RequestContext& ctx,
+                                                   contract::BlameRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
-  if (is_secret(services, address)) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_history, address));
+  if (is_secret(services, address))
+    CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_history, address));
   ReleasePtr release = services.view.find(address.to_string());
   if (request.release_number) {
     CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
@@ -328,25 +340,26 @@ Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, con
       });
 }
 
-Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config, std::size_t document_index,
-                                   const std::string& key) {
+Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config,
+                                 std::size_t document_index, const std::string& key) {
   const Release& release = *config.release;
   const WalkOptions options = make_walk_options(services, release.address);
-  co_return co_await query_history(services, ctx, WorkKind::parse, [&](const HistorySource& source) -> Result<KeyBlame> {
-    TRY(const FlatConfig written, flatten_release_verbatim(ctx, config.release));
-    const FlatKeyValues& keys = written.documents[document_index].keys;
-    ValueTracker value(written, {{document_index, *std::ranges::find(keys, key, &FlatKeyValue::key)}});
-    ChangeAttribution change = to_last_change(release);
-    if (!release.gray_name.empty()) {
-      TRY(change, gray_last_change(services.queries.with_deadline(source.deadline()), release));
-    }
-    HistoryWalker walker(ctx, source, options);
-    TRY(KeyBlame found, trace_value(walker, config.release, std::move(change), value));
-    if (found.last_change.rolled_back_from) {
-      TRY(found.restored_change, trace_origin(walker, source, release.address, found.last_change, value));
-    }
-    return found;
-  });
+  co_return co_await query_history(
+      services, ctx, WorkKind::parse, [&](const HistorySource& source) -> Result<KeyBlame> {
+        TRY(const FlatConfig written, flatten_release_verbatim(ctx, config.release));
+        const FlatKeyValues& keys = written.documents[document_index].keys;
+        ValueTracker value(written, {{document_index, *std::ranges::find(keys, key, &FlatKeyValue::key)}});
+        ChangeAttribution change = to_last_change(release);
+        if (!release.gray_name.empty()) {
+          TRY(change, gray_last_change(services.queries.with_deadline(source.deadline()), release));
+        }
+        HistoryWalker walker(ctx, source, options);
+        TRY(KeyBlame found, trace_value(walker, config.release, std::move(change), value));
+        if (found.last_change.rolled_back_from) {
+          TRY(found.restored_change, trace_origin(walker, source, release.address, found.last_change, value));
+        }
+        return found;
+      });
 }
 
 }  // namespace cc::service

@@ -10,10 +10,10 @@
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
 #include "server/service/authorization.h"
-#include "server/service/instances/instance_queries.h"
-#include "server/service/history/blame.h"
-#include "server/service/reads/config_lookup.h"
 #include "server/service/configs/errors.h"
+#include "server/service/history/blame.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/encryption/inline_values.h"
@@ -34,11 +34,9 @@ struct IdentifiedInstance {
 Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, const RequestContext& ctx,
                                                    const contract::ExplainKeyRequest& query) {
   constexpr std::size_t kMaxRecords = 20'000;
-  if (!query.ip.empty() && !parse_ip(query.ip))
-    co_return fail(errors::ExplainAddressInvalid{.address = query.ip});
-  IdentifiedInstance assumed{
-      .identity = make_instance_identity(query.instance, query.labels, query.ip),
-      .described = contract::InstanceSummary{.name = query.instance, .ip = query.ip}};
+  if (!query.ip.empty() && !parse_ip(query.ip)) co_return fail(errors::ExplainAddressInvalid{.address = query.ip});
+  IdentifiedInstance assumed{.identity = make_instance_identity(query.instance, query.labels, query.ip),
+                             .described = contract::InstanceSummary{.name = query.instance, .ip = query.ip}};
   if (assumed.identity.application.empty()) assumed.identity.application = query.application;
   if (!query.labels.empty() || !query.ip.empty()) co_return assumed;
   if (query.instance.empty()) co_return IdentifiedInstance{};
@@ -49,13 +47,15 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
   const Instance* latest = nullptr;
   for (const Instance& item : listing.items) {
     const bool matches = address ? item.identity.ip == *address : item.name == query.instance;
-    if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching && (latest == nullptr || item.last_seen_at > latest->last_seen_at))
+    if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching &&
+        (latest == nullptr || item.last_seen_at > latest->last_seen_at))
       latest = &item;
   }
   if (latest == nullptr) co_return assumed;
   IdentifiedInstance found{
       .identity = latest->identity,
-      .described = contract::InstanceSummary{.name = latest->name, .ip = latest->ip, .last_seen_at = latest->last_seen_at},
+      .described =
+          contract::InstanceSummary{.name = latest->name, .ip = latest->ip, .last_seen_at = latest->last_seen_at},
       .protocol = latest->protocol};
   // It may also read other applications, such as a second group of Nacos.
   range.address = query.environment + "/";
@@ -82,8 +82,8 @@ bool reads_other_configs(const IdentifiedInstance& instance, const contract::Exp
 // The server does not know in which order the instance merges them: those of the application come first, by name.
 // Configs without keys are left out.
 Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
-                                                       const contract::ExplainKeyRequest& query,
-                                                       const std::set<std::string>& configs) {
+                                                    const contract::ExplainKeyRequest& query,
+                                                    const std::set<std::string>& configs) {
   constexpr std::size_t kMaxConfigs = 100;
   std::vector<std::string> keys(configs.begin(), configs.end());
   std::ranges::sort(keys, {}, [&](const std::string& key) {
@@ -98,7 +98,8 @@ Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, co
     if (!config && config.error().code != Code::invalid_argument) co_return fail(config.error());
     if (!config) continue;
     for (const FlatDocument& document : std::views::reverse((*config)->documents)) {
-      if (document.profile_expressions.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
+      if (document.profile_expressions.empty())
+        found.sources.push_back({.config = *config, .document = &document, .name = key});
     }
   }
   found.merge_keys = [all_sources = found.sources] { return merge_sources(all_sources); };
@@ -171,7 +172,8 @@ std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKe
   if (key.size() > kMaxKey) return {};
   std::vector<std::string_view> candidates;
   for (const FlatKeyValue& entry : merged) {
-    if (entry.key != key && entry.key.size() <= key.size() + kMaxEditDistance && key.size() <= entry.key.size() + kMaxEditDistance)
+    if (entry.key != key && entry.key.size() <= key.size() + kMaxEditDistance &&
+        key.size() <= entry.key.size() + kMaxEditDistance)
       candidates.push_back(entry.key);
     if (candidates.size() == kMaxCompared) break;
   }
@@ -247,8 +249,9 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
 }
 
 // Fills in all keys, in place of one. The source that it returns is always null. Blocks.
-Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources, std::string_view application,
-                                            const Deadline& deadline, contract::ExplainKeyResponse& out) {
+Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources,
+                                            std::string_view application, const Deadline& deadline,
+                                            contract::ExplainKeyResponse& out) {
   const FlatKeyValues merged = client_sources.merge_keys();
   std::set<std::string_view> with_value;
   for (const FlatKeyValue& item : merged)
@@ -273,7 +276,9 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
       if (side) continue;
       row.key = name;
       TRY(side, locator.locate(source, index));
-      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByList : is_first ? "" : contract::kOverriddenByPriority;
+      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByList
+                            : is_first                 ? ""
+                                                       : contract::kOverriddenByPriority;
     }
   }
   for (auto& [name, row] : rows)
@@ -282,21 +287,24 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
 }
 
 // Removes a secret value, or decrypts it.
-void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, bool reveal, contract::KeySource& source) {
+void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, bool reveal,
+                    contract::KeySource& source) {
   const ConfigAddress address = ConfigAddress::from_parts(split_config_address(source.config));
   source.secret = source.secret || is_secret(services, address);
   if (!source.secret) return;
   if (!reveal || !try_reveal_secret(ctx, source.config, source.release_number)) return source.value.reset();
-  if (services.keyring) source.value = encryption::decrypt_values(*services.keyring, address, Format::text, *source.value);
+  if (services.keyring)
+    source.value = encryption::decrypt_values(*services.keyring, address, Format::text, *source.value);
 }
 
 // What cannot be selected is left out: the instance does not depend on it.
-Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, RequestContext ctx, contract::ExplainKeyRequest query,
-                                                   ClientSourceSelector selector) {
+Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, RequestContext ctx,
+                                                   contract::ExplainKeyRequest query, ClientSourceSelector selector) {
   std::vector<ReplacedSources> replaced;
   if (std::exchange(ctx.instance, {}) != InstanceIdentity{}) {
     if (auto published = co_await selector(services, ctx, query))
-      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+      replaced.push_back(
+          {.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
   }
   if (query.cluster != kDefaultCluster || !query.data_center.empty()) {
     query.cluster = kDefaultCluster;
@@ -318,16 +326,17 @@ Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, cons
   CO_TRYV(authorize_sources(services, ctx, request));
   CO_TRY(PropertySources sources, co_await load_sources_for_display(services, ctx, request));
   const std::string& shared = services.user_directory->policy().shared_application;
-  ClientSources found{
-      .sources = sources,
-      .has_hidden_shared_configs = !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
-      .omitted_config_names = remove_selected_names(std::move(omitted), sources)};
+  ClientSources found{.sources = sources,
+                      .has_hidden_shared_configs =
+                          !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
+                      .omitted_config_names = remove_selected_names(std::move(omitted), sources)};
   found.merge_keys = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
   co_return found;
 }
 
-Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx, const contract::ExplainKeyRequest& query,
-                                                ClientSourceSelector selector) {
+Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx,
+                                                       const contract::ExplainKeyRequest& query,
+                                                       ClientSourceSelector selector) {
   CO_TRYV(validate_name(query.environment, "environment", services.limits.max_name_bytes));
   CO_TRYV(validate_name(query.application, "application", services.limits.max_name_bytes));
   CO_TRYV(validate_name(query.cluster, "cluster", services.limits.max_name_bytes));
@@ -342,27 +351,32 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
     RequestContext without_gray = ctx;
     without_gray.instance = {};
     if (auto published = co_await select_instance_configs(services, without_gray, query, instance.configs))
-      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+      replaced.push_back(
+          {.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
   } else if (!query.key.empty()) {
     replaced = co_await select_replaced(services, ctx, query, selector);
   }
 
   contract::ExplainKeyResponse explanation{.key = query.key, .instance = std::move(instance.described)};
-  CO_TRY(const PropertySource* const winner, co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+  CO_TRY(const PropertySource* const winner,
+         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
            return query.key.empty() ? list_all_keys(ctx, client_sources, query.application, deadline, explanation)
-                                     : locate_key(ctx, client_sources, replaced, deadline, explanation);
+                                    : locate_key(ctx, client_sources, replaced, deadline, explanation);
          }));
   explanation.omitted_configs = std::move(client_sources.omitted_config_names);
   if (client_sources.has_hidden_shared_configs) {
-    explanation.unreadable.push_back({.name = query.environment + "/" + services.user_directory->policy().shared_application,
-                                  .reason = contract::kUnreadableSharedApplication});
+    explanation.unreadable.push_back(
+        {.name = query.environment + "/" + services.user_directory->policy().shared_application,
+         .reason = contract::kUnreadableSharedApplication});
   }
   if (winner != nullptr) {
-    CO_TRY(KeyBlame key_history, co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
+    CO_TRY(KeyBlame key_history,
+           co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
     explanation.last_change = std::move(key_history.last_change);
     explanation.origin = std::move(key_history.restored_change);
     hide_or_reveal(services, ctx, query.reveal, *explanation.source);
-    if (!explanation.source->secret && key_history.previous_value && !encryption::has_encrypted_values(*key_history.previous_value))
+    if (!explanation.source->secret && key_history.previous_value &&
+        !encryption::has_encrypted_values(*key_history.previous_value))
       explanation.previous_value = std::move(key_history.previous_value);
   }
   for (contract::KeySource& item : explanation.overridden)

@@ -11,8 +11,8 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -25,8 +25,8 @@ struct VisibleContent {
   bool masked = false;
 };
 
-Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySource& source, const ConfigAddress& address, const ReleasePtr& published,
-                      DiffSide side) {
+Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySource& source,
+                                      const ConfigAddress& address, const ReleasePtr& published, DiffSide side) {
   if (side.kind == DiffSide::Kind::draft) {
     TRY(Draft draft, source.load_draft(ctx, address, published && published->secret));
     return VisibleContent{.content = std::move(draft.content), .masked = draft.md5.empty()};
@@ -45,7 +45,8 @@ Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySo
 }
 
 // Checks a release that will be published again.
-Task<Result<>> check_rollback_schemas_async(ServiceContext& services, const RequestContext& ctx, ContentPolicy policy, const Release& release) {
+Task<Result<>> check_rollback_schemas_async(ServiceContext& services, const RequestContext& ctx, ContentPolicy policy,
+                                            const Release& release) {
   if (policy.schemas.empty()) co_return Result<>();
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
     return check_rollback_schemas(ctx, policy, release, deadline);
@@ -90,11 +91,12 @@ std::string DiffSide::to_string() const {
   std::unreachable();
 }
 
-Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                                PageRequest page) {
+Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx,
+                                                           const ConfigAddress& address, PageRequest page) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
-  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query,
-                                            [&](const HistorySource& source) { return source.list_releases(address, page); }));
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+           return source.list_releases(address, page);
+         }));
   for (ReleaseInfo& info : found.value.items)
     hide_checksums(services, ctx, info);
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
@@ -102,8 +104,9 @@ Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& servi
   co_return found;
 }
 
-Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                                        const std::vector<ReleaseInfo>& releases) {
+Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx,
+                                                              const ConfigAddress& address,
+                                                              const std::vector<ReleaseInfo>& releases) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
   if (releases.empty()) co_return std::vector<GrayContentInfo>();
   co_return co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
@@ -111,8 +114,8 @@ Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& se
   });
 }
 
-Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                           Revision revision) {
+Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
+                                           const ConfigAddress& address, Revision revision) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
   CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
            return source.load_gray_content(address, revision);
@@ -120,29 +123,34 @@ Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const Reque
   co_return reveal_or_mask(services, ctx, with_encrypted_values(std::move(found)));
 }
 
-Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, DiffSide before, DiffSide after) {
+Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address, DiffSide before, DiffSide after) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_diff, address));
-  const auto is_unpublished = [](DiffSide side) { return side.kind == DiffSide::Kind::draft || side.kind == DiffSide::Kind::gray; };
+  const auto is_unpublished = [](DiffSide side) {
+    return side.kind == DiffSide::Kind::draft || side.kind == DiffSide::Kind::gray;
+  };
   if (is_unpublished(before) || is_unpublished(after)) {
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
   }
   const ReleasePtr published = services.view.find(address.to_string());
   if (published && published->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
-  co_return co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<DiffContents> {
-    TRY(VisibleContent first, load_diff_side(ctx, source, address, published, before));
-    TRY(VisibleContent second, load_diff_side(ctx, source, address, published, after));
-    DiffContents found{.before = std::move(first.content), .after = std::move(second.content)};
-    mask_diff_contents(found, first.masked, second.masked, before == after);
-    return found;
-  });
+  co_return co_await query_history(
+      services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<DiffContents> {
+        TRY(VisibleContent first, load_diff_side(ctx, source, address, published, before));
+        TRY(VisibleContent second, load_diff_side(ctx, source, address, published, after));
+        DiffContents found{.before = std::move(first.content), .after = std::move(second.content)};
+        mask_diff_contents(found, first.masked, second.masked, before == after);
+        return found;
+      });
 }
 
 Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
-                                   const Deadline& deadline) {
+                                const Deadline& deadline) {
   const std::string& content = read_for_validation(ctx, release, policy);
-  auto checked = check_schemas(policy, release.format, content,
-                               errors::VersionOfConfig{.version = release.number, .name = release.address.name}, deadline);
+  auto checked =
+      check_schemas(policy, release.format, content,
+                    errors::VersionOfConfig{.version = release.number, .name = release.address.name}, deadline);
   if (checked || checked.error().code == Code::timeout) return checked;
   std::vector<std::string> patterns;
   patterns.reserve(policy.schemas.size());
@@ -151,8 +159,9 @@ Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy,
   return fail(std::move(checked).error().with_advice(errors::RollbackAgainstSchema{.patterns = patterns}));
 }
 
-Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ReleaseNumber target_release,
-                               std::string comment, std::optional<ExpectedRevision> expected) {
+Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
+                                             const ConfigAddress& address, ReleaseNumber target_release,
+                                             std::string comment, std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
@@ -169,8 +178,9 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     const bool encrypts = services.keyring && is_secret(services, address);
     const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
     if (services.archive != nullptr || encrypts || !policy.schemas.empty()) {
-      auto old = co_await query_history(services, ctx, WorkKind::query,
-                                        [&](const HistorySource& source) { return source.load_release(address, target_release); });
+      auto old = co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+        return source.load_release(address, target_release);
+      });
       // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
       // now.
       if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
@@ -179,8 +189,9 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
         log::PublishConfigs::Item& archived = *payload.mutable_archived();
         copy_format_metadata(release, archived);
         set_command_content(services.keyring.get(), address, release.secret || is_secret(services, address),
-                    read_for_validation(ctx, release),
-                    {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()}, archived);
+                            read_for_validation(ctx, release),
+                            {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
+                            archived);
         end_secret_validation(ctx);
         archived.set_secret(release.secret);
       }

@@ -17,15 +17,17 @@
 
 namespace cc::service {
 
-Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                                PageRequest page);
+Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx,
+                                                           const ConfigAddress& address, PageRequest page);
 
-// The contents that the gray releases of a config have had, newest first; at least those that are based on `releases`,
+// The contents that the gray releases of a config have had, latest first; at least those that are based on `releases`,
 // a page of its history.
-Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                                        const std::vector<ReleaseInfo>& releases);
+Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx,
+                                                              const ConfigAddress& address,
+                                                              const std::vector<ReleaseInfo>& releases);
 // The content that a gray release got in this revision. Like a running one, it requires the permission to read drafts.
-Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, Revision revision);
+Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
+                                           const ConfigAddress& address, Revision revision);
 
 // One side of a comparison.
 struct DiffSide {
@@ -44,14 +46,16 @@ struct DiffContents {
 
 // The contents of both sides, as the caller may see them. `published` is empty when the config is not published, so
 // that a first draft can be compared.
-Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, DiffSide before, DiffSide after);
+Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address, DiffSide before, DiffSide after);
 
 // Makes a new release with the content of an earlier one.
-Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ReleaseNumber target_release,
-                               std::string comment, std::optional<ExpectedRevision> expected);
+Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
+                                             const ConfigAddress& address, ReleaseNumber target_release,
+                                             std::string comment, std::optional<ExpectedRevision> expected);
 
 // Checks a release that will be published again. The error names the schemas, and the way out. Blocks.
 Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
-                                   const Deadline& deadline);
+                                const Deadline& deadline);
 
 }  // namespace cc::service

@@ -29,14 +29,17 @@ Result<> check_tombstones_retained(const state::Queries& queries, const std::str
   return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_timestamp(purged.deleted_at)});
 }
 
-Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of, GapPolicy gap_policy) const {
+Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
+                                                       GapPolicy gap_policy) const {
   std::optional<ReleaseInfo> later;  // the oldest release after `as_of` so far
   // What happened between a backup and its restore is unknown.
   const auto check_restore = [&](const ReleaseInfo* candidate) -> Result<> {
     if (gap_policy == GapPolicy::ignore || !later || later->author != "restore") return {};
     if (candidate != nullptr && as_of == contract::PointInTime(candidate->revision)) return {};
     TRY(const auto backup, local_queries_.get_restored_backup(later->revision));
-    if (!is_committed_as_of(backup.revision + 1, backup.created_at + std::chrono::seconds(1), as_of) && backup.revision != 0) return {};
+    if (!is_committed_as_of(backup.revision + 1, backup.created_at + std::chrono::seconds(1), as_of) &&
+        backup.revision != 0)
+      return {};
     return fail(errors::HistoryLostByRestore{.key = address.to_string(), .revision = later->revision});
   };
   for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxLimit) {
@@ -53,8 +56,10 @@ Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& addr
   }
   TRYV(check_restore(nullptr));
   // The other product may have had the config for longer: Nacos deletes history after 30 days.
-  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) && std::holds_alternative<Timestamp>(as_of))
-    return fail(errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_timestamp(later->published_at)});
+  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) &&
+      std::holds_alternative<Timestamp>(as_of))
+    return fail(
+        errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_timestamp(later->published_at)});
   if (!later || later->number != 1 || later->deleted) {
     TRY(const bool is_complete, local_queries_.has_full_history(address));
     if (!is_complete) return fail(errors::HistoryNotKept{.key = address.to_string()});
@@ -63,31 +68,38 @@ Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& addr
   return 0;
 }
 
-Result<QueryResult<Page<ReleaseInfo>>> HistorySource::list_releases(const ConfigAddress& address, const PageRequest& page) const {
+Result<QueryResult<Page<ReleaseInfo>>> HistorySource::list_releases(const ConfigAddress& address,
+                                                                    const PageRequest& page) const {
   return archive_ != nullptr ? archive_->list_releases(local_queries_, address, page, deadline_)
                              : archive::make_local_result(local_queries_.list_releases(address, page));
 }
 
-Result<QueryResult<ReleasePtr>> HistorySource::load_release(const ConfigAddress& address, ReleaseNumber release_number) const {
-  TRY(auto found, archive_ != nullptr ? archive_->get_release(local_queries_, address, release_number, deadline_)
-                                      : archive::make_local_result(local_queries_.get_release(address, release_number)));
+Result<QueryResult<ReleasePtr>> HistorySource::load_release(const ConfigAddress& address,
+                                                            ReleaseNumber release_number) const {
+  TRY(auto found, archive_ != nullptr
+                      ? archive_->get_release(local_queries_, address, release_number, deadline_)
+                      : archive::make_local_result(local_queries_.get_release(address, release_number)));
   if (is_imported_author(found.value->author) &&
-      !caller_.has_permission_in_entire_scope(Permission::read, {.environment = address.environment, .application = address.application}))
+      !caller_.has_permission_in_entire_scope(Permission::read,
+                                              {.environment = address.environment, .application = address.application}))
     return fail(errors::ImportedReleaseNeedsRole{.key = address.to_string()});
   TRY(found.value, decrypt(std::move(found.value)));
   return found;
 }
 
 Result<ReleasePtr> HistorySource::load_gray_content(const ConfigAddress& address, Revision revision) const {
-  TRY(ReleasePtr found,
-      archive_ != nullptr ? archive_->get_gray_content(local_queries_, address, revision, deadline_) : local_queries_.get_gray_content(address, revision));
+  TRY(ReleasePtr found, archive_ != nullptr ? archive_->get_gray_content(local_queries_, address, revision, deadline_)
+                                            : local_queries_.get_gray_content(address, revision));
   if (!found) return fail(errors::GrayContentNotFound{.key = address.to_string(), .revision = revision});
   return decrypt(std::move(found));
 }
 
-Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release,
-                                                                  ReleaseNumber last_release) const {
-  return archive_ != nullptr ? archive_->list_gray_contents(local_queries_, address, first_release, last_release, deadline_) : local_queries_.list_gray_contents(address);
+Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address,
+                                                                       ReleaseNumber first_release,
+                                                                       ReleaseNumber last_release) const {
+  return archive_ != nullptr
+             ? archive_->list_gray_contents(local_queries_, address, first_release, last_release, deadline_)
+             : local_queries_.list_gray_contents(address);
 }
 
 Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
@@ -101,12 +113,14 @@ Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
   return secret;
 }
 
-Result<Draft> HistorySource::load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const {
+Result<Draft> HistorySource::load_draft(const RequestContext& ctx, const ConfigAddress& address,
+                                        bool is_config_secret) const {
   TRY(Draft draft, local_queries_.get_draft(address));
   return reveal_draft(keyring_, ctx, std::move(draft), is_config_secret);
 }
 
-Result<QueryResult<Page<AuditRecord>>> HistorySource::list_audit_records(const AuditFilter& filter, const PageRequest& page) const {
+Result<QueryResult<Page<AuditRecord>>> HistorySource::list_audit_records(const AuditFilter& filter,
+                                                                         const PageRequest& page) const {
   return archive_ != nullptr ? archive_->list_audit_records(local_queries_, filter, page, deadline_)
                              : archive::make_local_result(local_queries_.list_audit_records(filter, page));
 }

@@ -22,7 +22,8 @@ bool is_committed_as_of(Revision revision, Timestamp time, const contract::Point
 bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& as_of);
 
 // not_found if `scope` may have had configs at that time that the nodes have forgotten since (history.age).
-Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope, const contract::PointInTime& as_of);
+Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope,
+                                   const contract::PointInTime& as_of);
 
 class HistorySource {
  public:
@@ -42,12 +43,13 @@ class HistorySource {
   // an imported history begins after that time.
   enum class GapPolicy : unsigned char { ignore, reject };
   Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
-                             GapPolicy gap_policy = GapPolicy::ignore) const;
+                                          GapPolicy gap_policy = GapPolicy::ignore) const;
 
   // The content that a gray release got in this revision. not_found if there is none, or if it is no longer kept.
   Result<ReleasePtr> load_gray_content(const ConfigAddress& address, Revision revision) const;
-  // Newest first. At least those that are based on the releases `first_release` to `last_release`.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release, ReleaseNumber last_release) const;
+  // Latest first. At least those that are based on the releases `first_release` to `last_release`.
+  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release,
+                                                          ReleaseNumber last_release) const;
   // See open_draft().
   Result<Draft> load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const;
 
@@ -67,8 +69,9 @@ class HistorySource {
 // `kind`: type of work when there is no archive. With one, the query uses separate threads, so that a slow database
 // does not block queries of the node's own state. Long work stays in its pool, so that it does not take those threads.
 template <class Query>
-Task<std::invoke_result_t<Query&, const HistorySource&>> query_history(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
-                                                                          Query query) {
+Task<std::invoke_result_t<Query&, const HistorySource&>> query_history(ServiceContext& services,
+                                                                       const RequestContext& ctx, WorkKind kind,
+                                                                       Query query) {
   const WorkKind work = services.archive != nullptr && kind != WorkKind::scan ? WorkKind::archive_query : kind;
   co_return co_await run_on_worker(services, ctx, work, [&, keyring = services.keyring](const Deadline& deadline) {
     const state::Queries local_queries = services.queries.with_deadline(deadline);

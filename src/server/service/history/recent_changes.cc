@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "base/text/text.h"
-#include "documents/formats/format.h"
 #include "documents/diff/abbreviate_values.h"
+#include "documents/formats/format.h"
 #include "server/service/authorization.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/compare.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -23,9 +23,13 @@ namespace {
 
 constexpr std::size_t kMaxRecentChanges = 100, kMaxListedScopes = 10, kMaxKeysPerChange = 5;
 
-state::RecentChangeFilter make_change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
-  state::RecentChangeFilter filter{
-      .scopes = {}, .since = query.since, .until = query.until, .author = query.author, .emergency_only = query.emergency};
+state::RecentChangeFilter make_change_filter(const identity::Caller& caller,
+                                             const contract::RecentChangesQuery& query) {
+  state::RecentChangeFilter filter{.scopes = {},
+                                   .since = query.since,
+                                   .until = query.until,
+                                   .author = query.author,
+                                   .emergency_only = query.emergency};
   const auto intersect = [](const std::string& readable, const std::string& requested) -> std::optional<std::string> {
     if (readable.empty()) return requested;
     return requested.empty() || requested == readable ? std::optional(readable) : std::nullopt;
@@ -38,9 +42,11 @@ state::RecentChangeFilter make_change_filter(const identity::Caller& caller, con
   return filter;
 }
 
-contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, const encryption::Keyring* keyring, std::uint64_t& remaining_bytes,
-                                          const state::ChangedConfig& config) {
-  const bool is_hidden = config.secret && !try_reveal_metadata(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
+contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, const encryption::Keyring* keyring,
+                                                    std::uint64_t& remaining_bytes,
+                                                    const state::ChangedConfig& config) {
+  const bool is_hidden =
+      config.secret && !try_reveal_metadata(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
   auto summary = make_config_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
   summary.superseded = config.superseded;
   if (is_hidden || !config.before || !config.after) return summary;
@@ -56,25 +62,25 @@ contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, c
   return summary;
 }
 
-contract::RecentChange describe_change(const RequestContext& ctx, const encryption::Keyring* keyring, std::uint64_t& remaining_bytes,
-                                    const state::RevisionSummary& change) {
+contract::RecentChange describe_change(const RequestContext& ctx, const encryption::Keyring* keyring,
+                                       std::uint64_t& remaining_bytes, const state::RevisionSummary& change) {
   contract::RecentChange response{.revision = change.revision,
-                               .time = change.time,
-                               .author = change.author,
-                               .comment = change.comment,
-                               .action = change.action,
-                               .emergency_reason = change.emergency_reason,
-                               .change_request = change.change_request_number,
-                               .gray_name = change.gray_name,
-                               .scope_count = change.scopes.size(),
-                               .config_count = change.config_count};
+                                  .time = change.time,
+                                  .author = change.author,
+                                  .comment = change.comment,
+                                  .action = change.action,
+                                  .emergency_reason = change.emergency_reason,
+                                  .change_request = change.change_request_number,
+                                  .gray_name = change.gray_name,
+                                  .scope_count = change.scopes.size(),
+                                  .config_count = change.config_count};
   if (!change.has_releases && change.action != AuditAction::gray_abandon)
     response.gray_percent = format_slot_percent(change.gray_share);
   if (const auto& failure = change.failure) {
     response.failure = contract::ChangeFailure{.address = failure->address,
-                                            .reason = failure->reason,
-                                            .inconclusive = failure->inconclusive,
-                                            .superseded = failure->superseded};
+                                               .reason = failure->reason,
+                                               .inconclusive = failure->inconclusive,
+                                               .superseded = failure->superseded};
   }
   for (const std::string& scope : change.scopes | std::views::take(kMaxListedScopes))
     response.scopes.push_back(scope);
@@ -89,9 +95,11 @@ void add_instance_counts(const CountInstancesResult& counts, contract::RecentCha
   for (const contract::ConfigDiffSummary& config : change.configs) {
     if (!is_gray && !config.right_release) continue;
     contract::ChangeAdoption found{.incomplete = counts.is_incomplete()};
-    for (const ReleaseInstanceCounts& count : std::ranges::equal_range(counts.items, config.name, {}, &ReleaseInstanceCounts::address)) {
+    for (const ReleaseInstanceCounts& count :
+         std::ranges::equal_range(counts.items, config.name, {}, &ReleaseInstanceCounts::address)) {
       found.total += count.state_counts.total();
-      if (is_gray ? count.gray_name == change.gray_name : count.gray_name.empty() && count.release_number == config.right_release)
+      if (is_gray ? count.gray_name == change.gray_name
+                  : count.gray_name.empty() && count.release_number == config.right_release)
         found.states += count.state_counts;
     }
     found.updated = found.states.total() - found.states.refused;
@@ -101,7 +109,8 @@ void add_instance_counts(const CountInstancesResult& counts, contract::RecentCha
 
 }  // namespace
 
-contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumber before, ReleaseNumber after, bool is_hidden) {
+contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumber before, ReleaseNumber after,
+                                                bool is_hidden) {
   using contract::DiffKind;
   contract::ConfigDiffSummary summary{};
   summary.name = std::move(address);
@@ -115,18 +124,19 @@ contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumb
   return summary;
 }
 
-void summarize_key_changes(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
-                    contract::ConfigDiffSummary& out) {
+void summarize_key_changes(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret,
+                           std::size_t max_keys, contract::ConfigDiffSummary& out) {
   auto keys =
       compare_keys(before.format, reveal_content(ctx, before), after.format, reveal_content(ctx, after), is_secret);
   if (!keys) return;
   out.kind = keys->empty() ? contract::DiffKind::text_changed : contract::DiffKind::keys_changed;
   out.omitted_key_count = keys->size() - std::min(keys->size(), max_keys);
   for (KeyDiff& key : *keys | std::views::take(max_keys)) {
-    const bool is_encrypted =
-        encryption::has_encrypted_values(key.left.value_or("")) || encryption::has_encrypted_values(key.right.value_or(""));
+    const bool is_encrypted = encryption::has_encrypted_values(key.left.value_or("")) ||
+                              encryption::has_encrypted_values(key.right.value_or(""));
     key.key = escape_unprintable(key.key, kMaxSummaryTextBytes);
-    key.item_name = encryption::has_encrypted_values(key.item_name) ? "" : escape_unprintable(key.item_name, kMaxSummaryTextBytes);
+    key.item_name =
+        encryption::has_encrypted_values(key.item_name) ? "" : escape_unprintable(key.item_name, kMaxSummaryTextBytes);
     for (std::optional<std::string>* value : {&key.left, &key.right}) {
       if (*value && is_encrypted) *value = std::string(kSecretMask);
     }
@@ -139,7 +149,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
                                                                contract::RecentChangesQuery query) {
   using Response = Page<contract::RecentChange>;
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_list, query.environment,
-                              query.application));
+                             query.application));
   if (query.page.limit <= PageRequest::kMaxLimit) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   std::set<Revision> ended_gray_revisions;  // no instance can have these
   const auto read = [&, keyring = services.keyring](const state::Queries& queries) -> Result<Response> {

@@ -14,7 +14,8 @@
 namespace cc::service {
 namespace {
 
-Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services,
+                                                                     const RequestContext& ctx, Revision revision) {
   CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_revision_changes(revision);
          }));
@@ -24,7 +25,8 @@ Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceCont
 
 }  // namespace
 
-Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
+                                                                     const RequestContext& ctx, Revision revision) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_read));
   CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
@@ -44,7 +46,8 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   const auto changes = co_await list_revision_changes(services, ctx, request.revision);
   if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
   contract::RevisionChanges response{.revision = request.revision, .changes = {}};
-  CO_TRY(response.gray_contents, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(response.gray_contents,
+         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_revision_gray_contents(request.revision);
          }));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
@@ -61,7 +64,8 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   co_return response;
 }
 
-Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx, contract::RollBackRevisionRequest request) {
+Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,
+                                               contract::RollBackRevisionRequest request) {
   if (request.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = request.revision});
   co_return co_await roll_back_configs(
       services, ctx,

@@ -33,8 +33,8 @@ class Revisions : public testing::Test {
     return node.must_propose(std::move(command)).revision();
   }
   Result<PublishResult> roll_back(Revision revision, bool force = false) {
-    return node.run(
-        roll_back_revision(node.services(), node.admin_context(), {.revision = revision, .comment = "", .force = force}));
+    return node.run(roll_back_revision(node.services(), node.admin_context(),
+                                       {.revision = revision, .comment = "", .force = force}));
   }
   std::string content(const std::string& name) {
     const ReleasePtr release = node.view().find(key(name).to_string());

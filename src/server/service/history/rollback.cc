@@ -22,14 +22,14 @@
 #include "server/service/configs/errors.h"
 #include "server/service/history/history.h"
 #include "server/service/history/history_source.h"
-#include "server/service/history/rollback_passwords.h"
 #include "server/service/history/recent_changes.h"
+#include "server/service/history/rollback_passwords.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
-#include "store/state/tables/mapping_rows.h"
 #include "store/state/errors.h"
 #include "store/state/gray/gray_periods.h"
+#include "store/state/tables/mapping_rows.h"
 
 namespace cc::service {
 namespace {
@@ -41,15 +41,17 @@ constexpr std::size_t kMaxPreviewConfigBytes = 512u << 10, kMaxPreviewBytes = 8u
 
 // One config of a rollback.
 struct RollbackItem {
-  ReleasePtr current;         // may be a tombstone
-  ReleasePtr restored;        // null: it did not exist
+  ReleasePtr current;     // may be a tombstone
+  ReleasePtr restored;    // null: it did not exist
   Revision expected = 0;  // of the config; 0: it must not exist
   bool changed_since = false;
   std::vector<GrayRelease> abandoned_grays{};  // also if `restored` is the published release
 
   bool keeps_release() const { return restored && !current->deleted && restored->number == current->number; }
   bool is_secret() const { return current->secret || (restored && restored->secret); }
-  bool is_hidden_from(const identity::Caller& caller) const { return is_secret() && !can_reveal(caller, current->address); }
+  bool is_hidden_from(const identity::Caller& caller) const {
+    return is_secret() && !can_reveal(caller, current->address);
+  }
   bool has_changes(const RequestContext& ctx) const { return !abandoned_grays.empty() || changes_release(ctx); }
   // Hidden contents are not compared: the result would confirm a guess.
   bool changes_release(const RequestContext& ctx) const {
@@ -97,7 +99,8 @@ auto config_gray_releases(const std::vector<GrayRelease>& running, const std::st
 }
 
 bool ends_together(const GrayRelease& gray, const GrayRelease& other) {
-  return gray.name == other.name && gray.rule.group == other.rule.group && (gray.rule.group != 0 || gray.address == other.address);
+  return gray.name == other.name && gray.rule.group == other.rule.group &&
+         (gray.rule.group != 0 || gray.address == other.address);
 }
 
 bool has_config_permission(const identity::Caller& caller, Permission permission, std::string_view address) {
@@ -114,8 +117,8 @@ bool can_end_group(const identity::Caller& caller, const std::vector<GrayRelease
 }
 
 // Selects the gray releases of the config that have begun after `moment`, and names the others that differ from then.
-Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries& queries, const contract::PointInTime& moment,
-                            RollbackItem& item, RollbackPlan& plan) {
+Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries& queries,
+                            const contract::PointInTime& moment, RollbackItem& item, RollbackPlan& plan) {
   const std::string& address = item.current->address_text;
   TRY(auto periods, queries.list_gray_periods(address));
   std::erase_if(periods, [&](const state::GrayPeriod& entry) {
@@ -123,7 +126,8 @@ Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries
            (entry.end_revision != 0 && is_committed_as_of(entry.end_revision, entry.ended_at, moment));
   });
   for (const GrayRelease& gray : config_gray_releases(plan.running, address)) {
-    if (!is_committed_as_of(gray.start_revision, gray.started_at, moment) && can_end_group(caller, plan.running, gray)) {
+    if (!is_committed_as_of(gray.start_revision, gray.started_at, moment) &&
+        can_end_group(caller, plan.running, gray)) {
       item.abandoned_grays.push_back(gray);
       continue;
     }
@@ -148,7 +152,8 @@ Result<> add_rollback_item(const SizeLimits& limits, RollbackItem item, std::uin
   return {};
 }
 
-Result<ReleasePtr> load_optional_release(const HistorySource& source, const ConfigAddress& address, ReleaseNumber release_number) {
+Result<ReleasePtr> load_optional_release(const HistorySource& source, const ConfigAddress& address,
+                                         ReleaseNumber release_number) {
   if (release_number == 0) return nullptr;
   TRY(auto found, source.load_release(address, release_number));
   return std::move(found.value);
@@ -164,7 +169,7 @@ Result<> require_readable(ServiceContext& services, const RequestContext& ctx, R
   const auto hidden = std::ranges::find_if_not(changes, is_readable);
   if (hidden == changes.end()) return {};
   const auto denial = authorize(services, ctx, Permission::publish, AuditAction::config_rollback,
-                                 ConfigAddress::from_parts(split_config_address(hidden->release.address_text)));
+                                ConfigAddress::from_parts(split_config_address(hidden->release.address_text)));
   if (std::ranges::none_of(changes, is_readable))
     TRYV(mask_denial_as_not_found(denial, errors::RevisionWithoutVisibleChange{.revision = revision}));
   return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
@@ -173,15 +178,15 @@ Result<> require_readable(ServiceContext& services, const RequestContext& ctx, R
 // Whether the revision has started the gray release. A later content is only undone with `force`.
 bool is_undone_with_revision(const identity::Caller& caller, const RollbackTarget& target,
                              const std::vector<GrayRelease>& running, const GrayRelease& gray) {
-  if (!is_in_rollback_scope(target, gray.address) || !has_config_permission(caller, Permission::read, gray.address)) return false;
+  if (!is_in_rollback_scope(target, gray.address) || !has_config_permission(caller, Permission::read, gray.address))
+    return false;
   if (const auto start = parse_rollout_revision(gray.name)) return *start == target.revision;
   return gray.start_revision == target.revision && (target.force || gray.content_revision == target.revision) &&
          can_end_group(caller, running, gray);
 }
 
 // A rollback does not start them again.
-Result<> warn_abandoned_grays(const state::Queries& queries, const state::ConfigChange& change,
-                                         RollbackPlan& plan) {
+Result<> warn_abandoned_grays(const state::Queries& queries, const state::ConfigChange& change, RollbackPlan& plan) {
   TRY(const auto periods, queries.list_gray_periods(change.release.address_text));
   for (const state::GrayPeriod& entry : periods) {
     if (entry.end_revision != change.release.revision || entry.end_action != AuditAction::gray_abandon) continue;
@@ -191,7 +196,8 @@ Result<> warn_abandoned_grays(const state::Queries& queries, const state::Config
   return {};
 }
 
-Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target) {
+Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                  const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   std::vector<state::ConfigChange> changes;
   std::vector<GrayRelease> running;
@@ -206,7 +212,8 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
              (!scope.application.empty() && parts.application != scope.application);
     });
     is_complete = changes.size() >= release_count;
-    std::erase_if(changes, [&](const auto& change) { return !is_in_rollback_scope(target, change.release.address_text); });
+    std::erase_if(changes,
+                  [&](const auto& change) { return !is_in_rollback_scope(target, change.release.address_text); });
     TRY(running, running_gray_releases(queries));
     return {};
   }));
@@ -227,7 +234,8 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
   // The part of the revision that has no releases yet.
   for (const GrayRelease& gray : started) {
     if (const ReleasePtr current = services.view.find(gray.address))
-      plan.configs.push_back({.current = current, .restored = current, .expected = current->revision, .abandoned_grays = {gray}});
+      plan.configs.push_back(
+          {.current = current, .restored = current, .expected = current->revision, .abandoned_grays = {gray}});
   }
   CO_TRYV(co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
@@ -255,13 +263,13 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
 std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const RollbackTarget& target) {
   if (targets_single_config(target)) return find_latest_release(services, target.scope);
   return services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
-                           view::TombstonePolicy::include);
+                                      view::TombstonePolicy::include);
 }
 
 // Takes the configs back to `moment`, or to `release_number` unless that is 0.
 Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const HistorySource& source,
-                      const std::vector<view::PackedReleasePtr>& latest, const contract::PointInTime& moment, ReleaseNumber release_number,
-                      RollbackPlan& plan) {
+                      const std::vector<view::PackedReleasePtr>& latest, const contract::PointInTime& moment,
+                      ReleaseNumber release_number, RollbackPlan& plan) {
   std::uint64_t bytes = 0;
   for (const view::PackedReleasePtr& packed : latest) {
     if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
@@ -275,7 +283,8 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
     } else {
       TRYV(plan_gray_releases(*ctx.caller, source.local_queries(), moment, item, plan));
       if (!is_published_as_of(*current, moment)) {
-        TRY(const ReleaseNumber restored_number, source.release_number_at(current->address, moment, HistorySource::GapPolicy::reject));
+        TRY(const ReleaseNumber restored_number,
+            source.release_number_at(current->address, moment, HistorySource::GapPolicy::reject));
         TRY(item.restored, load_optional_release(source, current->address, restored_number));
       } else if (current->deleted) {
         continue;
@@ -288,15 +297,17 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
 
 // Adds the configs of a cluster that have this name, in any format that is merged with it.
 void add_same_name_configs(const ServiceContext& services, const identity::Caller& caller, const std::string& cluster,
-                   std::string_view name, std::vector<std::string>& addresses) {
+                           std::string_view name, std::vector<std::string>& addresses) {
   const auto stem = config_name_stem(name);
-  const auto found = services.view.list_by_prefix(cluster + '/' + std::string(stem.value_or(name)), "",
-                                       std::numeric_limits<std::size_t>::max(), view::TombstonePolicy::include);
+  const auto found =
+      services.view.list_by_prefix(cluster + '/' + std::string(stem.value_or(name)), "",
+                                   std::numeric_limits<std::size_t>::max(), view::TombstonePolicy::include);
   for (const view::PackedReleasePtr& entry : found) {
     const std::string_view other = split_config_address(entry->address()).name;
     const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
                             !(entry->secret() && caller.kind == identity::Caller::Kind::anonymous);
-    if (is_visible && (other == name || (stem && config_name_stem(other) == stem))) addresses.emplace_back(entry->address());
+    if (is_visible && (other == name || (stem && config_name_stem(other) == stem)))
+      addresses.emplace_back(entry->address());
   }
 }
 
@@ -346,11 +357,13 @@ bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<vi
 }
 
 // Whether a mapping for a part of a group, if it is one, is about one of the configs.
-bool partial_mapping_matches(const NameMappings& current, const Mapping& mapping, const std::vector<view::PackedReleasePtr>& configs) {
+bool partial_mapping_matches(const NameMappings& current, const Mapping& mapping,
+                             const std::vector<view::PackedReleasePtr>& configs) {
   const auto part = parse_nacos_group_pattern(mapping.kind, mapping.name);
   return part && std::ranges::any_of(configs, [&](const view::PackedReleasePtr& config) {
            const ConfigAddressParts parts = split_config_address(config->address());
-           return matches_wildcards(part->pattern, parts.name) && current.can_group_resolve_to(part->group, parts.application);
+           return matches_wildcards(part->pattern, parts.name) &&
+                  current.can_group_resolve_to(part->group, parts.application);
          });
 }
 
@@ -375,14 +388,15 @@ Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySour
     }
     const bool is_visible =
         caller.has_permission(Permission::read, kind == MappingKind::nacos_namespace ? target : scope.environment,
-                   kind == MappingKind::nacos_group ? target : scope.application);
+                              kind == MappingKind::nacos_group ? target : scope.application);
     plan.warnings.push_back(errors::RollbackLeavesChangedMapping{
         .kind = to_string(kind), .name = name, .target = is_visible ? std::string_view(target) : kSecretMask});
   }
   return {};
 }
 
-Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target) {
+Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const RequestContext& ctx,
+                                               const RollbackTarget& target) {
   contract::PointInTime moment;
   if (target.release_number == 0) {
     CO_TRY(moment, contract::parse_point_in_time(target.restore_point));
@@ -439,9 +453,10 @@ Task<Result<>> preserve_passwords(ServiceContext& services, const RequestContext
   });
 }
 
-Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
-                                         std::optional<Revision> previewed) {
-  const int selector_count = int{target.revision != 0} + int{!target.restore_point.empty()} + int{target.release_number != 0};
+Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const RequestContext& ctx,
+                                         const RollbackTarget& target, std::optional<Revision> previewed) {
+  const int selector_count =
+      int{target.revision != 0} + int{!target.restore_point.empty()} + int{target.release_number != 0};
   if (selector_count != 1 || (target.revision == 0 && (target.scope.empty() || target.force)) ||
       (target.release_number != 0 && !targets_single_config(target)))
     co_return fail(errors::RollbackTargetInvalid{});
@@ -454,16 +469,16 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_rollback, target.scope, scope.environment,
                       scope.application));
   }
-  if (previewed)
-    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = *previewed}));
+  if (previewed) CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = *previewed}));
   CO_TRY(RollbackPlan plan,
          co_await (target.revision != 0 ? plan_revision_rollback : plan_scope_rollback)(services, ctx, target));
   if (target.keep_passwords) CO_TRYV(co_await preserve_passwords(services, ctx, plan));
   co_return plan;
 }
 
-Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx, const RollbackItem& item, ContentPolicy policy,
-                                                      const encryption::Keyring* keyring, const Deadline& deadline) {
+Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx, const RollbackItem& item,
+                                                       ContentPolicy policy, const encryption::Keyring* keyring,
+                                                       const Deadline& deadline) {
   const ConfigAddress& address = item.current->address;
   log::PublishConfigs::Item entry;
   to_proto(address, *entry.mutable_address());
@@ -483,15 +498,16 @@ Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx
   }
   const std::string& content = read_for_validation(ctx, release, policy);
   set_command_content(keyring, address, policy.is_secret, content,
-              {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()}, entry);
+                      {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
+                      entry);
   // A config that has become secret stays secret.
   if (release.secret) entry.set_secret(true);
   entry.set_rolled_back_from(release.number);
   return entry;
 }
 
-Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const RequestContext& ctx, const contract::RollbackRequest& request,
-                                            const RollbackPlan& plan) {
+Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const RequestContext& ctx,
+                                            const contract::RollbackRequest& request, const RollbackPlan& plan) {
   const RollbackTarget& target = request.target;
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
@@ -516,8 +532,8 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
     policies.push_back(make_content_policy(services, address, item.is_secret()));
     if (target.revision != 0 && request.preview_revision) require_unchanged(item.current->address_text, false);
   }
-  CO_TRYV(
-      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+  CO_TRYV(co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         for (std::size_t i = 0; i < policies.size(); ++i) {
           TRY(*publishing.add_configs(),
               encode_rollback_item(ctx, plan.configs[i], std::move(policies[i]), keyring.get(), deadline));
@@ -552,19 +568,21 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
     const Release& current = *item.current;
     const ReleasePtr undone = find_undone_release(ctx, item);
     const bool is_hidden = (item.is_secret() || undone->secret) && !can_reveal(*ctx.caller, current.address);
-    contract::ConfigDiffSummary summary = make_config_summary(current.address_text, current.deleted ? 0 : current.number,
-                                                          item.restored ? item.restored->number : 0, is_hidden);
+    contract::ConfigDiffSummary summary =
+        make_config_summary(current.address_text, current.deleted ? 0 : current.number,
+                            item.restored ? item.restored->number : 0, is_hidden);
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
     if (!is_hidden && !current.deleted && item.restored) {
       const std::size_t limit = std::min(kMaxPreviewConfigBytes, remaining_bytes);
-      const std::uint64_t bytes = estimate_parse_cost(undone->format, reveal_content(ctx, *undone), limit) +
-                                  estimate_parse_cost(item.restored->format, reveal_content(ctx, *item.restored), limit);
+      const std::uint64_t bytes =
+          estimate_parse_cost(undone->format, reveal_content(ctx, *undone), limit) +
+          estimate_parse_cost(item.restored->format, reveal_content(ctx, *item.restored), limit);
       if (bytes <= limit) {
         remaining_bytes -= bytes;
         if (is_listed)
           summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->secret, kMaxPreviewKeys,
-                         summary);
+                                summary);
         if (!item.keeps_release())
           std::ranges::move(find_old_password_warnings(ctx, current, *item.restored),
                             std::back_inserter(preview.reverted_passwords));
@@ -583,7 +601,8 @@ std::vector<contract::GrayReleaseRef> list_ended_grays(const identity::Caller& c
   std::set<std::pair<std::uint64_t, std::string>> groups;
   for (const RollbackItem& item : plan.configs) {
     for (const GrayRelease& gray : config_gray_releases(plan.running, item.current->address_text)) {
-      const bool is_selected = std::ranges::count(item.abandoned_grays, gray.start_revision, &GrayRelease::start_revision) != 0;
+      const bool is_selected =
+          std::ranges::count(item.abandoned_grays, gray.start_revision, &GrayRelease::start_revision) != 0;
       const bool with_group = is_selected || parse_rollout_revision(gray.name);
       if (with_group || !item.restored) alone.emplace(gray.address, gray.name);
       if (with_group && gray.rule.group != 0) groups.emplace(gray.rule.group, gray.name);
@@ -611,7 +630,8 @@ Result<> warn_deleted_applications(const state::Queries& queries, RollbackPlan& 
   return {};
 }
 
-Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& queries, const state::VisibilityFilter& visible) {
+Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& queries,
+                                                      const state::VisibilityFilter& visible) {
   std::vector<ChangeRequest> scheduled;
   PageRequest page{.limit = PageRequest::kMaxLimit, .cursor = {}};
   do {
@@ -625,8 +645,9 @@ Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& quer
 
 // Names the scheduled publishes in the place; without a place, in the applications of the rollback. A request cannot be
 // published once one of its configs has a newer release, so these are left out.
-void warn_scheduled_requests(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target, const RollbackPlan& plan,
-                    const std::vector<ChangeRequest>& scheduled, contract::RollbackPreview& preview) {
+void warn_scheduled_requests(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
+                             const RollbackPlan& plan, const std::vector<ChangeRequest>& scheduled,
+                             contract::RollbackPreview& preview) {
   std::set<std::string> released;
   std::set<std::pair<std::string, std::string>> applications;
   for (const RollbackItem& item : plan.configs) {
@@ -653,8 +674,8 @@ void warn_scheduled_requests(const ServiceContext& services, const RequestContex
     if (stopped.contains({request.number, request.revision})) {
       preview.unreverted_changes.push_back(errors::RollbackLeavesRequest{.number = request.number});
     } else if (std::ranges::any_of(request.configs, is_affected) && std::ranges::all_of(request.configs, keeps_base)) {
-      preview.unreverted_changes.push_back(
-          errors::RollbackLeavesSchedule{.number = request.number, .time = format_timestamp(request.publish_at.value_or(Timestamp{}))});
+      preview.unreverted_changes.push_back(errors::RollbackLeavesSchedule{
+          .number = request.number, .time = format_timestamp(request.publish_at.value_or(Timestamp{}))});
     }
   }
 }
@@ -668,7 +689,8 @@ void limit_notes(std::vector<Error>& notes) {
 
 }  // namespace
 
-Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx, RollbackTarget target) {
+Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                         RollbackTarget target) {
   RequestContext dry = ctx;
   dry.dry_run = true;
   CO_TRYV(authorize_anywhere(services, dry, Permission::read, AuditAction::config_rollback));
@@ -692,7 +714,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   limit_notes(preview.reverted_passwords);
   for (contract::ConfigDiffSummary& config : preview.configs) {
     if (config.right_release) config.gray_releases = gray_release_names(services, config.name);
-    for (const auto& ended : std::ranges::equal_range(preview.gray_releases_to_abandon, config.name, {}, &contract::GrayReleaseRef::address))
+    for (const auto& ended : std::ranges::equal_range(preview.gray_releases_to_abandon, config.name, {},
+                                                      &contract::GrayReleaseRef::address))
       std::erase(config.gray_releases, ended.name);
   }
   const contract::RollbackRequest request{.target = std::move(target)};
@@ -701,11 +724,12 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   co_return preview;
 }
 
-Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx, contract::RollbackRequest request) {
+Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
+                                              contract::RollbackRequest request) {
   const std::string prefix = rollback_prefix(request.target);
   const ConfigAddressParts scope = split_config_address(prefix);
   CO_TRYV(authorize_anywhere(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
-                              scope.application));
+                             scope.application));
   CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -718,7 +742,7 @@ Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const Re
 }
 
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
-                                                      contract::RollbackProposal request) {
+                                                        contract::RollbackProposal request) {
   constexpr auto kAction = AuditAction::change_request_open;
   CO_TRYV(authorize_anywhere(services, ctx, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
@@ -731,8 +755,10 @@ Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services
     const auto is_newer = [&](const GrayRelease& gray) { return gray.start_revision > previewed; };
     if (item.current->revision > previewed || std::ranges::any_of(item.abandoned_grays, is_newer))
       co_return fail(errors::RollbackPreviewOutdated{.key = item.current->address_text});
-    ChangeRequestItem& config = change.configs.emplace_back(
-        ChangeRequestItem{.address = item.current->address, .remove = !restored, .expected_revision = item.expected, .allow_empty = true});
+    ChangeRequestItem& config = change.configs.emplace_back(ChangeRequestItem{.address = item.current->address,
+                                                                              .remove = !restored,
+                                                                              .expected_revision = item.expected,
+                                                                              .allow_empty = true});
     // The mark lets it pass without steps. A deletion has no earlier version, so it names the one that it undoes.
     config.rolled_back_from = restored ? restored->number : item.current->number;
     for (const GrayRelease& gray : item.abandoned_grays) {

@@ -14,8 +14,9 @@ namespace cc::service {
 Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,
                                                          contract::RollbackTarget target);
 // conflict if a config has changed since the preview, or without `force` since the revision.
-Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx, contract::RollbackRequest request);
+Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
+                                              contract::RollbackRequest request);
 Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
-                                                      contract::RollbackProposal request);
+                                                        contract::RollbackProposal request);
 
 }  // namespace cc::service

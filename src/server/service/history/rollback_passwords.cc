@@ -14,14 +14,14 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/formats/format.h"
 #include "documents/diff/key_diff.h"
-#include "documents/edit/copy_keys.h"
-#include "documents/keys/flat_keys.h"
 #include "documents/diff/key_matching.h"
-#include "documents/search/plaintext_secrets.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
+#include "documents/search/plaintext_secrets.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_access.h"
 
@@ -107,14 +107,17 @@ std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
   for (std::size_t i = 0; i < documents.size(); ++i) {
     const ValuesByKey by_key = index_by_key(documents[i].keys);
     for (const FlatKeyValue& entry : documents[i].keys)
-      values.push_back(
-          {.name = resolve_classification_key(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
+      values.push_back({.name = resolve_classification_key(by_key, entry.key),
+                        .value = entry.value,
+                        .document = i,
+                        .key = entry.key});
   }
   return values;
 }
 
 std::vector<LocatedValue> locate_values(PasswordSide side) {
-  if (can_flatten(side.format)) return locate_values(flatten_config(side.format, side.content).value_or(FlatDocuments()));
+  if (can_flatten(side.format))
+    return locate_values(flatten_config(side.format, side.content).value_or(FlatDocuments()));
   std::vector<LocatedValue> values;
   for (const TextValue& entry : extract_text_values(side.format, side.content)) {
     if (entry.name != kUnnamedLineKey || has_password("", entry.value))
@@ -161,7 +164,8 @@ class PasswordSearch {
                                 : pairing.counterpart_key(KeyMatching::after, old.document, old.key.substr(0, index))) {
         const std::size_t document = *pairing.counterpart_document(KeyMatching::after, old.document);
         const auto other = current[document].find(*list + old.key.substr(index));
-        if (other != current[document].end() && !pairing.counterpart_value(KeyMatching::before, document, other->first) &&
+        if (other != current[document].end() &&
+            !pairing.counterpart_value(KeyMatching::before, document, other->first) &&
             has_password(old.name, old.value) && has_password(old.name, other->second)) {
           add_pair(other->second, old);
           continue;
@@ -187,12 +191,14 @@ class PasswordSearch {
         known.insert(entry->value);
       const auto is_new = [&](const LocatedValue* value) { return !known.contains(value->value); };
       // Values of one name are paired in their order, unless some were added, removed or moved.
-      const bool is_in_order = std::ranges::equal(
-          current, earlier,
-          [&](const LocatedValue* value, const LocatedValue* old) { return value->value == old->value || is_new(value); });
+      const bool is_in_order =
+          std::ranges::equal(current, earlier, [&](const LocatedValue* value, const LocatedValue* old) {
+            return value->value == old->value || is_new(value);
+          });
       const Kind fallback_kind = std::ranges::any_of(current, is_new) ? Kind::ambiguous : Kind::added;
       for (std::size_t i = 0; i < earlier.size(); ++i)
-        is_in_order ? add_pair(current[i]->value, *earlier[i], current[i]->text) : add_single(fallback_kind, *earlier[i]);
+        is_in_order ? add_pair(current[i]->value, *earlier[i], current[i]->text)
+                    : add_single(fallback_kind, *earlier[i]);
     }
   }
 
@@ -215,7 +221,8 @@ class PasswordSearch {
       return;
     } else if (!is_exposed_secret(old.name, "secret")) {
       // The host of an address goes back, and only its password stays.
-      const auto current_passwords = find_embedded_passwords(current), old_passwords = find_embedded_passwords(old.value);
+      const auto current_passwords = find_embedded_passwords(current),
+                 old_passwords = find_embedded_passwords(old.value);
       std::vector<std::pair<std::string_view, std::string>> parts;
       for (std::size_t i = 0; current_passwords.size() == old_passwords.size() && i < old_passwords.size(); ++i)
         parts.emplace_back(old_passwords[i], current_passwords[i]);
@@ -224,12 +231,14 @@ class PasswordSearch {
     if (replacement == old.value) return;
     // A whole value keeps its quotes.
     if (old.text)
-      replacement = text && replacement == current ? std::string(text->raw_value)
-                                     : replace_parts(old.text->raw_value, {{old.text->value, replacement}});
+      replacement = text && replacement == current
+                        ? std::string(text->raw_value)
+                        : replace_parts(old.text->raw_value, {{old.text->value, replacement}});
     const bool exposes_plaintext =
         is_encrypted_value(current) && !is_encrypted_value(old.value) && has_password(old.name, old.value);
-    found.push_back(
-        {.kind = exposes_plaintext ? Kind::replaces_encrypted : Kind::replaces, .old = old, .replacement = std::move(replacement)});
+    found.push_back({.kind = exposes_plaintext ? Kind::replaces_encrypted : Kind::replaces,
+                     .old = old,
+                     .replacement = std::move(replacement)});
   }
 
   const bool is_embedded_;
@@ -304,7 +313,8 @@ Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const Relea
     for (const OldPassword& entry : passwords) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
-      auto changed = set_document_value_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
+      auto changed =
+          set_document_value_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
       if (!changed) return reject();
       content = *std::move(changed);
     }

@@ -15,8 +15,8 @@ struct RequestContext;
 // Warnings that name the keys, without values. requires: the caller may see both contents
 std::vector<Error> find_old_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target);
 
-// `target` with the passwords of `latest`. Those that `latest` does not have stay. conflict if it is not known which is which,
-// or if they cannot be written there.
+// `target` with the passwords of `latest`. Those that `latest` does not have stay. conflict if it is not known which is
+// which, or if they cannot be written there.
 Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
                                           const Deadline& deadline);
 

@@ -18,41 +18,46 @@ class InstanceRecordDecoder {
  public:
   InstanceRecordDecoder(const peer::InstancesResponse& in, Timestamp now) : now_(now) {
     for (const peer::InstancesResponse::Content& item : in.contents()) {
-      contents_.push_back(std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
-                                                                          .revision = item.revision(),
-                                                                          .content_id = item.id(),
-                                                                          .gray_name = item.gray_name(),
-                                                                          .is_secret = item.is_secret()}));
+      contents_.push_back(
+          std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
+                                                                    .revision = item.revision(),
+                                                                    .content_id = item.id(),
+                                                                    .gray_name = item.gray_name(),
+                                                                    .is_secret = item.is_secret()}));
     }
     for (const peer::InstancesResponse::Traits& item : in.traits()) {
       const RequestedNames names{.tenant = item.tenant(),
-                            .group = item.group(),
-                            .data_id = item.data_id(),
-                            .label = item.label(),
-                            .applications = item.applications(),
-                            .datacenter = item.datacenter()};
-      traits_.push_back(std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
-                                                                          .user_agent = item.user_agent(),
-                                                                          .application = item.application(),
-                                                                          .access_key_application = item.access_key_application(),
-                                                                          .is_anonymous = item.is_anonymous(),
-                                                                          .reads_directories = item.reads_directories(),
-                                                                          .poll_ip = item.poll_ip(),
-                                                                          .requested_names = names}));
+                                 .group = item.group(),
+                                 .data_id = item.data_id(),
+                                 .label = item.label(),
+                                 .applications = item.applications(),
+                                 .datacenter = item.datacenter()};
+      traits_.push_back(
+          std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
+                                                            .user_agent = item.user_agent(),
+                                                            .application = item.application(),
+                                                            .access_key_application = item.access_key_application(),
+                                                            .is_anonymous = item.is_anonymous(),
+                                                            .reads_directories = item.reads_directories(),
+                                                            .poll_ip = item.poll_ip(),
+                                                            .requested_names = names}));
     }
   }
 
   // False if it is invalid.
   bool decode(const WireRecord& in, std::string_view previous, InstanceRecord& out) {
     if (!in.owner().empty()) owner_ = in.owner();
-    out.record_key.assign(previous.substr(0, in.shared_prefix_bytes())).append(in.key_suffix()).append(owner_).push_back('\n');
+    out.record_key.assign(previous.substr(0, in.shared_prefix_bytes()))
+        .append(in.key_suffix())
+        .append(owner_)
+        .push_back('\n');
     if (std::ranges::count(out.record_key, '\n') != 3 || out.record_key <= previous || in.traits() == 0 ||
         in.traits() > traits_.size())
       return false;
     out.traits = traits_[in.traits() - 1];
     out.identity = {.ring_position = in.ring_position(),
-               .labels = {in.labels().begin(), in.labels().end()},
-               .application = out.traits->application};
+                    .labels = {in.labels().begin(), in.labels().end()},
+                    .application = out.traits->application};
     if (in.sees_own()) out.identity.visibility = InstanceIdentity::GrayVisibility::matching;
     if (in.ip().size() == out.identity.ip.size()) std::ranges::copy(in.ip(), out.identity.ip.begin());
     out.current_content = content(in.current_content());
@@ -67,8 +72,9 @@ class InstanceRecordDecoder {
     out.last_alive_at = time(in.last_alive_at());
     out.watching_since = time(in.watching_since());
     for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxPeriods; i += 3)
-      out.active_periods.push_back(
-          {.start = time(in.active_periods(i)), .end = time(in.active_periods(i + 1)), .aborted = in.active_periods(i + 2) != 0});
+      out.active_periods.push_back({.start = time(in.active_periods(i)),
+                                    .end = time(in.active_periods(i + 1)),
+                                    .aborted = in.active_periods(i + 2) != 0});
     for (int i = 0; i < in.cold_reads_size() && out.cold_read_times.size() < InstanceRecord::kMaxColdReads; ++i)
       out.cold_read_times.push_back(time(in.cold_reads(i)));
     out.open_wait_count = in.open_waits();
@@ -83,7 +89,8 @@ class InstanceRecordDecoder {
  private:
   bool decode_reports(const peer::InstancesResponse::Reports& in, InstanceRecord& out) const {
     const auto last = static_cast<ReportedApplyState>(in.last_state());
-    if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused) return false;
+    if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused)
+      return false;
     out.reports = std::make_shared<const InstanceReports>(InstanceReports{.last_state = last,
                                                                           .reported_at = time(in.reported_at()),
                                                                           .has_revision = in.has_revision(),
@@ -108,7 +115,8 @@ class InstanceRecordDecoder {
 }  // namespace
 
 std::uint64_t encode_age(Timestamp time, Timestamp now) {
-  return time == Timestamp{} ? 0 : static_cast<std::uint64_t>(std::max<std::int64_t>((now + kAgeOffset - time).count(), 1));
+  return time == Timestamp{} ? 0
+                             : static_cast<std::uint64_t>(std::max<std::int64_t>((now + kAgeOffset - time).count(), 1));
 }
 
 Timestamp decode_age(std::uint64_t age, Timestamp now) {
@@ -155,8 +163,10 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
   const auto age = [&](Timestamp time) { return encode_age(time, now_); };
   WireRecord& out = *out_.add_records();
   const std::string_view owner = record.owner();
-  const std::string_view start = std::string_view(record.record_key).substr(0, record.record_key.size() - owner.size() - 1);
-  const auto shared_prefix = static_cast<std::size_t>(std::ranges::mismatch(previous_key_, start).in1 - previous_key_.begin());
+  const std::string_view start =
+      std::string_view(record.record_key).substr(0, record.record_key.size() - owner.size() - 1);
+  const auto shared_prefix =
+      static_cast<std::size_t>(std::ranges::mismatch(previous_key_, start).in1 - previous_key_.begin());
   out.set_shared_prefix_bytes(static_cast<std::uint32_t>(shared_prefix));
   out.set_key_suffix(std::string(start.substr(shared_prefix)));
   previous_key_ = start;

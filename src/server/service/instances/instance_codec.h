@@ -25,7 +25,8 @@ Timestamp decode_age(std::uint64_t age, Timestamp now);
 class InstanceRecordEncoder {
  public:
   // `omit_details`: it leaves out what neither content nor state depend on.
-  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details) : out_(out), now_(now), omit_details_(omit_details) {}
+  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details)
+      : out_(out), now_(now), omit_details_(omit_details) {}
 
   void add(const InstanceRecord& record);
   std::size_t encoded_bytes() const { return encoded_bytes_; }  // of all that it has added, or a little more
@@ -38,7 +39,7 @@ class InstanceRecordEncoder {
   const Timestamp now_;
   const bool omit_details_;
   std::size_t encoded_bytes_ = 0;
-  std::string previous_key_, previous_owner_;                         // the position without its owner, and that
+  std::string previous_key_, previous_owner_;                          // the position without its owner, and that
   std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // of the shared parts that were added
 };
 

@@ -8,9 +8,9 @@
 #include <tuple>
 #include <utility>
 
+#include "server/service/context.h"
 #include "server/service/instances/instance_codec.h"
 #include "server/service/reads/readable_configs.h"
-#include "server/service/context.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/consensus/wire.h"
@@ -31,7 +31,7 @@ class InstanceScanner {
     std::string after{};
     ScopeSet scopes{{"", ""}};
     std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
-    bool is_brief = false;   // only contents and states are needed
+    bool is_brief = false;       // only contents and states are needed
   };
 
   InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
@@ -44,8 +44,8 @@ class InstanceScanner {
           .now = clock_.wall_time(), .is_incomplete = coverage().is_incomplete(), .last_node_started_at = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
-        auto instance =
-            merge_instance_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
+        auto instance = merge_instance_records(
+            group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
         if (!instance) continue;
         std::tie(instance->node, instance->site) = nodes_[instance->node_index];
         if (!visitor(*instance)) return false;
@@ -53,7 +53,9 @@ class InstanceScanner {
       return true;
     });
   }
-  InstanceCoverage coverage() const { return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_}; }
+  InstanceCoverage coverage() const {
+    return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_};
+  }
   // Whether a node has sent a part of its records, and not the rest.
   bool is_truncated() const {
     const std::vector<NodeId> missing = fan_out_.missing_nodes();
@@ -99,8 +101,8 @@ class InstanceScanner {
     const auto parsed = consensus::parse_proto<peer::InstancesResponse>(response.payload);
     if (!parsed || (!parsed->next_cursor().empty() && parsed->next_cursor() <= cursor.after)) return false;
     // The answer was made between question and receipt. If its clock agrees, the times of all nodes compare exactly.
-    const Timestamp created_at =
-        std::clamp(Timestamp(milliseconds(parsed->now_ms())), std::min(response.sent_at, response.received_at), response.received_at);
+    const Timestamp created_at = std::clamp(Timestamp(milliseconds(parsed->now_ms())),
+                                            std::min(response.sent_at, response.received_at), response.received_at);
     auto records = decode_instance_records(*parsed, created_at);
     if (!records) return false;
     const std::uint16_t source = node_index(response);
@@ -140,12 +142,13 @@ class InstanceScanner {
     constexpr std::size_t kMaxBufferedRecords = 5000;  // of one node: limits the memory while others catch up
     Cursors cursors;
     do {
-      const auto responses = fan_out_.query(
-          [&](const NodeId& node, std::size_t max_bytes) { return make_request(query, cursors.at(node).after, max_bytes); },
-          [&](const NodeId& node) {
-            const Cursor& cursor = cursors.try_emplace(node, query.after).first->second;
-            return !cursor.is_done && cursor.records.size() < kMaxBufferedRecords;
-          });
+      const auto responses =
+          fan_out_.query([&](const NodeId& node,
+                             std::size_t max_bytes) { return make_request(query, cursors.at(node).after, max_bytes); },
+                         [&](const NodeId& node) {
+                           const Cursor& cursor = cursors.try_emplace(node, query.after).first->second;
+                           return !cursor.is_done && cursor.records.size() < kMaxBufferedRecords;
+                         });
       for (const FanOut::Response& response : responses) {
         if (!receive(response, cursors.at(response.node))) fan_out_.mark_missing(response.node);
       }
@@ -194,18 +197,21 @@ template <class Held>
 void follow_promotion(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
   if (held.gray_name.empty()) return;
   const view::PackedRelease* const published = services.view.find_packed(address);
-  if (published == nullptr || published->gray_releases() == nullptr || !published->gray_releases()->is_published_now(held.gray_name, content))
+  if (published == nullptr || published->gray_releases() == nullptr ||
+      !published->gray_releases()->is_published_now(held.gray_name, content))
     return;
   held.release_number = published->number();
   held.gray_name.clear();
 }
 
 // A reason can quote the content. If that is not known, it may be any.
-bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, const std::string& address, const DeliveredContent& refused) {
+bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, const std::string& address,
+                    const DeliveredContent& refused) {
   const identity::Caller& caller = *ctx.caller;
   if (caller.kind == identity::Caller::Kind::anonymous && (refused.content_id == 0 || refused.is_secret)) return false;
   const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
-  if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config)) return false;
+  if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config))
+    return false;
   if (refused.is_secret || is_secret(services, config)) return try_reveal_secret(ctx, address, refused.release_number);
   return refused.content_id != 0 || can_reveal(caller, config);
 }
@@ -215,13 +221,15 @@ void prepare_for_caller(const ServiceContext& services, const RequestContext& ct
   follow_promotion(services, instance.config_address, instance.running_content.content_id, instance.running_content);
   if (!instance.refusal) return;
   follow_promotion(services, instance.config_address, instance.refusal->content.content_id, instance.refusal->content);
-  if (!instance.refusal->reason.empty() && !can_see_reason(services, ctx, instance.config_address, instance.refusal->content))
+  if (!instance.refusal->reason.empty() &&
+      !can_see_reason(services, ctx, instance.config_address, instance.refusal->content))
     instance.refusal->reason.clear();
 }
 
 struct RawInstanceCounts {
   // By key, version, gray release and Instance::content.
-  std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>> by_content{};
+  std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>>
+      by_content{};
   std::map<std::string, InstanceStateCounts> by_application{};
   InstanceCoverage coverage{};
 };
@@ -250,7 +258,7 @@ FanOut make_job_fan_out(const FanOutSources& sources) {
 }  // namespace
 
 Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceRange range,
-                                             std::size_t limit) {
+                                          std::size_t limit) {
   constexpr std::size_t kMinBatchSize = 100;  // some records are not listed
   const auto query_nodes = [&](const Deadline& deadline) -> Result<InstancePage> {
     InstancePage found;
@@ -279,7 +287,8 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
   co_return listing;
 }
 
-Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses) {
+Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
+                                                   std::vector<std::string> addresses) {
   std::set<std::string> prefixes;
   for (const std::string& address : addresses) {
     const ConfigAddressParts parts = split_config_address(address);
@@ -292,12 +301,16 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
     RawInstanceCounts counts;
     FanOut fan_out(services, deadline);
     InstanceScanner instances(fan_out, services.clock);
-    instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
-      if (instance.was_replaced) return true;
-      counts.by_content[{std::move(instance.config_address), instance.release_number, std::move(instance.gray_name), instance.content_id}].add(instance.state);
-      counts.by_application[instance.identity.application].add(instance.state);
-      return true;
-    });
+    instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true},
+                  [&](MergedInstance& instance) {
+                    if (instance.was_replaced) return true;
+                    counts
+                        .by_content[{std::move(instance.config_address), instance.release_number,
+                                     std::move(instance.gray_name), instance.content_id}]
+                        .add(instance.state);
+                    counts.by_application[instance.identity.application].add(instance.state);
+                    return true;
+                  });
     counts.coverage = instances.coverage();
     return counts;
   };
@@ -306,7 +319,7 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
 }
 
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
-                                                      std::vector<std::string> addresses) {
+                                                           std::vector<std::string> addresses) {
   constexpr std::size_t kAddressesPerRequest = 200;
   using Addresses = std::set<std::string>;
   Addresses found;
@@ -317,10 +330,11 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
     const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
       FanOut fan_out(services, deadline);
       InstanceScanner instances(fan_out, services.clock);
-      instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
-        part.erase(instance.config_address);
-        return !part.empty();
-      });
+      instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true},
+                    [&](MergedInstance& instance) {
+                      part.erase(instance.config_address);
+                      return !part.empty();
+                    });
       return !instances.coverage().is_incomplete();
     };
     const RequestContext short_ctx = with_short_deadline(services, ctx);
@@ -332,7 +346,8 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
 }
 
 RequestContext with_short_deadline(const ServiceContext& services, RequestContext ctx) {
-  if (!services.cluster->is_single_node()) ctx.deadline = std::min(ctx.deadline, services.clock.now() + milliseconds(500));
+  if (!services.cluster->is_single_node())
+    ctx.deadline = std::min(ctx.deadline, services.clock.now() + milliseconds(500));
   return ctx;
 }
 
@@ -365,7 +380,7 @@ std::vector<std::string> query_changed_configs(const FanOutSources& sources) {
 }
 
 std::string handle_instances_request(const FanOutSources& sources, const peer::InstancesQuery& request,
-                                   const std::vector<std::string>& peer_environments) {
+                                     const std::vector<std::string>& peer_environments) {
   if (sources.instances == nullptr) return {};
   const std::size_t max_bytes = std::min<std::size_t>(request.max_bytes(), consensus::PeerQuery::kMaxBytes);
   ScopeSet scopes;
@@ -384,7 +399,8 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
     const DeliveredContentPtr& refused = record.reports->refused_content;
     if (refused && refused->content_id != 0 && !refused->is_secret) return false;
     return std::ranges::none_of(peer_environments, [&](std::string_view environment) {
-      return environment == encryption::kAllEnvironments || environment == split_config_address(record.address()).environment;
+      return environment == encryption::kAllEnvironments ||
+             environment == split_config_address(record.address()).environment;
     });
   };
   const auto add = [&](const InstanceRecord& record) {

@@ -12,9 +12,9 @@
 #include "base/result.h"
 #include "model/instance.h"
 #include "model/node_id.h"
+#include "server/service/cluster/fan_out.h"
 #include "server/service/instances/instance_record.h"
 #include "server/service/instances/instance_registry.h"
-#include "server/service/cluster/fan_out.h"
 
 namespace cc::peer {
 class ChangedConfigsQuery;
@@ -33,7 +33,7 @@ struct RequestContext;
 // Why an answer may lack instances.
 struct InstanceCoverage {
   std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
-  bool is_warming_up = false;              // see InstanceRegistry::start()
+  bool is_warming_up = false;           // see InstanceRegistry::start()
 
   bool is_incomplete() const { return is_warming_up || !missing_nodes.empty(); }
 };
@@ -47,12 +47,12 @@ struct InstanceRange {
 
 struct InstancePage : InstanceCoverage {
   std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and name_or_ip()
-  std::string next_cursor{};                   // `cursor` of the next page; empty: this is the last one
+  std::string next_cursor{};            // `cursor` of the next page; empty: this is the last one
 };
 // At most `limit` instances of the range, for the configs that the caller may read. A refusal has its reason only if
 // the caller may see the refused content. requires: limit > 0
 Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceRange range,
-                                             std::size_t limit);
+                                          std::size_t limit);
 
 // The instances of one config that have got the same content last.
 struct ReleaseInstanceCounts {
@@ -67,12 +67,13 @@ struct CountInstancesResult : InstanceCoverage {
   std::map<std::string, InstanceStateCounts> by_application{};  // of all the configs together; "": it is not known
 };
 // Counts for those of the configs that the caller may read.
-Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses);
+Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
+                                                   std::vector<std::string> addresses);
 
-// Those of the configs for which FleetSnapshot::is_known_empty() holds; none if the nodes do not answer briefly. It checks no
-// permissions, because a caller may publish without the permission to read.
+// Those of the configs for which FleetSnapshot::is_known_empty() holds; none if the nodes do not answer briefly. It
+// checks no permissions, because a caller may publish without the permission to read.
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
-                                                      std::vector<std::string> addresses);
+                                                           std::vector<std::string> addresses);
 
 // For the response to a change, which is already made: the same call, but it waits only briefly for other nodes.
 RequestContext with_short_deadline(const ServiceContext& services, RequestContext ctx);
@@ -82,8 +83,8 @@ RequestContext with_short_deadline(const ServiceContext& services, RequestContex
 // They block for about a second at most, on any thread, and check no permissions.
 
 struct FleetSnapshot {
-  // Each that has ended stays for kLostInstanceTtl, however long it had its content. Instance::release_number and gray are those of
-  // the request: compare Instance::content.
+  // Each that has ended stays for kLostInstanceTtl, however long it had its content. Instance::release_number and gray
+  // are those of the request: compare Instance::content.
   std::vector<cc::Instance> instances{};
   bool has_missing_nodes = false;
   bool is_warming_up = false;
@@ -96,13 +97,14 @@ struct FleetSnapshot {
 FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& address);
 
 // The keys of the configs of which a waiting or reporting instance has got another content than it had, or has
-// reported a new refusal, within InstanceRegistry::kRecentChangeWindow. Sorted. Its cost does not depend on the number of instances.
+// reported a new refusal, within InstanceRegistry::kRecentChangeWindow. Sorted. Its cost does not depend on the number
+// of instances.
 std::vector<std::string> query_changed_configs(const FanOutSources& sources);
 
 // --- for handle_peer_request() ---
 
 std::string handle_instances_request(const FanOutSources& sources, const peer::InstancesQuery& request,
-                                   const std::vector<std::string>& peer_environments);
+                                     const std::vector<std::string>& peer_environments);
 std::string handle_changed_configs_request(const FanOutSources& sources, const peer::ChangedConfigsQuery& request);
 
 }  // namespace cc::service

@@ -36,8 +36,8 @@ const InstanceRecord* best_record(RecordSpan records, Eligible eligible, Rank ra
 
 // The one that describes the instance best.
 const InstanceRecord& most_detailed_record(RecordSpan records) {
-  return *std::ranges::max_element(records, {},
-                                   [](const InstanceRecord& record) { return std::pair(record.detail_level, record.last_seen_at); });
+  return *std::ranges::max_element(
+      records, {}, [](const InstanceRecord& record) { return std::pair(record.detail_level, record.last_seen_at); });
 }
 
 bool is_directory_reader(RecordSpan records) {
@@ -53,7 +53,8 @@ struct LastContent {
 
 LastContent last_content(RecordSpan records, const InstanceMergeContext& context) {
   const auto has_content = [](const InstanceRecord& record) { return record.current_content != nullptr; };
-  const InstanceRecord* read = best_record(records, has_content, [](const InstanceRecord& record) { return record.confirmed_at; });
+  const InstanceRecord* read =
+      best_record(records, has_content, [](const InstanceRecord& record) { return record.confirmed_at; });
   if (read != nullptr) {
     const Timestamp recent = read->confirmed_at - kReadResolution;
     read = best_record(records, has_content, [&](const InstanceRecord& record) {
@@ -65,7 +66,8 @@ LastContent last_content(RecordSpan records, const InstanceMergeContext& context
       [](const InstanceRecord& record) { return record.notified_content->revision; });
   // A notification stands for the read only if the nodes may have forgotten that read, and know of no later one.
   if (notified != nullptr &&
-      (read == nullptr || (notified->notified_content->revision > read->current_content->revision && read->confirmed_at < notified->notified_at &&
+      (read == nullptr || (notified->notified_content->revision > read->current_content->revision &&
+                           read->confirmed_at < notified->notified_at &&
                            (context.is_incomplete || read->confirmed_at < context.last_node_started_at ||
                             notified->notified_at < context.now - kRenotifyWindow)))) {
     LastContent assumed{.content = notified->notified_content, .received_at = notified->notified_at};
@@ -78,7 +80,8 @@ LastContent last_content(RecordSpan records, const InstanceMergeContext& context
   if (read == nullptr) return {};
   LastContent delivery{.content = read->current_content, .received_at = read->received_at};
   for (const InstanceRecord& record : records) {
-    if (record.current_content && is_same_delivery(*record.current_content, *delivery.content)) delivery.received_at = std::min(delivery.received_at, record.received_at);
+    if (record.current_content && is_same_delivery(*record.current_content, *delivery.content))
+      delivery.received_at = std::min(delivery.received_at, record.received_at);
   }
   return delivery;
 }
@@ -89,15 +92,16 @@ bool reports_on_delivery(const InstanceReports& reports, const LastContent& deli
   if (!delivery.content) return false;
   if (!reports.has_revision) return reports.reported_at >= delivery.received_at;
   return reports.reported_content->revision == delivery.content->revision ||
-         (reports.reported_content->content_id != 0 && reports.reported_content->content_id == delivery.content->content_id);
+         (reports.reported_content->content_id != 0 &&
+          reports.reported_content->content_id == delivery.content->content_id);
 }
 
 // The content that an instance has kept when it refused another one.
 DeliveredContent find_retained_content(RecordSpan records, const DeliveredContent& refused) {
   DeliveredContentPtr applied, other;
   const auto consider = [&](DeliveredContentPtr& best, const DeliveredContentPtr& content) {
-    if (content && content->revision < refused.revision && content->content_id != 0 && content->content_id != refused.content_id &&
-        (!best || content->revision > best->revision))
+    if (content && content->revision < refused.revision && content->content_id != 0 &&
+        content->content_id != refused.content_id && (!best || content->revision > best->revision))
       best = content;
   };
   for (const InstanceRecord& record : records) {
@@ -111,19 +115,25 @@ DeliveredContent find_retained_content(RecordSpan records, const DeliveredConten
 void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstance& out) {
   const InstanceRecord* const reporter = best_record(
       records, [](const InstanceRecord& record) { return record.reports != nullptr; },
-      [&](const InstanceRecord& record) { return std::pair(reports_on_delivery(*record.reports, delivery), record.reports->reported_at); });
+      [&](const InstanceRecord& record) {
+        return std::pair(reports_on_delivery(*record.reports, delivery), record.reports->reported_at);
+      });
   if (reporter == nullptr) return;
   const InstanceReports& last = *reporter->reports;
   // Some instances can only tell that a content is invalid. No step may wait for their report.
   const bool only_refuses = std::ranges::all_of(records, [](const InstanceRecord& record) {
-    return !record.reports || (record.reports->last_state == ReportedApplyState::refused && !record.reports->applied_content);
+    return !record.reports ||
+           (record.reports->last_state == ReportedApplyState::refused && !record.reports->applied_content);
   });
   const bool has_stopped = last.reported_at < delivery.received_at - kReporterTimeout;
-  out.reported_state = reports_on_delivery(last, delivery) ? last.last_state : only_refuses || has_stopped ? ReportedApplyState::none : ReportedApplyState::pending;
+  out.reported_state = reports_on_delivery(last, delivery) ? last.last_state
+                       : only_refuses || has_stopped       ? ReportedApplyState::none
+                                                           : ReportedApplyState::pending;
   if (out.reported_state == ReportedApplyState::refused) {
     out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .refused_at = last.refused_at};
     // It may have refused a content from a node that is missing, and its reason may quote that.
-    if (!last.has_revision && !is_same_delivery(*last.reported_content, *delivery.content)) out.refusal->content.content_id = 0;
+    if (!last.has_revision && !is_same_delivery(*last.reported_content, *delivery.content))
+      out.refusal->content.content_id = 0;
     out.running_content = find_retained_content(records, *delivery.content);
     return;
   }
@@ -132,8 +142,10 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
       [](const InstanceRecord& record) { return record.reports->refused_at; });
   if (refuser == nullptr) return;
   const InstanceReports& past = *refuser->reports;
-  const bool was_withdrawn = out.reported_state == ReportedApplyState::applied && past.refused_content->content_id == delivery.content->content_id;
-  if (!was_withdrawn) out.refusal = {.content = *past.refused_content, .reason = past.refusal_reason, .refused_at = past.refused_at};
+  const bool was_withdrawn = out.reported_state == ReportedApplyState::applied &&
+                             past.refused_content->content_id == delivery.content->content_id;
+  if (!was_withdrawn)
+    out.refusal = {.content = *past.refused_content, .reason = past.refusal_reason, .refused_at = past.refused_at};
 }
 
 // --- waits ---
@@ -147,8 +159,10 @@ struct WaitHistory {
   void add(RecordSpan records) {
     for (const InstanceRecord& record : records) {
       active_periods.insert(active_periods.end(), record.active_periods.begin(), record.active_periods.end());
-      if (record.open_wait_count != 0 && !record.active_periods.empty()) active_periods.back() = {record.active_periods.back().start, Timestamp::max()};
-      if (record.watching_since != Timestamp{} && (watching_since == Timestamp{} || record.watching_since < watching_since))
+      if (record.open_wait_count != 0 && !record.active_periods.empty())
+        active_periods.back() = {record.active_periods.back().start, Timestamp::max()};
+      if (record.watching_since != Timestamp{} &&
+          (watching_since == Timestamp{} || record.watching_since < watching_since))
         watching_since = record.watching_since;
       last_alive_at = std::max(last_alive_at, record.last_alive_at);
       open_waits += record.open_wait_count;
@@ -159,7 +173,8 @@ struct WaitHistory {
   const InstanceRecord::Period* last_before(Timestamp time) const {
     const InstanceRecord::Period* last = nullptr;
     for (const InstanceRecord::Period& period : active_periods) {
-      if (period.start < time && (last == nullptr || std::pair(period.end, period.aborted) > std::pair(last->end, last->aborted)))
+      if (period.start < time &&
+          (last == nullptr || std::pair(period.end, period.aborted) > std::pair(last->end, last->aborted)))
         last = &period;
     }
     return last;
@@ -191,7 +206,8 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
 
 bool is_crash_looping(const Instance& instance, Timestamp now) {
   constexpr std::chrono::minutes kRecent{1};
-  const auto restart_count = std::ranges::count_if(instance.restart_times, [&](Timestamp restart) { return restart > instance.received_at; });
+  const auto restart_count =
+      std::ranges::count_if(instance.restart_times, [&](Timestamp restart) { return restart > instance.received_at; });
   return restart_count >= 2 && instance.restart_times.back() >= now - kRecent;
 }
 
@@ -200,7 +216,8 @@ InstanceState compute_instance_state(const Instance& instance, bool is_lost, boo
   if (instance.reported_state == ReportedApplyState::refused) return InstanceState::refused;
   if (instance.reported_state == ReportedApplyState::applied) return InstanceState::applied;
   if (is_silent) return InstanceState::unknown;
-  return instance.is_watcher || instance.reported_state == ReportedApplyState::applying ? InstanceState::running : InstanceState::unknown;
+  return instance.is_watcher || instance.reported_state == ReportedApplyState::applying ? InstanceState::running
+                                                                                        : InstanceState::unknown;
 }
 
 void describe_instance(RecordSpan records, MergedInstance& out) {
@@ -210,8 +227,8 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.config_address = detailed.address();
   if (has_name) out.name = detailed.instance_name();
   out.ip = detailed.identity.ip != IpAddress{} ? cc::to_string(detailed.identity.ip)
-                 : has_name                          ? std::string()
-                                                     : std::string(detailed.instance_name());
+           : has_name                          ? std::string()
+                                               : std::string(detailed.instance_name());
   out.user_agent = detailed.traits->user_agent;
   out.protocol = detailed.traits->protocol;
   out.requested_names = detailed.traits->requested_names;
@@ -220,12 +237,13 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.is_anonymous = detailed.traits->is_anonymous;
   out.access_key_application = detailed.traits->access_key_application;
   out.node_index = std::ranges::max_element(records, {}, [](const InstanceRecord& record) {
-                  return std::pair(record.open_wait_count != 0, record.last_seen_at);
-                })->node_index;
+                     return std::pair(record.open_wait_count != 0, record.last_seen_at);
+                   })->node_index;
   out.first_seen_revision = detailed.first_seen_revision;
   out.first_seen_at = detailed.first_seen_at;
   for (const InstanceRecord& record : records) {
-    if (!record.cold_read_times.empty()) out.last_unconditional_read_at = std::max(out.last_unconditional_read_at, record.cold_read_times.back());
+    if (!record.cold_read_times.empty())
+      out.last_unconditional_read_at = std::max(out.last_unconditional_read_at, record.cold_read_times.back());
   }
 }
 
@@ -263,13 +281,15 @@ std::string_view InstanceRecord::owner() const {
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {
   const InstanceRecord& record = most_detailed_record(records);
-  if (is_directory_reader(records)) return make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner());
+  if (is_directory_reader(records))
+    return make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner());
   const std::string& proxy = record.traits->poll_ip;
   return proxy.empty() ? std::string() : make_instance_record_key(record.address(), proxy, record.owner());
 }
 
 std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
-                                            std::span<const InstanceRecord> linked, const InstanceMergeContext& context) {
+                                                     std::span<const InstanceRecord> linked,
+                                                     const InstanceMergeContext& context) {
   if (std::ranges::any_of(records, &InstanceRecord::is_proxy) &&
       std::ranges::none_of(records, &InstanceRecord::has_read))
     return std::nullopt;
@@ -295,7 +315,8 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   if (is_directory_reader(records)) {
     waits.add(linked);
     merge_seen_times(linked, instance);
-  } else if (waits.watching_since == Timestamp{} && linked_waits.open_waits <= 1) {  // several waits cannot be told apart
+  } else if (waits.watching_since == Timestamp{} &&
+             linked_waits.open_waits <= 1) {  // several waits cannot be told apart
     waits.add(linked);
     // Not since when they are known: the waits from that address may have been those of another instance.
     for (const InstanceRecord& record : linked)
@@ -308,7 +329,8 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   for (const InstanceRecord::Period& period : waits.active_periods) {
     if (period.aborted) instance.last_disconnect_at = std::max(instance.last_disconnect_at, period.end);
   }
-  instance.max_poll_gap = expected_poll_gap(instance.protocol, waits.backs_off_after_abort && last_wait != nullptr && last_wait->aborted);
+  instance.max_poll_gap =
+      expected_poll_gap(instance.protocol, waits.backs_off_after_abort && last_wait != nullptr && last_wait->aborted);
   const Timestamp silent_since = std::max(waits.last_alive_at, waits.watching_since);
   bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
   instance.restart_times = detect_restarts(records, waits, is_silent);
@@ -319,8 +341,9 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   }
   const bool is_lost = !context.is_incomplete && (is_silent || is_crash_looping(instance, context.now));
   instance.state = compute_instance_state(instance, is_lost, is_silent || is_crash_looping(instance, context.now));
-  instance.was_replaced = is_lost && instance.restart_times.empty() && instance.reported_state != ReportedApplyState::refused &&
-                          delivery.content && silent_since - instance.received_at > kInstanceReplacedAfter;
+  instance.was_replaced = is_lost && instance.restart_times.empty() &&
+                          instance.reported_state != ReportedApplyState::refused && delivery.content &&
+                          silent_since - instance.received_at > kInstanceReplacedAfter;
   return instance;
 }
 

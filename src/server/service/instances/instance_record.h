@@ -30,8 +30,8 @@ inline constexpr std::chrono::minutes kRenotifyWindow{5};
 // A content that an instance has got. Records share it.
 struct DeliveredContent {
   ReleaseNumber release_number = 0;
-  Revision revision = 0;  // of the change that gave it to the instance
-  Revision content_id = 0;        // content_id(); 0: only the revision is known
+  Revision revision = 0;    // of the change that gave it to the instance
+  Revision content_id = 0;  // content_id(); 0: only the revision is known
   std::string gray_name{};
   bool is_secret = false;  // or it has encrypted values
   bool operator==(const DeliveredContent&) const = default;
@@ -56,7 +56,8 @@ struct ClientTraits {
   std::string protocol{}, user_agent{};
   std::string application{}, access_key_application{};  // as in InstanceIdentity and Instance
   bool is_anonymous = false;
-  // Spring Cloud Consul waits for one folder after the other. So each wait for a folder also counts for kAnyDirectory.
+  // Spring Cloud Consul waits for one directory after the other. So each wait for a directory also counts for
+  // kAnyDirectory.
   bool reads_directories = false;
   // agollo sends its address only when it reads: its waits are in the record of this address of its connection.
   std::string poll_ip{};
@@ -68,10 +69,10 @@ inline constexpr std::string_view kAnyDirectory = "\xff";  // in place of a key;
 struct InstanceReports {
   ReportedApplyState last_state = ReportedApplyState::none;
   Timestamp reported_at{};
-  bool has_revision = false;  // otherwise it is about what the instance had got at that time
-  DeliveredContentPtr reported_content{};     // without a revision in the report: what this node supposes
-  DeliveredContentPtr applied_content{};     // the last that was applied; may be null
-  DeliveredContentPtr refused_content{};     // likewise
+  bool has_revision = false;               // otherwise it is about what the instance had got at that time
+  DeliveredContentPtr reported_content{};  // without a revision in the report: what this node supposes
+  DeliveredContentPtr applied_content{};   // the last that was applied; may be null
+  DeliveredContentPtr refused_content{};   // likewise
   std::string refusal_reason{};
   Timestamp refused_at{};
 };
@@ -98,9 +99,9 @@ struct InstanceRecord {
   std::shared_ptr<const ClientTraits> traits{};
   InstanceIdentity identity{};
 
-  DeliveredContentPtr current_content{};     // it has read it, or named it; may be null
-  Timestamp received_at{}, confirmed_at{};   // the first and the last such request
-  DeliveredContentPtr previous_content{};  // the one before; may be null
+  DeliveredContentPtr current_content{};    // it has read it, or named it; may be null
+  Timestamp received_at{}, confirmed_at{};  // the first and the last such request
+  DeliveredContentPtr previous_content{};   // the one before; may be null
   // It was notified of another content than `current_content`, and may have read it at another node. May be null.
   DeliveredContentPtr notified_content{};
   Timestamp notified_at{};
@@ -118,7 +119,7 @@ struct InstanceRecord {
   DetailLevel detail_level = DetailLevel::report_only;
   bool has_explicit_name = false;
   bool has_read = false;
-  bool is_proxy = false;            // the ClientTraits::poll_ip of another record names it
+  bool is_proxy = false;               // the ClientTraits::poll_ip of another record names it
   bool backs_off_after_abort = false;  // a client of Apollo that polls without its address
 
   std::string_view address() const;
@@ -136,24 +137,25 @@ struct MergedInstance : cc::Instance {
   };
 
   std::string record_key{};
-  std::uint16_t node_index = 0;  // of the record with its newest request
-  NodeId node{};             // the node of `node_index`
+  std::uint16_t node_index = 0;  // of the record with its latest request
+  NodeId node{};                 // the node of `node_index`
   std::string site{};
   RequestedNames requested_names{};
-  DeliveredContent running_content{};                // an earlier content if it has refused the last one; empty: not known
-  std::optional<Refusal> refusal{};  // the last one
-  bool was_replaced = false;         // it is lost, but only after kInstanceReplacedAfter
+  DeliveredContent running_content{};  // an earlier content if it has refused the last one; empty: not known
+  std::optional<Refusal> refusal{};    // the last one
+  bool was_replaced = false;           // it is lost, but only after kInstanceReplacedAfter
 };
 
 // What limits the knowledge of the nodes.
 struct InstanceMergeContext {
   Timestamp now{};
-  bool is_incomplete = false;  // a node is missing, or still filling
-  Timestamp last_node_started_at{};           // of any node: earlier requests may be forgotten
+  bool is_incomplete = false;        // a node is missing, or still filling
+  Timestamp last_node_started_at{};  // of any node: earlier requests may be forgotten
 };
 // `records`: those with one position; not empty. `linked`: those with its linked_record_key(). Returns nothing for an
 // instance that has ended kLostInstanceTtl ago, and for a record that only has the waits of others.
 std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
-                                            std::span<const InstanceRecord> linked, const InstanceMergeContext& context);
+                                                     std::span<const InstanceRecord> linked,
+                                                     const InstanceMergeContext& context);
 
 }  // namespace cc::service

@@ -24,13 +24,16 @@ std::string_view application_prefix(std::string_view address) {
 }
 
 std::string descriptor_record_key(std::string_view address, const InstanceDescriptor& descriptor) {
-  if (descriptor.shared_application.empty() || split_config_address(address).application != descriptor.shared_application)
+  if (descriptor.shared_application.empty() ||
+      split_config_address(address).application != descriptor.shared_application)
     return make_instance_record_key(address, descriptor.instance_name, descriptor.owner);
-  return make_instance_record_key(address, descriptor.instance_name, descriptor.owner + kApplicationSeparator + descriptor.traits.application);
+  return make_instance_record_key(address, descriptor.instance_name,
+                                  descriptor.owner + kApplicationSeparator + descriptor.traits.application);
 }
 
 bool is_partial(const InstanceIdentity& instance) {
-  return instance.visibility == InstanceIdentity::GrayVisibility::unlabelled || instance.visibility == InstanceIdentity::GrayVisibility::any;
+  return instance.visibility == InstanceIdentity::GrayVisibility::unlabelled ||
+         instance.visibility == InstanceIdentity::GrayVisibility::any;
 }
 
 // Waits that follow each other closely are one period, so that the few periods of a record reach far back.
@@ -99,7 +102,8 @@ struct InstanceRegistry::Table {
 
   explicit Table(std::size_t limit) : max_records(limit) {}
 
-  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now) REQUIRES(mutex);
+  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now)
+      REQUIRES(mutex);
   Entry& add(std::string record_key, const std::string& owner_name, RequestStamp now) REQUIRES(mutex);
   bool has_capacity(std::string_view owner_name) const REQUIRES(mutex);
   void mark_seen(Entry& entry, Timestamp now) REQUIRES(mutex);
@@ -108,7 +112,7 @@ struct InstanceRegistry::Table {
   void set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
   void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
   void record_claimed_content(InstanceRecord& record, const view::PackedRelease& release, const PollRequest& poll,
-                          bool is_certain, Timestamp now) REQUIRES(mutex);
+                              bool is_certain, Timestamp now) REQUIRES(mutex);
   void mark_changed(std::string_view address, Timestamp now) REQUIRES(mutex);
 
   const std::size_t max_records;
@@ -121,15 +125,18 @@ struct InstanceRegistry::Table {
                  intrusive::key_of_value<GetRecordKey>>
       entries GUARDED_BY(mutex);
   // Those without a hold, least recently seen first.
-  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle GUARDED_BY(mutex);
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle
+      GUARDED_BY(mutex);
   std::map<std::string, Entry::Owner, std::less<>> owners GUARDED_BY(mutex);
   std::set<std::pair<std::size_t, std::string_view>> shares GUARDED_BY(mutex);  // number of entries, and their owner
-  std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);  // recent ones, for sharing
-  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);  // by key
-  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes GUARDED_BY(mutex);  // last seen, by application_prefix()
+  std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);              // recent ones, for sharing
+  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);      // by key
+  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes
+      GUARDED_BY(mutex);  // last seen, by application_prefix()
 };
 
-InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name, RequestStamp now) {
+InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name,
+                                                      RequestStamp now) {
   if (entries.size() >= max_records) evict(owners.find(shares.rbegin()->second)->second.entries.front());
   const auto owner = owners.try_emplace(owner_name).first;
   owner->second.name = owner->first;
@@ -182,8 +189,8 @@ void InstanceRegistry::Table::mark_seen(Entry& entry, Timestamp now) {
   if (entry.handle_count == 0) idle.splice(idle.end(), idle, idle.iterator_to(entry));
 }
 
-InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail,
-                                          RequestStamp now) {
+InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, const InstanceDescriptor& descriptor,
+                                                        RecordDetail detail, RequestStamp now) {
   constexpr int kEvictionBatch = 8;  // more than one, so that the table shrinks
   const auto is_expired = [&](const Entry& item) {
     return item.handle_count == 0 && item.record.last_seen_at < now.time - kIdleTtl;
@@ -203,7 +210,7 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
     record.has_explicit_name = descriptor.has_explicit_name;
     record.identity = descriptor.instance;
     if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::GrayVisibility::matching;
-    // With `format: files`, Spring Cloud Consul waits for folders, but reads single keys.
+    // With `format: files`, Spring Cloud Consul waits for directories, but reads single keys.
     std::optional<ClientTraits> directory_traits;
     if (record.traits && record.traits->reads_directories && !descriptor.traits.reads_directories)
       directory_traits.emplace(descriptor.traits).reads_directories = true;
@@ -224,12 +231,14 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
 }
 
 DeliveredContentPtr InstanceRegistry::Table::intern(const DeliveredContent& content) {
-  DeliveredContentPtr& recent = contents[(content.revision * 31 + content.content_id * 7 + content.release_number) % contents.size()];
+  DeliveredContentPtr& recent =
+      contents[(content.revision * 31 + content.content_id * 7 + content.release_number) % contents.size()];
   if (!recent || *recent != content) recent = std::make_shared<const DeliveredContent>(content);
   return recent;
 }
 
-void InstanceRegistry::Table::set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now) {
+void InstanceRegistry::Table::set_current_content(InstanceRecord& record, const DeliveredContent& content,
+                                                  Timestamp now) {
   if (record.notified_content && record.notified_content->revision <= content.revision) record.notified_content.reset();
   record.confirmed_at = now;
   if (record.current_content && *record.current_content == content) return;
@@ -251,7 +260,7 @@ void InstanceRegistry::Table::record_notified(InstanceRecord& record, const Deli
 
 // `is_certain`: the record has the labels and the address with which the instance reads.
 void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, const view::PackedRelease& release,
-                                          const PollRequest& poll, bool is_certain, Timestamp now) {
+                                                     const PollRequest& poll, bool is_certain, Timestamp now) {
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
   if (content.revision > poll.known_revision) {
     if (poll.kind != PollRequest::Kind::immediate) mark_changed(record.address(), now);
@@ -310,8 +319,8 @@ bool InstanceRegistry::is_warming_up(Timestamp now) const {
   return now >= table_->started_at - kWarmUpPeriod && now < table_->warm_up_ends_at;
 }
 
-void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content, bool is_cold_read,
-                          RequestStamp stamp) {
+void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address,
+                                   const DeliveredContent& content, bool is_cold_read, RequestStamp stamp) {
   std::string record_key = descriptor_record_key(address, descriptor);
   const MutexLock lock(table_->mutex);
   Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, stamp);
@@ -328,18 +337,19 @@ void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::st
   table_->set_current_content(record, content, stamp.time);
   if (descriptor.traits.poll_ip.empty() || record.watching_since != Timestamp{}) return;
   InstanceDescriptor proxy{.instance_name = descriptor.traits.poll_ip,
-                       .owner = descriptor.owner,
-                       .quota_owner = descriptor.quota_owner,
-                       .traits = descriptor.traits,
-                       .shared_application = descriptor.shared_application};
+                           .owner = descriptor.owner,
+                           .quota_owner = descriptor.quota_owner,
+                           .traits = descriptor.traits,
+                           .shared_application = descriptor.shared_application};
   proxy.traits.poll_ip.clear();
   Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, stamp);
   proxy_entry.record.is_proxy = true;
   proxy_entry.marked_proxy_at = stamp.time;
 }
 
-InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release,
-                                         PollRequest poll, RequestStamp stamp) {
+InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor,
+                                                       const view::PackedRelease* release, PollRequest poll,
+                                                       RequestStamp stamp) {
   using Kind = PollRequest::Kind;
   const bool exists = release != nullptr && !release->deleted();
   const bool is_start = exists && poll.known_revision == 0;
@@ -348,8 +358,9 @@ InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor&
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
-  Entry& entry = table_->touch(std::move(record_key), descriptor,
-                               is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, stamp);
+  Entry& entry =
+      table_->touch(std::move(record_key), descriptor,
+                    is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, stamp);
   InstanceRecord& record = entry.record;
   if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = stamp.time;
   record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::GrayVisibility::any;
@@ -365,15 +376,17 @@ InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor&
   return {.entry = &entry, .is_waiting = is_wait};
 }
 
-void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release, ReportedApplyState report,
-                            Revision revision, const std::string& reason, RequestStamp stamp) {
+void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
+                                     ReportedApplyState report, Revision revision, const std::string& reason,
+                                     RequestStamp stamp) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
   InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, stamp).record;
   record.last_alive_at = stamp.time;
   InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
   // A report on an earlier content, which was overtaken.
-  if (revision != 0 && reports.has_revision && record.current_content && reports.reported_content->revision == record.current_content->revision &&
+  if (revision != 0 && reports.has_revision && record.current_content &&
+      reports.reported_content->revision == record.current_content->revision &&
       revision < record.current_content->revision)
     return;
 
@@ -381,12 +394,14 @@ void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const
   const DeliveredContent current = resolve_delivered_content(release, record.identity);
   if (revision == current.revision) table_->set_current_content(record, current, stamp.time);
   DeliveredContentPtr content;
-  for (const DeliveredContentPtr& existing : {record.previous_content, reports.refused_content, record.notified_content, record.current_content}) {
+  for (const DeliveredContentPtr& existing :
+       {record.previous_content, reports.refused_content, record.notified_content, record.current_content}) {
     if (existing && existing->revision == (revision != 0 ? revision : current.revision)) content = existing;
   }
   // Without a revision it is about the content that was read here, or about one that was read at another node.
   const bool is_unsure =
-      revision == 0 && (record.detail_level != RecordDetail::full ? release.gray_releases() != nullptr : record.current_content && !content);
+      revision == 0 && (record.detail_level != RecordDetail::full ? release.gray_releases() != nullptr
+                                                                  : record.current_content && !content);
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
@@ -421,26 +436,35 @@ void InstanceRegistry::record_notification(Handle handle, const view::PackedRele
   const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
-  if (!record.current_content || !is_same_delivery(*record.current_content, content)) table_->record_notified(record, content, now);
+  if (!record.current_content || !is_same_delivery(*record.current_content, content))
+    table_->record_notified(record, content, now);
 }
 
-std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle handle, bool include_initial_content) const {
+std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle handle,
+                                                                     bool include_initial_content) const {
   const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
-  if (!record.notified_content || !(include_initial_content || record.current_content || record.previous_content)) return std::nullopt;
+  if (!record.notified_content || !(include_initial_content || record.current_content || record.previous_content))
+    return std::nullopt;
   return record.notified_at;
 }
 
-std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release, Timestamp now) {
+std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release,
+                                                             Timestamp now) {
   if (release.gray_releases() == nullptr) return std::nullopt;
   const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
   if (!release.gray_releases()->is_initial_canary(record.identity)) return std::nullopt;
   if (handle.entry->canary) return handle.entry->canary->since;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
-  const auto matches = [&](const DeliveredContentPtr& existing) { return existing && is_same_delivery(*existing, content); };
-  const Timestamp since = matches(record.current_content) ? record.received_at : matches(record.notified_content) ? record.notified_at : now;
-  const auto directory_entry = table_->entries.find(make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner()));
+  const auto matches = [&](const DeliveredContentPtr& existing) {
+    return existing && is_same_delivery(*existing, content);
+  };
+  const Timestamp since = matches(record.current_content)    ? record.received_at
+                          : matches(record.notified_content) ? record.notified_at
+                                                             : now;
+  const auto directory_entry =
+      table_->entries.find(make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner()));
   if (directory_entry != table_->entries.end())
     directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.address()), since);
   return since;
@@ -473,8 +497,8 @@ void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_chan
   const std::unique_ptr<Entry> evicted(&entry);
 }
 
-std::string InstanceRegistry::visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes, Timestamp now,
-                             const Visitor& visitor) const {
+std::string InstanceRegistry::visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes,
+                                            Timestamp now, const Visitor& visitor) const {
   constexpr int kStepsUnderLock = 256;
   const bool wants_directories = prefix.starts_with(kAnyDirectory);
   std::string from = std::max(std::string(prefix), std::string(after_key) + '\0');
@@ -486,14 +510,17 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
       if (step == kStepsUnderLock) break;
       const InstanceRecord& record = it->record;
       if (record.address() == kAnyDirectory && !wants_directories) return "";
-      if (const ConfigAddressParts scope = split_config_address(record.address()); !is_in_scopes(scopes, scope.environment, scope.application)) {
+      if (const ConfigAddressParts scope = split_config_address(record.address());
+          !is_in_scopes(scopes, scope.environment, scope.application)) {
         if (wants_directories) return "";
-        it = table_->entries.upper_bound(std::string(application_prefix(record.address())) + "/\xff");  // skips the application
+        it = table_->entries.upper_bound(std::string(application_prefix(record.address())) +
+                                         "/\xff");  // skips the application
         continue;
       }
       // The readers that its waits belong to are forgotten, so it must stand for them.
       if (record.is_proxy && it->marked_proxy_at < now - kIdleTtl) it->record.is_proxy = false;
-      if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleTtl) && !visitor(record)) return record.record_key;
+      if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleTtl) && !visitor(record))
+        return record.record_key;
       ++it;
     }
     from = it->record.record_key;
@@ -509,8 +536,8 @@ std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp no
   return addresses;
 }
 
-std::vector<std::string_view> InstanceRegistry::detect_parsers(std::string_view environment, std::string_view application,
-                                                 Timestamp now) const {
+std::vector<std::string_view> InstanceRegistry::detect_parsers(std::string_view environment,
+                                                               std::string_view application, Timestamp now) const {
   std::vector<std::string_view> result;
   const MutexLock lock(table_->mutex);
   const auto scope = table_->runtimes.find(fmt::format("{}/{}", environment, application));

@@ -35,7 +35,8 @@ class ThreeNodeInstanceTest : public testing::Test {
   // Each request takes a millisecond.
   RequestStamp next() { return {.time = now += 1ms, .revision = published->revision()}; }
   void read(std::size_t node, bool is_fresh = true) {
-    nodes.at(node).record_read(sender, kConfig, resolve_delivered_content(*published, sender.instance), is_fresh, next());
+    nodes.at(node).record_read(sender, kConfig, resolve_delivered_content(*published, sender.instance), is_fresh,
+                               next());
   }
   // A wait, until the destructor answers it.
   struct Wait {
@@ -72,13 +73,16 @@ class ThreeNodeInstanceTest : public testing::Test {
     if (records.empty()) return std::nullopt;
     const std::string link = linked_record_key(records);
     return merge_instance_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
-                         {.now = now, .is_incomplete = is_incomplete, .last_node_started_at = last_start});
+                                  {.now = now, .is_incomplete = is_incomplete, .last_node_started_at = last_start});
   }
   MergedInstance merged() const { return find().value(); }
   InstanceState state() const { return merged().state; }
 
   std::array<InstanceRegistry, 3> nodes;
-  InstanceDescriptor sender{.instance_name = "shop-1", .owner = "key:1", .has_explicit_name = true, .instance = make_instance_identity("shop-1", "", "")};
+  InstanceDescriptor sender{.instance_name = "shop-1",
+                            .owner = "key:1",
+                            .has_explicit_name = true,
+                            .instance = make_instance_identity("shop-1", "", "")};
   Timestamp now{24h}, last_start{};
   bool is_incomplete = false;
   ReleaseNumber release_number = 0;
@@ -221,8 +225,11 @@ TEST_F(ThreeNodeInstanceTest, HasALongPauseAfterABreakIfItPollsAsAgolloDoes) {
 }
 
 TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn) {
-  const InstanceDescriptor poller{.instance_name = "192.0.2.1", .owner = "key:1", .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
-  const InstanceDescriptor reader{.instance_name = "10.0.0.7", .owner = "key:1", .traits = {.poll_ip = poller.instance_name}};
+  const InstanceDescriptor poller{.instance_name = "192.0.2.1",
+                                  .owner = "key:1",
+                                  .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
+  const InstanceDescriptor reader{
+      .instance_name = "10.0.0.7", .owner = "key:1", .traits = {.poll_ip = poller.instance_name}};
   sender = poller;
   const Wait open = wait(1);
   sender = reader;
@@ -236,7 +243,9 @@ TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn
 }
 
 TEST_F(ThreeNodeInstanceTest, IsNoOlderForTheWaitsFromItsConnectionWhichStandForItWhenItIsForgotten) {
-  const InstanceDescriptor poller{.instance_name = "192.0.2.1", .owner = "key:1", .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
+  const InstanceDescriptor poller{.instance_name = "192.0.2.1",
+                                  .owner = "key:1",
+                                  .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
   sender = poller;
   const Wait open = wait(0);
   publish();
@@ -364,9 +373,11 @@ TEST_F(ThreeNodeInstanceTest, IsNotTouchedByAnotherCredential) {
 TEST_F(ThreeNodeInstanceTest, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
   InstanceRegistry small(4);
   const auto add = [&](const char* owner, const std::string& name) {
-    return small.record_poll(
-        {.instance_name = name, .owner = "key:" + name, .quota_owner = identity::Owner::from_user(owner), .has_explicit_name = true},
-        published.get(), {.known_revision = 10}, next());
+    return small.record_poll({.instance_name = name,
+                              .owner = "key:" + name,
+                              .quota_owner = identity::Owner::from_user(owner),
+                              .has_explicit_name = true},
+                             published.get(), {.known_revision = 10}, next());
   };
   std::vector<InstanceRegistry::Handle> holds{add("bill", "bill-1")};
   for (int i = 0; i < 6; ++i)

@@ -47,9 +47,9 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
   const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
   const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
   InstanceDescriptor descriptor{
-      .instance_name = is_named             ? std::string(requester.instance_name.substr(0, kMaxName))
-                : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
-                                     : std::string(requester.client_ip),
+      .instance_name = is_named                     ? std::string(requester.instance_name.substr(0, kMaxName))
+                       : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
+                                                    : std::string(requester.client_ip),
       .owner = is_anonymous ? "network " + identity::client_network(requester.client_ip) : requester.caller.name,
       .quota_owner = requester.caller.owner(requester.client_ip),
       .has_explicit_name = !requester.instance_name.empty(),
@@ -93,10 +93,12 @@ std::string sanitize_reason(std::string_view reason) {
 
 }  // namespace
 
-void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested_application) {
+void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller,
+                                 std::string_view requested_application) {
   if (const std::string_view key_application = caller.sole_application(); !key_application.empty()) {
     instance.application = key_application;
-  } else if (!requested_application.empty() && requested_application != caller.shared_application && validate_name(requested_application, "application")) {
+  } else if (!requested_application.empty() && requested_application != caller.shared_application &&
+             validate_name(requested_application, "application")) {
     instance.application = requested_application;
   }
 }
@@ -108,9 +110,11 @@ bool can_read_content(const identity::Caller& caller, const view::PackedRelease&
           (caller.kind != identity::Caller::Kind::anonymous && can_reveal(caller, ConfigAddress::from_parts(parts))));
 }
 
-void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read) {
+void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
+                          bool is_cold_read) {
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
-  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false)) return;
+  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
+    return;
   DeliveredContent content = resolve_delivered_content(*published, requester.instance);
   if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
     content = {.release_number = release.number,
@@ -119,25 +123,26 @@ void record_instance_read(ServiceContext& services, const Requester& requester, 
                .gray_name = release.gray_name,
                .is_secret = release.secret || release.revealed_copy != nullptr || release.is_revealed};
   }
-  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content, is_cold_read,
-                               request_stamp(services));
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content,
+                                  is_cold_read, request_stamp(services));
 }
 
-void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read) {
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
+                           bool is_cold_read) {
   if (services.instances == nullptr || addresses.empty()) return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   for (const std::string& address : addresses) {
     const view::PackedRelease* const published = services.view.find_packed(address);
     if (published == nullptr || published->deleted() || !counts_as_instance(requester, *published, false)) continue;
-    services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance), is_cold_read,
-                                 request_stamp(services));
+    services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance),
+                                    is_cold_read, request_stamp(services));
   }
 }
 
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
-                                           std::string_view prefix) {
-  const auto releases =
-      list_readable_configs(services.view, caller, prefix, "", kMaxConfigsPerDirectory + 1, view::TombstonePolicy::omit);
+                                              std::string_view prefix) {
+  const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxConfigsPerDirectory + 1,
+                                              view::TombstonePolicy::omit);
   std::vector<std::string> addresses;
   if (releases.size() > kMaxConfigsPerDirectory) return addresses;
   addresses.reserve(releases.size());
@@ -149,7 +154,8 @@ std::vector<std::string> list_tracked_configs(const ServiceContext& services, co
 // --- waits ---
 
 struct InstanceWait::State {
-  explicit State(ServiceContext& service_context) : services(service_context), start_revision(service_context.view.revision()) {}
+  explicit State(ServiceContext& service_context)
+      : services(service_context), start_revision(service_context.view.revision()) {}
   State(const State&) = delete;
   State& operator=(const State&) = delete;
   ~State() {
@@ -160,7 +166,8 @@ struct InstanceWait::State {
     for (const InstanceRegistry::Handle handle : handles) {
       const view::PackedRelease* const release =
           may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
-      services.instances->release_handle(handle, aborted, release != nullptr && release->last_change_revision() > start_revision, now);
+      services.instances->release_handle(handle, aborted,
+                                         release != nullptr && release->last_change_revision() > start_revision, now);
     }
   }
 
@@ -175,26 +182,30 @@ InstanceWait::~InstanceWait() = default;
 InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
 InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
 
-void InstanceWait::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
-                        PollRequest poll) {
+void InstanceWait::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+                                  const view::PackedRelease* release, PollRequest poll) {
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
-  if (handles.size() == handles.capacity()) handles.reserve(2 * handles.size());  // so that no hold is lost without memory
-  const InstanceRegistry::Handle handle = services.instances->record_poll(descriptor, release, poll, request_stamp(services));
+  if (handles.size() == handles.capacity())
+    handles.reserve(2 * handles.size());  // so that no hold is lost without memory
+  const InstanceRegistry::Handle handle =
+      services.instances->record_poll(descriptor, release, poll, request_stamp(services));
   if (handle.entry != nullptr) handles.push_back(handle);
 }
 
-void InstanceWait::track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll) {
+void InstanceWait::track(ServiceContext& services, const Requester& requester, std::string_view address,
+                         PollRequest poll) {
   const view::PackedRelease* const release = services.view.find_packed(address);
   if (services.instances != nullptr && release != nullptr &&
       counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
     acquire_handle(services, make_instance_descriptor(services, requester), release, poll);
 }
 
-void InstanceWait::track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
-                       PollRequest::Kind kind) {
-  if (services.instances == nullptr || (requester.is_possibly_tool && requester.caller.kind == identity::Caller::Kind::user))
+void InstanceWait::track(ServiceContext& services, const Requester& requester,
+                         std::span<const view::WatchKey> watch_keys, PollRequest::Kind kind) {
+  if (services.instances == nullptr ||
+      (requester.is_possibly_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   const auto add_config = [&](std::string_view address, Revision after) {
@@ -220,7 +231,8 @@ void InstanceWait::set_response_pending(bool is_pending) {
 }
 
 void InstanceWait::record_event(std::string_view address,
-                        void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp)) {
+                                void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&,
+                                                                 Timestamp)) {
   if (!state_) return;
   ServiceContext& services = state_->services;
   const view::PackedRelease* const release = services.view.find_packed(address);
@@ -253,7 +265,8 @@ std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
   for (const InstanceRegistry::Handle handle : state_->handles) {
     const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
-        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config_address(handle)) : services.view.find_packed(address);
+        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config_address(handle))
+                                 : services.view.find_packed(address);
     if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
   }
   if (!latest) return std::nullopt;
@@ -264,7 +277,7 @@ std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
 // --- reports ---
 
 Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                         const contract::InstanceReport& report) {
+                                const contract::InstanceReport& report) {
   for (const contract::ReportedConfig& config : report.configs) {
     TRY(const ConfigAddress address, ConfigAddress::parse(config.address));
     TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
@@ -275,7 +288,8 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || release->deleted() || !can_read_content(*ctx.caller, *release)) continue;
-    services.instances->record_report(descriptor, *release, report.state, config.revision, reason, request_stamp(services));
+    services.instances->record_report(descriptor, *release, report.state, config.revision, reason,
+                                      request_stamp(services));
   }
   return {};
 }

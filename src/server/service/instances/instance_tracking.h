@@ -16,12 +16,12 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "contract/cluster/instances.h"
-#include "server/service/instances/instance_registry.h"
 #include "server/service/context.h"
+#include "server/service/instances/instance_registry.h"
 
 namespace cc::service {
 
-// The reader of a folder or prefix is an instance of its configs if there are not more than these. Otherwise it is a
+// The reader of a directory or prefix is an instance of its configs if there are not more than these. Otherwise it is a
 // mirror or a tool, whose every poll would cost as much as the installation holds.
 inline constexpr std::size_t kMaxConfigsPerDirectory = 100;
 
@@ -35,14 +35,15 @@ struct Requester {
   // It names no instance, and uses a protocol that tools use too. Then a user is none, and neither is a publisher that
   // does not wait.
   bool is_possibly_tool = false;
-  bool reads_directories = false;          // see ClientTraits
-  bool polls_without_ip = false;  // see ClientTraits::poll_ip
+  bool reads_directories = false;  // see ClientTraits
+  bool polls_without_ip = false;   // see ClientTraits::poll_ip
   RequestedNames requested_names{};
 };
 
-// Gives the instance its application: the only one of its access key, otherwise `requested_application`, which is from its request, if
-// that is a valid name and not the shared application. Without both, it keeps that of its label.
-void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested_application = {});
+// Gives the instance its application: the only one of its access key, otherwise `requested_application`, which is from
+// its request, if that is a valid name and not the shared application. Without both, it keeps that of its label.
+void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller,
+                                 std::string_view requested_application = {});
 // Tells the instances apart that share a credential, for should_record_instance_read().
 inline std::uint64_t hash_instance(const InstanceIdentity& instance) {
   return instance.ring_position ^ std::hash<std::string>()(instance.application);
@@ -54,24 +55,26 @@ bool can_read_content(const identity::Caller& caller, const view::PackedRelease&
 inline std::uint64_t get_reader_id(const RequestContext& ctx) {
   return ctx.session ? ctx.session->id : 0;
 }
-// Whether record_instance_read() is due: it need not be called more than once a second for the same arguments. `reader_id`: the
-// ID of its session or connection. `instance_hash`: a hash of the instance.
-inline bool should_record_instance_read(ServiceContext& services, std::uint64_t reader_id, std::uint64_t instance_hash, std::string_view address,
-                        Revision revision, Timestamp now) {
-  return services.instances != nullptr &&
-         services.read_deduplicator.should_record({.reader_id = reader_id,
-                                      .subject_hash = std::hash<std::string_view>()(address) ^ instance_hash,
-                                      .revision = revision,
-                                      .abort_count = services.instances->abort_count()},
-                                     now);
+// Whether record_instance_read() is due: it need not be called more than once a second for the same arguments.
+// `reader_id`: the ID of its session or connection. `instance_hash`: a hash of the instance.
+inline bool should_record_instance_read(ServiceContext& services, std::uint64_t reader_id, std::uint64_t instance_hash,
+                                        std::string_view address, Revision revision, Timestamp now) {
+  return services.instances != nullptr && services.read_deduplicator.should_record(
+                                              {.reader_id = reader_id,
+                                               .subject_hash = std::hash<std::string_view>()(address) ^ instance_hash,
+                                               .revision = revision,
+                                               .abort_count = services.instances->abort_count()},
+                                              now);
 }
 // The instance gets `release`. `is_cold_read`: the request names no content that it has.
-void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read);
+void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
+                          bool is_cold_read);
 // The same for the present contents of these configs.
-void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read);
-// The keys of the configs of which the reader of a folder is an instance.
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses,
+                           bool is_cold_read);
+// The keys of the configs of which the reader of a directory is an instance.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
-                                           std::string_view prefix);
+                                              std::string_view prefix);
 
 // The wait of an instance for some configs, from its request until the destructor. It must not outlive the Context.
 // A Watch needs one, so that no protocol can forget it.
@@ -86,7 +89,7 @@ class InstanceWait {
   void track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll);
   // Adds the configs of keys and prefixes.
   void track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
-           PollRequest::Kind kind);
+             PollRequest::Kind kind);
   bool empty() const { return state_ == nullptr; }
 
   // While it is true, the instance expects an answer. So the destructor then notes that the client has broken the wait
@@ -104,15 +107,16 @@ class InstanceWait {
 
  private:
   struct State;
-  void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
-            PollRequest poll);
-  void record_event(std::string_view address, void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp));
+  void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+                      const view::PackedRelease* release, PollRequest poll);
+  void record_event(std::string_view address,
+                    void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp));
 
   std::unique_ptr<State> state_;
 };
 
 // Requires the permission to read each config. Configs that do not exist are ignored.
 Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                         const contract::InstanceReport& report);
+                                const contract::InstanceReport& report);
 
 }  // namespace cc::service

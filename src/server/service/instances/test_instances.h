@@ -9,7 +9,8 @@
 namespace cc::service {
 
 // `prefix`: of their positions.
-inline std::vector<MergedInstance> list_local_instances(const InstanceRegistry& instances, const std::string& prefix, Timestamp now) {
+inline std::vector<MergedInstance> list_local_instances(const InstanceRegistry& instances, const std::string& prefix,
+                                                        Timestamp now) {
   std::vector<MergedInstance> result;
   instances.visit_records(prefix, "", {{"", ""}}, now, [&](const InstanceRecord& record) {
     if (auto merged = merge_instance_records({&record, 1}, {}, {.now = now})) result.push_back(*std::move(merged));

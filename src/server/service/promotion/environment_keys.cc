@@ -6,8 +6,8 @@
 #include "documents/keys/key_patterns.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -23,7 +23,7 @@ Task<Result<EnvironmentKeysResponse>> find_environment_keys(ServiceContext& serv
          co_await query_state(services, ctx, WorkKind::query,
                               [](const state::Queries& queries) { return queries.list_environment_keys(); }));
   EnvironmentKeysResponse found{.patterns = global_key_patterns(entries),
-                           .is_default = entries.empty() || !entries.front().application.empty()};
+                                .is_default = entries.empty() || !entries.front().application.empty()};
   for (EnvironmentKeyPatterns& entry : entries) {
     if (!entry.application.empty() && ctx.caller->has_permission_anywhere(Permission::read, "", entry.application))
       found.applications.push_back(std::move(entry));
@@ -33,7 +33,8 @@ Task<Result<EnvironmentKeysResponse>> find_environment_keys(ServiceContext& serv
 
 }  // namespace
 
-std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries, const std::string& application) {
+std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries,
+                                                  const std::string& application) {
   std::vector<std::string> patterns = global_key_patterns(entries);
   const auto it = std::ranges::find(entries, application, &EnvironmentKeyPatterns::application);
   if (!application.empty() && it != entries.end())
@@ -46,8 +47,9 @@ Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& serv
   co_return co_await find_environment_keys(services, ctx);
 }
 
-Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services, const RequestContext& ctx,
-                                                                 contract::PutEnvironmentKeysRequest request) {
+Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services,
+                                                                      const RequestContext& ctx,
+                                                                      contract::PutEnvironmentKeysRequest request) {
   auto& [application, patterns] = request;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));

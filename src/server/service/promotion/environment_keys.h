@@ -18,10 +18,12 @@ using contract::EnvironmentKeysResponse;
 // Contains only applications that the caller may read.
 Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& services, const RequestContext& ctx);
 // Returns all patterns after the change.
-Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services, const RequestContext& ctx,
-                                                                 contract::PutEnvironmentKeysRequest request);
+Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services,
+                                                                      const RequestContext& ctx,
+                                                                      contract::PutEnvironmentKeysRequest request);
 
 // The patterns that apply to an application: those for all applications come first.
-std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries, const std::string& application);
+std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries,
+                                                  const std::string& application);
 
 }  // namespace cc::service

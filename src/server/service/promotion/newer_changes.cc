@@ -20,7 +20,8 @@ std::string stable_key_name(const ChangedKey& row) {
 
 // The last release that changed each key, by its stable_key_name(). The first release of a config changes nothing.
 std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& ctx, const HistorySource& history,
-                                                        ReleasePtr newer, Revision after, std::uint64_t& budget_bytes) {
+                                                         ReleasePtr newer, Revision after,
+                                                         std::uint64_t& budget_bytes) {
   constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
   for (int i = 0; i < kMaxReleases && newer->number > 1 && newer->revision > after; ++i) {
@@ -29,7 +30,7 @@ std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& c
     const auto older = history.load_release(newer->address, newer->number - 1);
     if (!older || is_hidden_from_caller(ctx, *older->value)) break;
     const auto keys = diff_keys(older->value->format, reveal_content(ctx, *older->value), newer->format,
-                                   reveal_content(ctx, *newer), history.deadline());
+                                reveal_content(ctx, *newer), history.deadline());
     for (const ChangedKey& entry : keys.value_or(std::vector<ChangedKey>()))
       changes.try_emplace(stable_key_name(entry), static_cast<const ReleaseInfo&>(*newer));
     newer = older->value;
@@ -46,13 +47,12 @@ contract::TargetChange to_target_change(const ReleaseInfo& release) {
 
 }  // namespace
 
-void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job, PromotedConfig& config,
-                        std::uint64_t& budget_bytes) {
+void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& history, const PromotionJob& job,
+                               PromotedConfig& config, std::uint64_t& budget_bytes) {
   if (!config.has_changes() || !job.source || !job.target) return;
   const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
   if (!can_flatten(target->format)) {
-    if (target->number > 1 && target->revision > source->revision)
-      config.changed_in_target = to_target_change(*target);
+    if (target->number > 1 && target->revision > source->revision) config.changed_in_target = to_target_change(*target);
     return;
   }
   if (config.keys.empty()) return;
@@ -64,9 +64,10 @@ void mark_newer_target_changes(const RequestContext& ctx, const HistorySource& h
   if (target_changes.empty()) return;
   std::map<std::string, const ReleaseInfo*> later;
   for (const ChangedKey& row : diff_keys(target->format, reveal_content(ctx, *target), source->format,
-                                            reveal_content(ctx, *source), history.deadline())
+                                         reveal_content(ctx, *source), history.deadline())
                                    .value_or(std::vector<ChangedKey>())) {
-    const auto in_target = target_changes.find(stable_key_name(row)), in_source = source_changes.find(stable_key_name(row));
+    const auto in_target = target_changes.find(stable_key_name(row)),
+               in_source = source_changes.find(stable_key_name(row));
     if (in_target != target_changes.end() &&
         (in_source == source_changes.end() || in_source->second.revision < in_target->second.revision))
       later.emplace(row.key, &in_target->second);

@@ -11,13 +11,13 @@
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/promotion/environment_keys.h"
 #include "server/service/configs/errors.h"
+#include "server/service/promotion/environment_keys.h"
 #include "server/service/promotion/newer_changes.h"
 #include "server/service/promotion/promotion_planner.h"
 #include "server/service/promotion/promotion_selection.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
@@ -39,7 +39,7 @@ Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& 
 }
 
 log::Command make_promote_command(const ServiceContext& services, const PromotionRequest& request,
-                         const std::vector<PlannedContent>& contents) {
+                                  const std::vector<PlannedContent>& contents) {
   log::Command command;
   log::PromoteConfigs& payload = *command.mutable_promote_configs();
   for (const PlannedContent& planned : contents) {
@@ -82,7 +82,8 @@ Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& 
     if (!config.draft || ctx.caller->matches_actor(config.draft->author) || !config.has_changes()) continue;
     const std::string time = format_timestamp(config.draft->time);
     return fail(
-        errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.address.to_string(), .time = time},
+        errors::PromotionWouldReplaceDraft{
+            .author = config.draft->author, .key = config.address.to_string(), .time = time},
         boost::json::serialize(boost::json::object{{"address", config.address.to_string()},
                                                    {"revision", config.draft->revision},
                                                    {"author", config.draft->author},
@@ -97,7 +98,8 @@ Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion
   return request.force ? Result<>() : check_foreign_drafts(ctx, promotion);
 }
 
-Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request, PromotionResult& promotion) {
+Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request,
+                           PromotionResult& promotion) {
   if (promotion.contents.empty()) co_return Result<>{};
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -116,8 +118,10 @@ Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, 
 
 // The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
 // sorted, so that the next promotion of the same contents does not change it.
-ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest& options, const PromotionResult& promotion) {
-  ChangeRequestUpdate change{.number = options.number, .title = options.edit.title, .description = options.edit.description};
+ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest& options,
+                                          const PromotionResult& promotion) {
+  ChangeRequestUpdate change{
+      .number = options.number, .title = options.edit.title, .description = options.edit.description};
   change.reviewers = options.edit.reviewers;
   if (options.edit.configs) change.configs = *options.edit.configs;
   if (options.if_match) change.expected = ExpectedRevision(*options.if_match);
@@ -138,8 +142,8 @@ ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest
 }
 
 // Returns the error that the change request would cause.
-Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx, const contract::PromotionChangeRequest& options,
-                                    const PromotionResult& promotion) {
+Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx,
+                                    const contract::PromotionChangeRequest& options, const PromotionResult& promotion) {
   ChangeRequestUpdate change = make_promotion_update(options, promotion);
   if (change.configs.empty()) co_return Result<>{};
   ctx.dry_run = true;
@@ -149,8 +153,8 @@ Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx
   co_return Result<>{};
 }
 
-Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx, const contract::PromotionChangeRequest& options,
-                                   PromotionResult& promotion) {
+Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx,
+                                   const contract::PromotionChangeRequest& options, PromotionResult& promotion) {
   ChangeRequestUpdate change = make_promotion_update(options, promotion);
   if (change.configs.empty()) co_return Result<>{};
   // The drafts were the first command of this request.
@@ -168,23 +172,26 @@ Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx,
 
 }  // namespace
 
-Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request) {
+Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
+                                             const PromotionRequest& request) {
   CO_TRY(const PromotionScope from, parse_promotion_scope(request.from, services.limits));
   CO_TRYV(validate_name(request.to, "environment", services.limits.max_name_bytes));
   const std::string target = replace_environment(request.to, from.prefix);
   const std::string& application = from.partial_address.application;
-  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix, from.partial_address.environment,
-                    application));
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix,
+                    from.partial_address.environment, application));
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, target, request.to, application));
   // A team that owns shared configs may promote only those.
-  const bool is_per_config = !application.empty() && !ctx.caller->has_permission(Permission::edit_draft, request.to, application) &&
-                           ctx.caller->has_permission_anywhere(Permission::edit_draft, request.to, application);
+  const bool is_per_config = !application.empty() &&
+                             !ctx.caller->has_permission(Permission::edit_draft, request.to, application) &&
+                             ctx.caller->has_permission_anywhere(Permission::edit_draft, request.to, application);
   if (!is_per_config) {
     CO_TRYV(
         authorize(services, ctx, Permission::edit_draft, AuditAction::config_promote, target, request.to, application));
   }
   CO_TRYV(validate_promotion(from, request));
-  CO_TRY(PromotionTargetState target_state, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+  CO_TRY(PromotionTargetState target_state,
+         co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return load_target_state(queries, from, request.to);
          }));
   CO_TRY(auto jobs, select_promotion_jobs(services, ctx, from, request));
@@ -194,8 +201,8 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   }
   PromotionResult promotion;
   promotion.revision = services.view.revision();
-  CO_TRYV(
-      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+  CO_TRYV(co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         const state::Queries queries = services.queries.with_deadline(deadline);
         PromotionPlanner planner(ctx, request, keyring.get(), services.limits, deadline);
         for (auto& [key, job] : jobs) {
@@ -204,7 +211,8 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
             job.is_own_draft = ctx.caller->matches_actor(draft->second.author);
           }
           if (job.is_own_draft && job.source) TRYV(read_own_draft(ctx, queries, keyring.get(), job));
-          planner.set_environment_patterns(application_key_patterns(target_state.environment_keys, job.target_address.application));
+          planner.set_environment_patterns(
+              application_key_patterns(target_state.environment_keys, job.target_address.application));
           TRYV(planner.plan(job, promotion));
         }
         promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_keys);
@@ -220,7 +228,8 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   co_return promotion;
 }
 
-Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx, PromotionRequest request) {
+Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
+                                              PromotionRequest request) {
   CO_TRY(PromotionResult promotion, co_await plan_promotion(services, ctx, request));
   const auto ready = check_ready(ctx, promotion, request);
   if (!ready && ctx.dry_run) {

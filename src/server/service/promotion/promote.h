@@ -18,8 +18,8 @@
 
 namespace cc::service {
 
-using contract::PromotionOutcome;
 using contract::PromotedConfig;
+using contract::PromotionOutcome;
 using contract::PromotionRequest;
 
 // The new content of a config in the target, for a draft or another command that publishes it later.
@@ -39,13 +39,15 @@ struct PromotionResult : contract::PromotionResponse {
 };
 
 // Calculates the result of a promotion. not_found if an environment, an application, a config or a key does not exist.
-Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request);
+Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
+                                             const PromotionRequest& request);
 // The same, and saves drafts of all changes in one commit, or none. invalid_argument, with the keys in details
-// {"missing":[{"config","key"}]}, if the target lacks values; conflict if another user has a draft. With RequestContext::dry_run
-// it saves nothing, and returns the promotion with these two errors as `refusal`.
+// {"missing":[{"config","key"}]}, if the target lacks values; conflict if another user has a draft. With
+// RequestContext::dry_run it saves nothing, and returns the promotion with these two errors as `refusal`.
 //
 // With PromotionRequest::change_request, no drafts are saved if the change request would be refused. Without any config
 // in it, no change request is opened.
-Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx, PromotionRequest request);
+Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
+                                              PromotionRequest request);
 
 }  // namespace cc::service

@@ -22,8 +22,8 @@ class Promote : public testing::Test {
     put(kPromotedTo, "pool: 10\ndb.url: prod\n");
   }
   void put(const ConfigAddress& address, const std::string& content, std::optional<bool> secret = {}) {
-    const auto done =
-        node.run(publish(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
+    const auto done = node.run(
+        publish(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
     EXPECT_TRUE(done) << done.error().message;
   }
   Result<PromotionResult> plan(PromotionRequest request = {.from = "dev/shop", .to = "prod"}) {
@@ -83,9 +83,9 @@ TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
   const auto propose = [&](std::string title) {
     return node.run(
         promote_configs(node.services(), node.admin_context(),
-                {.from = "dev/shop",
-                 .to = "prod",
-                 .change_request = contract::PromotionChangeRequest{.edit = {.title = std::move(title)}}}));
+                        {.from = "dev/shop",
+                         .to = "prod",
+                         .change_request = contract::PromotionChangeRequest{.edit = {.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
@@ -113,14 +113,15 @@ TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
 }
 
 TEST_F(Promote, KeepsAnInvalidDraft) {
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
   EXPECT_EQ(plan().error().code, Code::conflict);
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .force = true})->contents.size(), 1u);
 }
 
 TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
-  const auto promoted =
-      node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
+  const auto promoted = node.run(
+      promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}})->contents.front().base_release, 1u);
@@ -129,9 +130,11 @@ TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
 }
 
 TEST_F(Promote, ReplacesAnOlderDraftWithAWholeConfigThatCanBePublished) {
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: new\n");
-  const auto promoted = node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
+  const auto promoted =
+      node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(promoted->contents.front().content, "pool: 20\ndb.url: new\n");
   const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
@@ -140,7 +143,8 @@ TEST_F(Promote, ReplacesAnOlderDraftWithAWholeConfigThatCanBePublished) {
 }
 
 TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   const PromotionRequest forced{.from = "dev/shop", .to = "prod", .keys = {"pool"}, .force = true};
   EXPECT_EQ(plan(forced)->contents.front().base_release, 2u);
@@ -150,7 +154,8 @@ TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
 TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   const ConfigAddress from{"dev", "shop", "default", "a.conf"}, to{"prod", "shop", "default", "a.conf"};
   const auto publish_as = [&](const ConfigAddress& address, const std::string& content, Format format) {
-    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
+    ASSERT_TRUE(node.run(
+        publish(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
   };
   publish_as(from, "a: 1\n", Format::yaml);
   publish_as(to, "a=2\n", Format::properties);

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "documents/diff/diff.h"
-#include "documents/formats/format.h"
 #include "documents/diff/key_diff.h"
+#include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
 #include "model/errors.h"
@@ -52,7 +52,7 @@ KeyPatterns config_patterns(const ConfigAddress& config, std::vector<std::string
 
 // The patterns for each document that one of them names, as "db.url (document 2)" does.
 std::map<std::string, KeyPatterns> patterns_by_document(const ConfigAddress& config,
-                                                             const std::vector<std::string>& patterns) {
+                                                        const std::vector<std::string>& patterns) {
   std::map<std::string, KeyPatterns> by_document;
   for (const std::string& entry : patterns) {
     const std::string suffix = entry.substr(strip_document_suffix(entry).size());
@@ -83,7 +83,9 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
     rows.push_back({name, std::string(kSecretMask), std::string(kSecretMask)});
     return rows;
   }
-  const PromotionRules rules{.environment_specific_keys = specific, .source_environment = config.source_address.environment, .target_environment = config.address.environment};
+  const PromotionRules rules{.environment_specific_keys = specific,
+                             .source_environment = config.source_address.environment,
+                             .target_environment = config.address.environment};
   auto changed = diff_keys(old_format, before, new_format, after, deadline, kSecretMask, rules.name_normalizer());
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
@@ -91,7 +93,8 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
     for (std::optional<std::string>* value : {&row.before, &row.after})
       if (*value && config.secret && !moved) *value = std::string(kSecretMask);
     if (config.secret) row.item_name.clear();
-    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
+    rows.push_back(
+        {.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
   }
   return rows;
 }
@@ -115,7 +118,8 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promot
   if (deadline_.is_expired()) {
     return fail(errors::PromotionTimeout{});
   }
-  PromotedConfig config{.source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
+  PromotedConfig config{
+      .source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
   if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
   if (target) config.target_release = target->number;
@@ -131,7 +135,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promot
   const bool is_hidden = is_hidden_from_caller(ctx_, *source) || (job.is_secret_in_target() && !job.can_reveal_target);
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
   const bool hide_values = !is_hidden && keyring_ != nullptr && !(job.can_reveal_source && job.can_reveal_target) &&
-                            encryption::has_encrypted_values(reveal_content(ctx_, *source));
+                           encryption::has_encrypted_values(reveal_content(ctx_, *source));
   if (is_hidden || (hide_values && !can_flatten(source->format))) {
     config.result = PromotionOutcome::hidden;
     promotion.configs.push_back(std::move(config));
@@ -192,9 +196,10 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
 }
 
 Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
-                                                                      const ReleasePtr& target) const {
+                                                                        const ReleasePtr& target) const {
   TargetText text;
-  if (target) text = {.content = reveal_content(ctx_, *target), .format = target->format, .base_release = target->number};
+  if (target)
+    text = {.content = reveal_content(ctx_, *target), .format = target->format, .base_release = target->number};
   if (!job.draft || !job.is_own_draft) return text;
   if (auto valid = validate_syntax(job.draft->format, job.draft->content); !valid) {
     if (request_.force) return text;
@@ -207,7 +212,8 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const Pr
   // compares the two before publishing.
   const bool is_outdated = job.draft->base_release != text.base_release;
   if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
-  return TargetText{.content = job.draft->content, .format = job.draft->format, .base_release = job.draft->base_release};
+  return TargetText{
+      .content = job.draft->content, .format = job.draft->format, .base_release = job.draft->base_release};
 }
 
 PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const {
@@ -223,10 +229,12 @@ PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_sec
                        .overwrite_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
   if (hide_values) rules.is_value_hidden = encryption::has_encrypted_values;
   for (const auto& [name, value] : request_.values)
-    if (std::string key = strip_config_prefix(job.target_address, name); key != name) rules.overrides.insert_or_assign(std::move(key), value);
+    if (std::string key = strip_config_prefix(job.target_address, name); key != name)
+      rules.overrides.insert_or_assign(std::move(key), value);
   rules.encode_override = [this, &job](std::string_view old, std::string value) {
-    return keyring_ != nullptr && encryption::has_encrypted_values(old) ? encryption::encrypt_value(*keyring_, job.target_address, value)
-                                                                  : value;
+    return keyring_ != nullptr && encryption::has_encrypted_values(old)
+               ? encryption::encrypt_value(*keyring_, job.target_address, value)
+               : value;
   };
   return rules;
 }
@@ -237,7 +245,8 @@ void PromotionPlanner::mark_rules_used(const ConfigAddress& address, const TextP
   for (const std::string& text : request_.keep_keys) {
     if (matched_keep_patterns_.contains(text)) continue;
     const KeyPatterns pattern = config_patterns(address, {strip_document_suffix(text)});
-    if (std::ranges::any_of(promoted.matched_keep_keys, [&](const std::string& named) { return pattern.matches_key_or_list(named); }))
+    if (std::ranges::any_of(promoted.matched_keep_keys,
+                            [&](const std::string& named) { return pattern.matches_key_or_list(named); }))
       matched_keep_patterns_.insert(text);
   }
 }
@@ -251,14 +260,16 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
       try_reveal_secret(ctx_, source.address_text, source.number)) {
     // The answer tells whether the values of the target are equal.
     if (target && target->revealed_copy) try_reveal_secret(ctx_, target->address_text, target->number);
-    content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address, target_text.content.value_or(""));
+    content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address,
+                                                      target_text.content.value_or(""));
   }
   const PromotionRules rules = make_rules(job, config.secret, hide_values);
   if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
   const bool same_format = target_text.content && target_text.format == source.format;
   TRY(TextPromotionResult promoted,
       promote_text(source.format, job.target_address.name, content,
-                   same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules, deadline_));
+                   same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
+                   deadline_));
   mark_rules_used(job.target_address, promoted);
   if (promoted.is_omitted) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
@@ -268,11 +279,13 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
     promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kSecretMask) : value});
   }
   if (target_text.content) {
-    const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} || promoted.overridden_keys.contains(job.target_address.name);
-    TRY(config.retained_values,
-        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, environment_keys_, deadline_));
+    const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} ||
+                              promoted.overridden_keys.contains(job.target_address.name);
+    TRY(config.retained_values, promoted_rows(config, source.format, promoted.content, source.format, content,
+                                              is_one_value, environment_keys_, deadline_));
     std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
-      return contains_key_or_parent(promoted.overridden_keys, row.key) || (!selected_keys_.empty() && !selected_keys_.matches_key_or_list(strip_document_suffix(row.key)));
+      return contains_key_or_parent(promoted.overridden_keys, row.key) ||
+             (!selected_keys_.empty() && !selected_keys_.matches_key_or_list(strip_document_suffix(row.key)));
     });
   }
   config.retained_keys = std::move(promoted.kept_keys);
@@ -303,7 +316,7 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
 }
 
 Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
-                                              const PromotionRules& rules) const {
+                                               const PromotionRules& rules) const {
   std::string retained_key;
   const std::pair<Format, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
                                                        {target_text.format, *target_text.content}};
@@ -311,17 +324,20 @@ Result<> PromotionPlanner::check_format_change(const Release& source, const Targ
     const auto documents = can_flatten(format) ? flatten_config(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
     if (!can_flatten(format) && retained_key.empty()) {
-      TRY(const TextPromotionResult alone, promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
+      TRY(const TextPromotionResult alone,
+          promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
       if (!alone.missing_keys.empty()) retained_key = alone.missing_keys.front();
     }
     for (const FlatDocument& document : *documents) {
       for (const auto& [key, value, type] : document.keys)
-        if (retained_key.empty() && rules.is_environment_specific(key, value) && !rules.is_force_promoted(key, value)) retained_key = key;
+        if (retained_key.empty() && rules.is_environment_specific(key, value) && !rules.is_force_promoted(key, value))
+          retained_key = key;
     }
   }
   if (retained_key.empty() && selected_keys_.empty()) return {};
   if (retained_key.empty())
-    return fail(errors::PromotionFormatsDiffer{.target = to_string(target_text.format), .source = to_string(source.format)});
+    return fail(
+        errors::PromotionFormatsDiffer{.target = to_string(target_text.format), .source = to_string(source.format)});
   return fail(errors::PromotionFormatsDifferForKey{
       .target = to_string(target_text.format), .source = to_string(source.format), .key = retained_key});
 }
@@ -335,12 +351,13 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     config.result = PromotionOutcome::unchanged;
     return {};
   } else {
-    TRY(config.keys,
-        promoted_rows(config, target->format, before, planned.format, planned.content, false, environment_keys_, deadline_));
+    TRY(config.keys, promoted_rows(config, target->format, before, planned.format, planned.content, false,
+                                   environment_keys_, deadline_));
     config.result = config.keys.empty() ? PromotionOutcome::text_changed : PromotionOutcome::keys_changed;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
-    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
+    std::erase_if(config.keys,
+                  [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
     // A value that is promoted with the names of the target differs from the source, but is not kept.
     std::set<std::pair<std::string_view, std::string_view>> promoted;
     for (const contract::PromotedKey& row : config.keys)
@@ -350,10 +367,10 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     });
   }
   if (!request_.with_diff || planned.is_secret || !config.missing.empty()) return {};
-  config.diff = format_unified_diff(
-      before, planned.content,
-      target ? fmt::format("{} (release {})", target->address_text, target->number) : std::string("(nothing published)"),
-      planned.target.to_string());
+  config.diff = format_unified_diff(before, planned.content,
+                                    target ? fmt::format("{} (release {})", target->address_text, target->number)
+                                           : std::string("(nothing published)"),
+                                    planned.target.to_string());
   return {};
 }
 

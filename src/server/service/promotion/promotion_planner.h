@@ -10,8 +10,8 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
-#include "documents/promote/promote_text.h"
 #include "documents/keys/key_patterns.h"
+#include "documents/promote/promote_text.h"
 #include "server/service/promotion/promote.h"
 #include "server/service/promotion/promotion_selection.h"
 #include "store/encryption/keyring.h"
@@ -28,7 +28,12 @@ class PromotionPlanner {
  public:
   PromotionPlanner(const RequestContext& ctx, const PromotionRequest& request, const encryption::Keyring* keyring,
                    const SizeLimits& limits, const Deadline& deadline)
-      : ctx_(ctx), request_(request), selected_keys_(request.keys), keyring_(keyring), limits_(limits), deadline_(deadline) {}
+      : ctx_(ctx),
+        request_(request),
+        selected_keys_(request.keys),
+        keyring_(keyring),
+        limits_(limits),
+        deadline_(deadline) {}
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
   void set_environment_patterns(const std::vector<std::string>& patterns) { environment_keys_ = KeyPatterns(patterns); }
@@ -64,10 +69,10 @@ class PromotionPlanner {
   const encryption::Keyring* keyring_;
   const SizeLimits& limits_;
   const Deadline& deadline_;
-  std::set<std::size_t> matched_keys_;  // indexes of the request's keys that were found
-  std::set<std::string> used_values_;  // names of its values that were used
-  std::set<std::string> matched_keep_patterns_;   // its patterns of `keep` that have selected a key
-  bool has_hidden_configs_ = false;      // a config was left out, because the caller may not see it
+  std::set<std::size_t> matched_keys_;           // indexes of the request's keys that were found
+  std::set<std::string> used_values_;            // names of its values that were used
+  std::set<std::string> matched_keep_patterns_;  // its patterns of `keep` that have selected a key
+  bool has_hidden_configs_ = false;              // a config was left out, because the caller may not see it
 };
 
 }  // namespace cc::service

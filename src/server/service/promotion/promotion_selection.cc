@@ -17,13 +17,14 @@ namespace {
 ErrorValue format_alternatives(std::span<const std::string> names) {
   if (names.size() == 1) return names.front();
   const std::size_t half = names.size() / 2;
-  return errors::EitherConfigName{.first = format_alternatives(names.first(half)), .second = format_alternatives(names.subspan(half))};
+  return errors::EitherConfigName{.first = format_alternatives(names.first(half)),
+                                  .second = format_alternatives(names.subspan(half))};
 }
 
 constexpr std::size_t kPromotionPageSize = 1000;
 
 std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services, const PromotionScope& scope,
-                                            const std::string& prefix, const std::vector<std::string>& names) {
+                                                  const std::string& prefix, const std::vector<std::string>& names) {
   std::vector<view::PackedReleasePtr> found = list_published_configs(services, prefix);
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
     return (!scope.partial_address.name.empty() && release->address() != prefix) ||
@@ -37,7 +38,8 @@ std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services
 std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext& services, const std::string& prefix) {
   std::vector<view::PackedReleasePtr> found;
   for (;;) {
-    const auto page = services.view.list_by_prefix(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
+    const auto page =
+        services.view.list_by_prefix(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
     if (page.empty()) return found;
     found.insert(found.end(), page.begin(), page.end());
   }
@@ -69,13 +71,15 @@ std::string replace_environment(const std::string& environment, std::string_view
   return environment + std::string(address.substr(address.find('/')));
 }
 
-Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope, const std::string& target_environment) {
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope,
+                                               const std::string& target_environment) {
   TRY(const auto environments, queries.list_environments());
   for (const std::string& name : {source_scope.partial_address.environment, target_environment}) {
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
       return fail(errors::UnknownEnvironment{.name = name});
   }
-  if (!source_scope.partial_address.application.empty()) TRYV(queries.get_application(source_scope.partial_address.application));
+  if (!source_scope.partial_address.application.empty())
+    TRYV(queries.get_application(source_scope.partial_address.application));
   PromotionTargetState result;
   TRY(result.environment_keys, queries.list_environment_keys());
   const state::ConfigFilter filter{.environment = target_environment,
@@ -93,8 +97,10 @@ Result<PromotionTargetState> load_target_state(const state::Queries& queries, co
   return result;
 }
 
-Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
-                                                     const PromotionScope& source_scope, const PromotionRequest& request) {
+Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services,
+                                                                  const RequestContext& ctx,
+                                                                  const PromotionScope& source_scope,
+                                                                  const PromotionRequest& request) {
   std::map<std::string, PromotionJob> jobs;
   std::uint64_t size = 0;
   const auto find_or_add_job = [&](const view::PackedReleasePtr& release) -> PromotionJob& {
@@ -106,7 +112,8 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
     job.source_address.environment = source_scope.partial_address.environment;
     return job;
   };
-  for (const view::PackedReleasePtr& release : list_selected(services, source_scope, source_scope.prefix, request.configs))
+  for (const view::PackedReleasePtr& release :
+       list_selected(services, source_scope, source_scope.prefix, request.configs))
     find_or_add_job(release).source = release;
   const bool has_sources = !jobs.empty();
   for (const view::PackedReleasePtr& release :
@@ -116,12 +123,14 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
   }
   if (!has_sources) {
     if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = source_scope.prefix});
-    return fail(errors::PromotionConfigsNotFound{.place = source_scope.prefix, .names = format_alternatives(request.configs)});
+    return fail(
+        errors::PromotionConfigsNotFound{.place = source_scope.prefix, .names = format_alternatives(request.configs)});
   }
   if (size > services.limits.max_transfer_bytes) {
     return fail(
         errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)},
-        boost::json::serialize(boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
+        boost::json::serialize(
+            boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
   }
   for (auto& [address, job] : jobs) {
     job.can_reveal_source = can_reveal(*ctx.caller, job.source_address);

@@ -9,8 +9,8 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/service/checks/content_policy.h"
-#include "server/service/promotion/promote.h"
 #include "server/service/context.h"
+#include "server/service/promotion/promote.h"
 #include "store/state/queries/queries.h"
 #include "store/view/config_view.h"
 
@@ -30,8 +30,8 @@ struct PromotionJob {
 
 // "staging", "staging/shop", "staging/shop/default" or a config key.
 struct PromotionScope {
-  ConfigAddress partial_address;     // empty application, cluster or name: all
-  std::string prefix;  // prefix of the keys
+  ConfigAddress partial_address;  // empty application, cluster or name: all
+  std::string prefix;             // prefix of the keys
 };
 Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits);
 // The key in the other environment.
@@ -46,11 +46,14 @@ struct PromotionTargetState {
   std::map<std::string, Draft> drafts;  // by key; without content
 };
 // not_found if an environment or application does not exist.
-Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope, const std::string& target_environment);
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope,
+                                               const std::string& target_environment);
 
 // By key in the target. not_found if the source has no matching config; exhausted if they are too large for one
 // request.
-Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
-                                                     const PromotionScope& source_scope, const PromotionRequest& request);
+Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services,
+                                                                  const RequestContext& ctx,
+                                                                  const PromotionScope& source_scope,
+                                                                  const PromotionRequest& request);
 
 }  // namespace cc::service

@@ -22,7 +22,7 @@ ReleasePtr find_config(const view::ConfigView& view, std::string_view environmen
     address.append(part).push_back('/');
   ReleasePtr release = view.find(address.append(name), instance);
   const bool matches = release && !release->deleted && release->address.environment == environment &&
-                        release->address.application == application;
+                       release->address.application == application;
   return matches ? release : nullptr;
 }
 

@@ -17,7 +17,8 @@ inline constexpr std::string_view kDefaultCluster = "default";
 // The clusters to search, in order: those in `requested_clusters`, without duplicates, then `default`.
 std::vector<std::string> cluster_search_order(std::span<const std::string_view> requested_clusters);
 
-// The release that `instance` gets; null if there is no such config, or if it was deleted. A name from a client may contain
+// The release that `instance` gets; null if there is no such config, or if it was deleted. A name from a client may
+// contain
 // '/': configs of another application found that way are not returned.
 ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::string_view cluster, std::string_view name, const InstanceIdentity& instance);

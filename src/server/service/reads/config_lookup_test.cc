@@ -14,11 +14,12 @@ using testing::ElementsAre;
 class LookupTest : public testing::Test {
  protected:
   void publish_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(node.run(
-        publish(node.services(), node.admin_context(), {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+                                 {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   std::string found(std::vector<std::string_view> clusters, std::vector<std::string> names) {
-    const auto release = find_config(node.view(), "dev", "shop", cluster_search_order(clusters), names, view::kNonGrayInstance);
+    const auto release =
+        find_config(node.view(), "dev", "shop", cluster_search_order(clusters), names, view::kNonGrayInstance);
     return release ? release->address_text : "";
   }
   TestNode node;

@@ -20,10 +20,11 @@ bool allows_delta(const ServiceContext& services, const Release& release) {
   return !release.secret && !release.is_revealed && !is_secret(services, release.address);
 }
 
-ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query) {
+ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance,
+                                   const DeltaBaseQuery& query) {
   const std::string address = query.address.to_string();
-  for (const ReleasePtr& release :
-       {services.view.find(address), services.view.find(address, instance), services.view.find_previous_gray_release(address, instance)}) {
+  for (const ReleasePtr& release : {services.view.find(address), services.view.find(address, instance),
+                                    services.view.find_previous_gray_release(address, instance)}) {
     if (is_base(query, release)) return release;
   }
   return nullptr;
@@ -31,7 +32,8 @@ ReleasePtr find_delta_base_in_view(const ServiceContext& services, const Instanc
 
 // Not in the archive: no read waits for PostgreSQL.
 ReleasePtr find_delta_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query) {
-  const state::Queries queries = dependencies.queries.with_deadline(Deadline(dependencies.clock, dependencies.clock.now() + kBaseSearchTimeout));
+  const state::Queries queries =
+      dependencies.queries.with_deadline(Deadline(dependencies.clock, dependencies.clock.now() + kBaseSearchTimeout));
   const ReleasePtr release = queries.get_release(query.address, query.release_number).value_or(nullptr);
   return is_base(query, release) ? release : nullptr;
 }

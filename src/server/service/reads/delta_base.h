@@ -31,7 +31,8 @@ struct DeltaBaseQuery {
 
 // Looks at the published release, at what the instance gets, and at what it got before the last change of a gray
 // release. Null if none matches.
-ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query);
+ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance,
+                                   const DeltaBaseQuery& query);
 // Looks at that version in the history of this node. Null if it does not match, or cannot be read within a second.
 // Blocks: only for workers.
 ReleasePtr find_delta_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query);

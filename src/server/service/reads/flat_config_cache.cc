@@ -10,8 +10,8 @@
 #include "documents/formats/format.h"
 #include "model/gray.h"
 #include "server/service/context.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/response_queue.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/errors.h"
 #include "server/service/secrets/secret_access.h"
 
@@ -63,8 +63,8 @@ void FlatConfigCache::store(std::string_view key, const ReleasePtr& release, con
 // A request begins only in its owner's turn. Otherwise an owner with a long queue would delay all others who need the
 // same config.
 Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
-                                             const ReleasePtr& release, const std::function<void()>& parse,
-                                             ParseResultPtr& result) {
+                                           const ReleasePtr& release, const std::function<void()>& parse,
+                                           ParseResultPtr& result) {
   std::optional<ResponseQueueTicket> ticket;
   for (;;) {
     result = find(key, release);
@@ -91,7 +91,8 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
   co_return Result<>{};
 }
 
-Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind) {
+Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx,
+                                                          ReleasePtr release, WorkKind work_kind) {
   if (release->requires_reveal() && !try_reveal_secret(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
   const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;

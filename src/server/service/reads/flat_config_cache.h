@@ -35,10 +35,11 @@ class FlatConfigCache {
 
   explicit FlatConfigCache(std::size_t max_bytes = kDefaultMaxBytes) : configs_(max_bytes) {}
 
-  // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for all
-  // concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
+  // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for
+  // all concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
   // requires: the release is published, and the caller may read it.
-  Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind = WorkKind::read);
+  Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
+                                           WorkKind work_kind = WorkKind::read);
 
   std::size_t size_bytes() const { return configs_.used_bytes(); }
 
@@ -50,10 +51,10 @@ class FlatConfigCache {
   };
   ParseResultPtr find(std::string_view key, const ReleasePtr& release);
   void store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& parse_result);
-  Task<Result<>> parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key, const ReleasePtr& release,
-                              const std::function<void()>& parse, ParseResultPtr& result);
+  Task<Result<>> parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
+                            const ReleasePtr& release, const std::function<void()>& parse, ParseResultPtr& result);
 
-  LruCache<Entry> configs_;  // by key; the newest requested release of each config, and each gray release
+  LruCache<Entry> configs_;  // by key; the latest requested release of each config, and each gray release
   std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
 };
 

@@ -13,7 +13,8 @@ namespace {
 constexpr std::size_t kMaxInlineListing = 16'384;  // a few milliseconds, once after each change
 
 // Equal for callers who may read the same configs below the prefix.
-ResponseCacheKey listing_cache_key(const ServiceContext& services, const identity::Caller& caller, std::string_view prefix) {
+ResponseCacheKey listing_cache_key(const ServiceContext& services, const identity::Caller& caller,
+                                   std::string_view prefix) {
   ResponseCacheKey name(prefix);
   if (can_read_prefix(caller, prefix)) return name;
   name.add_parameter("only");
@@ -22,7 +23,8 @@ ResponseCacheKey listing_cache_key(const ServiceContext& services, const identit
   return name;
 }
 
-ResponseCacheKey listing_variant(const ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing) {
+ResponseCacheKey listing_variant(const ServiceContext& services, const RequestContext& ctx,
+                                 const ConfigListing& listing) {
   ResponseCacheKey variant;
   for (const ConfigAddress& address : listing.secret_scopes)
     variant.add_parameter(can_reveal(*ctx.caller, address) ? "revealed" : "");
@@ -33,15 +35,17 @@ ResponseCacheKey listing_variant(const ServiceContext& services, const RequestCo
 
 // Replaces published releases and tombstones by what the caller gets.
 std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& services, const RequestContext& ctx,
-                                               std::vector<view::PackedReleasePtr> releases) {
+                                                       std::vector<view::PackedReleasePtr> releases) {
   std::erase_if(releases, [&](const view::PackedReleasePtr& release) {
     return release->deleted() ||
-           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
+           (release->secret() &&
+            !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   for (view::PackedReleasePtr& release : releases) {
     if (release->gray_releases() != nullptr)
       release = view::PackedRelease::pack(services.view.find(release->address(), ctx.instance));
-    if (release->has_encrypted_values()) release = view::PackedRelease::pack(decrypt_values_if_permitted(*ctx.caller, release->unpack()));
+    if (release->has_encrypted_values())
+      release = view::PackedRelease::pack(decrypt_values_if_permitted(*ctx.caller, release->unpack()));
   }
   return releases;
 }
@@ -53,7 +57,7 @@ bool is_in_same_application(const ConfigAddress& address, std::string_view other
 
 // `readable`: the readable releases and tombstones below the prefix.
 ConfigListingPtr make_listing(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
-                        std::vector<view::PackedReleasePtr> readable) {
+                              std::vector<view::PackedReleasePtr> readable) {
   auto listing = std::make_shared<ConfigListing>();
   Revision latest = 0;
   std::size_t published = 0;
@@ -62,7 +66,8 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
     if (release->deleted()) continue;
     ++published;
     if (release->gray_releases() != nullptr) listing->gray_addresses.emplace_back(release->address());
-    const bool can_have_secrets = release->secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
+    const bool can_have_secrets =
+        release->secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
     if (can_have_secrets &&
         (listing->secret_scopes.empty() || !is_in_same_application(listing->secret_scopes.back(), release->address())))
       listing->secret_scopes.push_back(ConfigAddress::from_parts(split_config_address(release->address())));
@@ -71,7 +76,10 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
   listing->caller_variant_key = variant.name();
   // Each change gives a release or a tombstone a revision that is higher than all before.
   listing->cache_key = listing_cache_key(services, *ctx.caller, prefix);
-  listing->cache_key.add_sources(variant).add_version(services.view.load_count()).add_version(latest).add_version(readable.size());
+  listing->cache_key.add_sources(variant)
+      .add_version(services.view.load_count())
+      .add_version(latest)
+      .add_version(readable.size());
 
   for (const view::PackedReleasePtr& release : resolve_for_caller(services, ctx, std::move(readable))) {
     ++listing->config_count;
@@ -79,10 +87,12 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
     listing->max_content_bytes = std::max(listing->max_content_bytes, release->content_size());
     const std::string_view environment = split_config_address(release->address()).environment;
     auto counted = listing->count_by_environment.find(environment);
-    if (counted == listing->count_by_environment.end()) counted = listing->count_by_environment.emplace(environment, 0).first;
+    if (counted == listing->count_by_environment.end())
+      counted = listing->count_by_environment.emplace(environment, 0).first;
     ++counted->second;
     if (release->secret() || release->is_revealed())
-      listing->secret_reveals.push_back({.target = std::string(release->address()), .release_number = release->number()});
+      listing->secret_reveals.push_back(
+          {.target = std::string(release->address()), .release_number = release->number()});
   }
   if (!listing->secret_reveals.empty()) listing->cache_key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
@@ -91,7 +101,8 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
 }
 
 std::size_t listing_bytes(const ConfigListing& listing) {
-  std::size_t bytes = sizeof(ConfigListing) + 2 * listing.cache_key.size_bytes() + listing.count_by_environment.size() * kResponseBytesPerItem;
+  std::size_t bytes = sizeof(ConfigListing) + 2 * listing.cache_key.size_bytes() +
+                      listing.count_by_environment.size() * kResponseBytesPerItem;
   for (const std::string& address : listing.gray_addresses)
     bytes += sizeof(std::string) + address.size();
   for (const SecretReveal& secret : listing.secret_reveals)
@@ -106,7 +117,8 @@ bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, s
   const ResponseCacheKey name = listing_cache_key(services, *ctx.caller, prefix);
   ConfigListingPtr listing = services.listing_cache.find(name.name(), generation);
   if (!listing) {
-    auto readable = list_readable_configs(services.view, *ctx.caller, prefix, "", kMaxInlineListing, view::TombstonePolicy::include);
+    auto readable = list_readable_configs(services.view, *ctx.caller, prefix, "", kMaxInlineListing,
+                                          view::TombstonePolicy::include);
     if (readable.size() < kMaxInlineListing) {
       listing = make_listing(services, ctx, prefix, std::move(readable));
     } else {
@@ -127,15 +139,17 @@ ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx
     const ResponseCacheKey variant = listing_variant(services, ctx, *listing);
     if (variant.name() == listing->caller_variant_key) return listing;
     // Callers who get other releases than the first one have a listing of their own.
-    if (ConfigListingPtr cached = services.listing_cache.find(name.add_sources(variant).name(), generation)) return cached;
+    if (ConfigListingPtr cached = services.listing_cache.find(name.add_sources(variant).name(), generation))
+      return cached;
   }
-  listing =
-      make_listing(services, ctx, prefix, list_readable_configs(services.view, *ctx.caller, prefix, view::TombstonePolicy::include));
+  listing = make_listing(services, ctx, prefix,
+                         list_readable_configs(services.view, *ctx.caller, prefix, view::TombstonePolicy::include));
   services.listing_cache.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
   return listing;
 }
 
-ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix, const ConfigListing& listing) {
+ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
+                                   const ConfigListing& listing) {
   ListedReleases releases = listing.releases.lock();
   if (!releases) {
     listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(

@@ -25,12 +25,12 @@ struct ConfigListing {
   bool is_filtered_by_permissions = false;  // the caller may not see all that is, or could be, below the prefix
 
   // The other members are for the functions below.
-  bool is_truncated = false;                // the search was not finished, and no other member is set
-  std::vector<std::string> gray_addresses;        // the keys of the configs with gray releases
+  bool is_truncated = false;                 // the search was not finished, and no other member is set
+  std::vector<std::string> gray_addresses;   // the keys of the configs with gray releases
   std::vector<ConfigAddress> secret_scopes;  // a key of each application that has secrets
-  std::vector<SecretReveal> secret_reveals;          // the listed releases that are secret or decrypted
+  std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
-  std::string caller_variant_key;                         // what the caller gets of `gray_addresses` and `secret_scopes`
+  std::string caller_variant_key;              // what the caller gets of `gray_addresses` and `secret_scopes`
   mutable ListedReleases::weak_type releases;  // exist while a request needs them
 };
 using ConfigListingPtr = std::shared_ptr<const ConfigListing>;
@@ -39,7 +39,8 @@ using ConfigListingPtr = std::shared_ptr<const ConfigListing>;
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
 ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix);
 // requires: get_listing() has returned `listing` for these arguments, and the view has not changed since.
-ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix, const ConfigListing& listing);
+ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
+                                   const ConfigListing& listing);
 // Call it when the contents are sent: it opens the secrets, and counts for the metrics.
 void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing);
 

@@ -17,11 +17,11 @@
 #include "documents/keys/env_keys.h"
 #include "documents/keys/nested_keys.h"
 #include "server/service/authorization.h"
-#include "server/service/reads/config_lookup.h"
 #include "server/service/configs/errors.h"
 #include "server/service/errors.h"
-#include "server/service/run_on_worker.h"
+#include "server/service/reads/config_lookup.h"
 #include "server/service/response_queue.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -48,7 +48,8 @@ std::size_t count_combinations(const PropertySourcesRequest& request) {
 }
 
 // With the shared application, if the caller may read it.
-SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx,
+                              const PropertySourcesRequest& request) {
   const std::array<std::string_view, 1> requested_cluster{request.cluster};
   const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
   const auto list_directories = [&](const std::string& application) {
@@ -57,9 +58,11 @@ SourceQuery make_source_query(const ServiceContext& services, const RequestConte
       directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
     return directories;
   };
-  SourceQuery query{.profiles = request.profiles, .config_stems = request.config_stems, .extra_config_names = request.config_names};
+  SourceQuery query{
+      .profiles = request.profiles, .config_stems = request.config_stems, .extra_config_names = request.config_names};
   const std::string& shared = services.user_directory->policy().shared_application;
-  if (!readable_shared_application(services, ctx, request.environment).empty()) query.shared_prefixes = list_directories(shared);
+  if (!readable_shared_application(services, ctx, request.environment).empty())
+    query.shared_prefixes = list_directories(shared);
   for (const std::string& application : request.applications) {
     if (application != shared) query.application_prefixes.push_back(list_directories(application));
   }
@@ -77,19 +80,22 @@ ReleasePtr find_source_release(const ServiceContext& services, const RequestCont
 using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
 
 bool has_placeholders(const PropertySource& source) {
-  return std::ranges::any_of(source.document->keys, [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
+  return std::ranges::any_of(source.document->keys,
+                             [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
 }
 
 SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfigs& loaded,
-                                     const std::function<bool(const std::string&)>& exists) {
+                                    const std::function<bool(const std::string&)>& exists) {
   SelectedSources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
     const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
-    found.cache_key.add_source(is_next_document ? nullptr : config->release.get()).add_parameter(std::to_string(entry.document_index));
+    found.cache_key.add_source(is_next_document ? nullptr : config->release.get())
+        .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_source_name(entry)});
   }
-  std::erase_if(selection.searched_configs, [&](const ConfigPrecedence& position) { return !exists(position.address); });
+  std::erase_if(selection.searched_configs,
+                [&](const ConfigPrecedence& position) { return !exists(position.address); });
   found.config_ranks = std::move(selection.searched_configs);
   for (const ConfigPrecedence& position : found.config_ranks) {
     found.cache_key.add_parameter(position.address).add_version(position.document_end_index);
@@ -98,7 +104,8 @@ SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfi
   }
   for (const auto& [address, config] : loaded)
     found.parsed_bytes += config->memory_bytes;
-  found.has_placeholders = found.parsed_bytes < kLargeResponseBytes && std::ranges::any_of(found.sources, has_placeholders);
+  found.has_placeholders =
+      found.parsed_bytes < kLargeResponseBytes && std::ranges::any_of(found.sources, has_placeholders);
   return found;
 }
 
@@ -116,7 +123,8 @@ using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const Reques
 // repeated if one of these exists.
 class SourceSearch {
  public:
-  SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request, LoadConfig load)
+  SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request,
+               LoadConfig load)
       : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
 
   // Null if that needs more than kMaxQuickSteps.
@@ -139,12 +147,16 @@ class SourceSearch {
       if (is_new) pending_lookups_.push_back(&*it);
       return it->second;
     };
-    const auto exists = [&](const std::string& address) { return loaded_.contains(address) || cached_lookup(address).exists; };
-    const auto job = [&](const Deadline& end) { select([&](std::size_t) { return !end.is_expired(); }, cached_lookup, exists); };
+    const auto exists = [&](const std::string& address) {
+      return loaded_.contains(address) || cached_lookup(address).exists;
+    };
+    const auto job = [&](const Deadline& end) {
+      select([&](std::size_t) { return !end.is_expired(); }, cached_lookup, exists);
+    };
     const Deadline deadline(services_.clock, ctx_.deadline);
     for (;;) {
-      auto running =
-          ticket != nullptr ? ticket->run([&] { job(deadline); }) : run_worker_job(services_, ctx_, WorkKind::parse, job);
+      auto running = ticket != nullptr ? ticket->run([&] { job(deadline); })
+                                       : run_worker_job(services_, ctx_, WorkKind::parse, job);
       CO_TRYV(co_await std::move(running));
       if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
       CO_TRY(const bool has_found_more, co_await resolve_pending_lookups());
@@ -164,7 +176,8 @@ class SourceSearch {
     const view::PackedRelease* const published = services_.view.find_packed(address);
     if (published == nullptr) return {};
     return {.exists = true,
-            .differs_by_caller = published->gray_releases() != nullptr || published->secret() || published->has_encrypted_values(),
+            .differs_by_caller =
+                published->gray_releases() != nullptr || published->secret() || published->has_encrypted_values(),
             .release = find_source_release(services_, ctx_, address)};
   }
 
@@ -217,7 +230,8 @@ class SourceSearch {
 
   Task<Result<>> load_missing() {
     for (const auto& [address, found] : missing_) {
-      if (found.differs_by_caller) loaded_caller_specific_[address] = decrypt_values_if_permitted(*ctx_.caller, found.release);
+      if (found.differs_by_caller)
+        loaded_caller_specific_[address] = decrypt_values_if_permitted(*ctx_.caller, found.release);
       CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, found.release));
       loaded_.emplace(address, std::move(config));
     }
@@ -230,10 +244,11 @@ class SourceSearch {
   const LoadConfig load_;
   LoadedConfigs loaded_;
   std::map<std::string, ReleasePtr> loaded_caller_specific_;
-  std::map<std::string, ViewLookup> missing_;                       // those that the last selection has lacked
-  std::optional<Result<SelectedSourcesPtr>> selected_;          // nothing if it gave up; null while configs are missing
-  std::map<std::string, ViewLookup> lookups_;                         // all that workers have asked for
-  std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;  // those of lookups_ that were not looked up yet
+  std::map<std::string, ViewLookup> missing_;           // those that the last selection has lacked
+  std::optional<Result<SelectedSourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
+  std::map<std::string, ViewLookup> lookups_;           // all that workers have asked for
+  std::vector<std::pair<const std::string, ViewLookup>*>
+      pending_lookups_;  // those of lookups_ that were not looked up yet
 };
 
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
@@ -247,7 +262,8 @@ ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std:
   return name;
 }
 
-std::uint64_t sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request, std::string_view shared) {
+std::uint64_t sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request,
+                                 std::string_view shared) {
   const auto application_generation = [&](std::string_view application) {
     return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
   };
@@ -275,15 +291,16 @@ std::size_t retained_bytes(const SelectedSources& selected) {
 }
 
 void add_to_inventory(ConfigInventory& inventory, const view::PackedRelease& config, const InstanceIdentity& instance,
-                    bool has_keys) {
+                      bool has_keys) {
   constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
   inventory.latest_revision = std::max(inventory.latest_revision, view::effective_revision(config, instance));
   if (!has_keys) return;
   inventory.is_complete = inventory.is_complete && inventory.names.size() < kMaxInventoryNames;
-  if (inventory.names.size() < kMaxInventoryNames) inventory.names.emplace_back(split_config_address(config.address()).name);
+  if (inventory.names.size() < kMaxInventoryNames)
+    inventory.names.emplace_back(split_config_address(config.address()).name);
 }
 
-// Lists the folders once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
+// Lists the directories once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
 std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContext& services, const RequestContext& ctx,
                                                                    const std::string& prefix,
                                                                    std::string_view cluster) {
@@ -296,7 +313,8 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
   auto found = std::make_shared<ApplicationConfigs>();
   std::size_t bytes = 0;
   for (const std::string& item : cluster_search_order(std::array{cluster})) {
-    const auto listed = services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
+    const auto listed =
+        services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
     if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
     for (const view::PackedReleasePtr& config : listed) {
       const bool has_keys = !config->deleted() && can_flatten(config->format());
@@ -314,18 +332,23 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
 
 }  // namespace
 
-std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx, std::string_view environment) {
+std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
+                                             std::string_view environment) {
   const std::string& shared = services.user_directory->policy().shared_application;
-  return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared) : "";
+  return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared)
+                                                                                              : "";
 }
 
-std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx,
+                                 const PropertySourcesRequest& request) {
   return sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
 }
 
-ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx,
+                                     const PropertySourcesRequest& request) {
   const std::string& application = request.applications.back();
-  if (request.profiles.size() > kMaxNames || !ctx.caller->has_permission(Permission::read, request.environment, application))
+  if (request.profiles.size() > kMaxNames ||
+      !ctx.caller->has_permission(Permission::read, request.environment, application))
     return {};
   const auto configs = find_application_configs(
       services, ctx, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
@@ -338,12 +361,15 @@ ConfigInventory get_config_inventory(ServiceContext& services, const RequestCont
   return inventory;
 }
 
-std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory, const PropertySourcesRequest& request) {
-  return select_extra_config_names(inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
+std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory,
+                                                const PropertySourcesRequest& request) {
+  return select_extra_config_names(
+      inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
 }
 
-std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx, const std::optional<std::string>& config_list,
-                                        PropertySourcesRequest& request) {
+std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
+                                                const std::optional<std::string>& config_list,
+                                                PropertySourcesRequest& request) {
   const ConfigInventory inventory = get_config_inventory(services, ctx, request);
   if (config_list) {
     request.config_stems = parse_name_list(*config_list);
@@ -379,17 +405,18 @@ std::vector<std::string> parse_name_list(std::string_view list) {
   return names;
 }
 
-bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx,
+                            const PropertySourcesRequest& request) {
   if (count_combinations(request) > kMaxQuickCombinations) return true;
   if (!services.cpu_budget.is_exhausted(services.clock, ctx.owner())) return false;
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
   return !services.sources_cache.find(selection_cache_key(request, shared).name(),
-                                        sources_generation(services.view, request, shared));
+                                      sources_generation(services.view, request, shared));
 }
 
 Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
-  if (request.applications.empty() || request.profiles.empty() || (request.config_stems.empty() && request.config_names.empty()) ||
-      request.config_names.size() > kMaxNames ||
+  if (request.applications.empty() || request.profiles.empty() ||
+      (request.config_stems.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
       request.applications.size() + request.profiles.size() + request.config_stems.size() > kMaxNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
@@ -407,7 +434,8 @@ Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, 
   return {};
 }
 
-Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx,
+                                                 const PropertySourcesRequest& request) {
   SelectedSourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
   std::optional<ResponseQueueTicket> ticket;
@@ -440,16 +468,20 @@ Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const
   co_return selected;
 }
 
-Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                    ReleasePtr release) {
   ReleasePtr visible = inherit_secret_flag(services, release);
   if (visible->secret) {
     CO_TRY(visible, reveal_or_mask(services, ctx, std::move(visible)));
   }
-  if (!is_masked(*visible)) co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
-  co_return std::make_shared<const FlatConfig>(FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
+  if (!is_masked(*visible))
+    co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
+  co_return std::make_shared<const FlatConfig>(
+      FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
 }
 
-Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx,
+                                                       const PropertySourcesRequest& request) {
   SourceSearch search(services, ctx, request, load_config_for_display);
   CO_TRY(SelectedSourcesPtr selected, co_await search.run_inline());
   if (!selected) {

@@ -15,8 +15,8 @@ using testing::IsEmpty;
 class PropertySourcesTest : public testing::Test {
  protected:
   void publish_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(node.run(
-        publish(node.services(), node.admin_context(), {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+                                 {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
   PropertySources sources(const PropertySourcesRequest& request) {
     EXPECT_TRUE(authorize_sources(node.services(), node.admin_context(), request));
@@ -53,7 +53,8 @@ TEST_F(PropertySourcesTest, PreferTheConfigOfAClusterToThatOfDefault) {
 }
 
 TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
-  const PropertySourcesRequest request{.environment = "dev", .applications = {"shop"}, .cluster = "north", .profiles = {"dev"}};
+  const PropertySourcesRequest request{
+      .environment = "dev", .applications = {"shop"}, .cluster = "north", .profiles = {"dev"}};
   publish_config("dev/shop/default/application-dev.yml", "a: 1");
   publish_config("dev/shop/default/application.yml", "a: 1");
   publish_config("dev/shop/north/application.yml", "spring.config.activate.on-profile: eu\na: 2");
@@ -73,8 +74,8 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
   publish_config("dev/shop/default/application.yml", "hosts: [a, b, c]\nempty: [1]\nport: 1\nname: x\n");
   publish_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
-  EXPECT_THAT(merge_sources(found),
-              ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"}, FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
+  EXPECT_THAT(merge_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
+                                                FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
   EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 

@@ -82,13 +82,13 @@ bool can_read_prefix(const identity::Caller& caller, std::string_view prefix) {
 }
 
 std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView& view, const identity::Caller& caller,
-                                           std::string_view prefix, view::TombstonePolicy tombstones) {
+                                                          std::string_view prefix, view::TombstonePolicy tombstones) {
   return list_readable_configs(view, caller, prefix, "", std::numeric_limits<std::size_t>::max(), tombstones);
 }
 
 std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView& view, const identity::Caller& caller,
-                                           std::string_view prefix, std::string_view after, std::size_t limit,
-                                           view::TombstonePolicy tombstones) {
+                                                          std::string_view prefix, std::string_view after,
+                                                          std::size_t limit, view::TombstonePolicy tombstones) {
   std::vector<view::PackedReleasePtr> found;
   for (const std::string& readable : readable_prefixes(view, caller, prefix)) {
     auto batch = view.list_by_prefix(readable, after, limit - found.size(), tombstones);

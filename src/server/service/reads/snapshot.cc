@@ -18,8 +18,8 @@ namespace {
 
 constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
 
-PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services, const RequestContext& ctx,
-                            ConfigInventory& inventory) {
+PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services,
+                                             const RequestContext& ctx, ConfigInventory& inventory) {
   PropertySourcesRequest sources_request{
       .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
   if (!request.profiles.empty()) sources_request.profiles = request.profiles;
@@ -34,13 +34,16 @@ PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& re
 }
 
 // A mistyped name must not look like an application whose values are all defaults.
-Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request,
-                               const ConfigInventory& inventory, const SelectedSources& selected) {
+Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx,
+                               const contract::SnapshotRequest& request, const ConfigInventory& inventory,
+                               const SelectedSources& selected) {
   const std::string scope = request.environment + "/" + request.application;
   if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = scope});
   for (const std::string& name : request.configs) {
     const auto has_keys = [&](const ConfigPrecedence& config) {
-      const ReleasePtr release = split_config_address(config.address).name == name ? services.view.find(config.address, ctx.instance) : nullptr;
+      const ReleasePtr release = split_config_address(config.address).name == name
+                                     ? services.view.find(config.address, ctx.instance)
+                                     : nullptr;
       return release && !release->deleted && can_flatten(release->format);
     };
     if (std::ranges::none_of(selected.config_ranks, has_keys))
@@ -52,21 +55,22 @@ Result<> check_snapshot_exists(const ServiceContext& services, const RequestCont
 constexpr std::size_t kReleaseHashSize = 10;  // hexadecimal digits
 
 std::string release_cursor_hash(const Release& release) {
-  return sha256_hex(
-             fmt::format("{}\n{} {} {}", release.address_text, release.revision, release.gray_name, release.is_revealed))
+  return sha256_hex(fmt::format("{}\n{} {} {}", release.address_text, release.revision, release.gray_name,
+                                release.is_revealed))
       .substr(0, kReleaseHashSize);
 }
 
 std::set<std::string> parse_release_hashes(const ServiceContext& services, std::string_view cursor) {
   const std::string encoded = parse_snapshot_cursor(services, cursor).value_or(SnapshotCursor{}).release_hashes;
   std::set<std::string> hashes;
-  for (std::size_t offset = 0; offset < encoded.size() && hashes.size() < kMaxSnapshotReleases; offset += kReleaseHashSize)
+  for (std::size_t offset = 0; offset < encoded.size() && hashes.size() < kMaxSnapshotReleases;
+       offset += kReleaseHashSize)
     hashes.insert(encoded.substr(offset, kReleaseHashSize));
   return hashes;
 }
 
-SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected,
-                                  Revision changed) {
+SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx,
+                                    const SelectedSources& selected, Revision changed) {
   SnapshotCursor cursor{.revision = changed, .timeline = services.timeline};
   for (const ConfigPrecedence& config : selected.config_ranks) {
     if (const view::PackedRelease* const release = services.view.find_packed(config.address))
@@ -91,12 +95,14 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
   return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline};
 }
 
-PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx,
+                                            const contract::SnapshotRequest& request) {
   ConfigInventory inventory;
   return build_sources_request(request, services, ctx, inventory);
 }
 
-Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx,
+                                           const contract::SnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
@@ -119,7 +125,8 @@ Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const Reque
   co_return fail(errors::SourceSelectionTimeout{});
 }
 
-Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot, bool expand_placeholders) {
+Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                                         bool expand_placeholders) {
   const PropertySources& sources = snapshot.selection->sources;
   FlatKeyValues written, resolved;
   if (expand_placeholders) {
@@ -147,21 +154,24 @@ std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {
 }
 
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
-                                                  const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
+                                                const contract::SnapshotRequest& request,
+                                                const ConfigSnapshot& snapshot) {
   std::vector<view::WatchKey> watch_keys;
   for (const std::string_view application :
        {std::string_view(request.application), readable_shared_application(services, ctx, request.environment)}) {
     if (application.empty()) continue;
-    watch_keys.push_back(
-        {.address = fmt::format("{}/{}/", request.environment, application), .is_prefix = true, .after_revision = snapshot.view_revision});
+    watch_keys.push_back({.address = fmt::format("{}/{}/", request.environment, application),
+                          .is_prefix = true,
+                          .after_revision = snapshot.view_revision});
   }
   return watch_keys;
 }
 
 Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                         const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
+                                const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
-  const std::set<std::string> received = parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
+  const std::set<std::string> received =
+      parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
   const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
   // A program that refuses a snapshot without any new release misses a deleted config. Its own others show that.

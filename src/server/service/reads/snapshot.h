@@ -16,13 +16,13 @@
 namespace cc::service {
 
 struct SnapshotCursor {
-  Revision revision = 0;   // a node that has it also has all that the snapshot has, and each deletion before it
+  Revision revision = 0;         // a node that has it also has all that the snapshot has, and each deletion before it
   std::string release_hashes{};  // a short hash of each release in the snapshot
   std::string timeline{};
 
   std::string to_string() const;
 };
-// Nothing if the text says nothing about this node's history: it is empty, damaged, of another timeline, or of a
+// Nothing if the text says nothing about this node's history: it is empty, corrupt, of another timeline, or of a
 // revision that the node lacks.
 std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text);
 
@@ -33,21 +33,25 @@ struct ConfigSnapshot {
 };
 
 // For is_selection_expensive().
-PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request);
+PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx,
+                                            const contract::SnapshotRequest& request);
 // Requires the permission to read the application. not_found if it has no config with keys, or lacks a named one.
-Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request);
+Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx,
+                                           const contract::SnapshotRequest& request);
 // The response, as JSON. Can take long.
-Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot, bool expand_placeholders);
+Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                                         bool expand_placeholders);
 
 // The keys of the configs of which the reader of the snapshot is an instance.
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot);
 // What can change the next snapshot.
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
-                                                  const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot);
+                                                const contract::SnapshotRequest& request,
+                                                const ConfigSnapshot& snapshot);
 
 // Notes the report in a request for the configs of `snapshot`, which is the present one. A refusal is about the
 // releases that the applied snapshot lacks. A release that the program has not received yet gets no report.
 Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                         const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot);
+                                const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot);
 
 }  // namespace cc::service

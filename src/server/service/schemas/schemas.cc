@@ -7,19 +7,19 @@
 #include <fmt/ranges.h>
 
 #include "documents/formats/format.h"
-#include "documents/search/address_pattern.h"
 #include "documents/lint/check.h"
 #include "documents/schema/generate.h"
 #include "documents/schema/ignored_keywords.h"
 #include "documents/schema/schema.h"
+#include "documents/search/address_pattern.h"
 #include "model/name_validation.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/propose.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
-#include "server/service/propose.h"
 #include "server/service/schemas/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
@@ -35,7 +35,8 @@ std::string literal_scope_part(const std::string& part) {
   return part.contains('*') ? "" : part;
 }
 
-Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, AuditAction action, const ConfigAddress& pattern) {
+Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, AuditAction action,
+                          const ConfigAddress& pattern) {
   return authorize(services, ctx, Permission::manage_applications, action, pattern.to_string(),
                    literal_scope_part(pattern.environment), literal_scope_part(pattern.application));
 }
@@ -43,26 +44,30 @@ Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, A
 bool can_see_schema(const identity::Caller& caller, const state::Schema& schema) {
   const ConfigAddressParts scope = split_config_address(schema.pattern);
   return caller.has_permission_anywhere(Permission::read, literal_scope_part(std::string(scope.environment)),
-                              literal_scope_part(std::string(scope.application)));
+                                        literal_scope_part(std::string(scope.application)));
 }
 
 // Published configs that match the pattern, if the caller may read them. Secret configs require permission to see them,
 // because the result of the check reveals something about their content.
-std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& services, const RequestContext& ctx, const std::string& pattern) {
-  std::vector<view::PackedReleasePtr> found = list_readable_configs(services.view, *ctx.caller, literal_prefix(pattern));
+std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& services, const RequestContext& ctx,
+                                                      const std::string& pattern) {
+  std::vector<view::PackedReleasePtr> found =
+      list_readable_configs(services.view, *ctx.caller, literal_prefix(pattern));
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
     return !matches_address_pattern(pattern, release->address()) ||
-           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
+           (release->secret() &&
+            !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   return found;
 }
 
 // Like a publish, it checks the content in the format of its name, too.
-std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, const schema::Schema& schema, const Release& release,
-                                               const identity::ContentRules& rules) {
+std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, const schema::Schema& schema,
+                                                 const Release& release, const identity::ContentRules& rules) {
   const std::string& content = reveal_content(ctx, release);
   const lint::Parsers parsers = configured_parsers(rules, release.address.application);
-  if (const Format named = format_from_extension(release.address.name); named != release.format && schema::supports_schema(named)) {
+  if (const Format named = format_from_extension(release.address.name);
+      named != release.format && schema::supports_schema(named)) {
     if (!validate_syntax(named, content)) return lint::lint_content(named, content);  // the syntax error
     std::vector<lint::Problem> problems = schema.validate(named, content, !release.secret, parsers);
     if (!problems.empty()) return problems;
@@ -71,14 +76,17 @@ std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, cons
 }
 
 // Blocks until all are checked, or the time is over.
-Result<> check_published(const RequestContext& ctx, const schema::Schema& schema, const std::vector<view::PackedReleasePtr>& configs,
-                         const identity::ContentRules& rules, const Deadline& deadline, PutSchemaResponse& out) {
+Result<> check_published(const RequestContext& ctx, const schema::Schema& schema,
+                         const std::vector<view::PackedReleasePtr>& configs, const identity::ContentRules& rules,
+                         const Deadline& deadline, PutSchemaResponse& out) {
   for (const view::PackedReleasePtr& entry : configs) {
     if (deadline.is_expired()) {
       return fail(errors::SchemaCheckTimeout{.checked = out.checked_count, .count = configs.size()});
     }
     const ReleasePtr release = entry->unpack();
-    if (!schema::supports_schema(release->format) && !schema::supports_schema(format_from_extension(release->address.name))) continue;
+    if (!schema::supports_schema(release->format) &&
+        !schema::supports_schema(format_from_extension(release->address.name)))
+      continue;
     ++out.checked_count;
     std::vector<lint::Problem> problems = find_release_problems(ctx, schema, *release, rules);
     if (problems.empty() || ++out.violating_count > kMaxListedConfigs) continue;
@@ -92,7 +100,8 @@ Result<> check_published(const RequestContext& ctx, const schema::Schema& schema
 
 }  // namespace
 
-Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx, PutSchemaRequest request) {
+Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx,
+                                           PutSchemaRequest request) {
   const std::string pattern = request.pattern.to_string();
   CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_put, request.pattern));
   CO_TRYV(validate(request.pattern));
@@ -119,8 +128,8 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
   co_return saved;
 }
 
-Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern,
-                                         std::optional<ExpectedRevision> expected) {
+Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
+                                         const ConfigAddress& pattern, std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize_schema(services, ctx, AuditAction::schema_delete, pattern));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(pattern.to_string());
@@ -134,10 +143,10 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
   for (const state::Schema& entry : services.schemas->items) {
     if (!can_see_schema(*ctx.caller, entry)) continue;
     items.push_back({.pattern = entry.pattern,
-                   .author = entry.author,
-                   .revision = entry.revision,
-                   .time = entry.time,
-                   .size = entry.content.size()});
+                     .author = entry.author,
+                     .revision = entry.revision,
+                     .time = entry.time,
+                     .size = entry.content.size()});
   }
   return paginate_by_name(
       items, page, [](const SchemaInfo& info) { return info.pattern; }, [](const SchemaInfo&) { return true; });
@@ -145,14 +154,15 @@ Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestCon
 
 Result<state::Schema> read_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern) {
   const std::string text = pattern.to_string();
-  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_read, literal_scope_part(pattern.environment),
-                           literal_scope_part(pattern.application)));
+  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_read,
+                          literal_scope_part(pattern.environment), literal_scope_part(pattern.application)));
   const state::Schema* const found = services.schemas->items.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
 }
 
-Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
+Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address) {
   TRYV(authorize(services, ctx, Permission::read, AuditAction::schema_read, address));
   const std::string text = address.to_string();
   std::vector<std::string_view> contents;
@@ -166,12 +176,13 @@ Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const Re
                          .etag = revisions.empty() ? "0" : fmt::format("{}", fmt::join(revisions, "-"))};
 }
 
-Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> patterns) {
+Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<std::string> patterns) {
   std::vector<view::PackedReleasePtr> configs;
   for (const std::string& pattern : patterns) {
     CO_TRY(const ConfigAddress scope, ConfigAddress::parse(pattern));
     CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::schema_propose,
-                                literal_scope_part(scope.environment), literal_scope_part(scope.application)));
+                               literal_scope_part(scope.environment), literal_scope_part(scope.application)));
     const auto found = published_configs(services, ctx, pattern);
     if (found.empty()) {
       co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});
@@ -185,17 +196,18 @@ Task<Result<std::string>> generate_schema(ServiceContext& services, const Reques
     co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMaxSamples});
   }
   const auto directory = services.user_directory;  // the context is not for workers
-  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<std::string> {
-    std::vector<ReleasePtr> releases;
-    std::vector<schema::ConfigSample> samples;
-    for (const view::PackedReleasePtr& entry : configs) {
-      const Release& release = *releases.emplace_back(entry->unpack());
-      samples.push_back({.format = release.format,
-                         .content = reveal_content(ctx, release),
-                         .parsers = configured_parsers(directory->content_rules(), release.address.application)});
-    }
-    return schema::infer_schema(samples, deadline);
-  });
+  co_return co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<std::string> {
+        std::vector<ReleasePtr> releases;
+        std::vector<schema::ConfigSample> samples;
+        for (const view::PackedReleasePtr& entry : configs) {
+          const Release& release = *releases.emplace_back(entry->unpack());
+          samples.push_back({.format = release.format,
+                             .content = reveal_content(ctx, release),
+                             .parsers = configured_parsers(directory->content_rules(), release.address.application)});
+        }
+        return schema::infer_schema(samples, deadline);
+      });
 }
 
 }  // namespace cc::service

@@ -28,9 +28,10 @@ using contract::SchemaInfo;
 
 // Returns invalid_argument if the content is not a valid schema. Requires `manage_applications` for everything that the
 // pattern covers. With RequestContext::dry_run it checks the published configs without saving the schema.
-Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx, PutSchemaRequest request);
-Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& pattern,
-                                         std::optional<ExpectedRevision> expected);
+Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const RequestContext& ctx,
+                                           PutSchemaRequest request);
+Task<Result<CommitResult>> delete_schema(ServiceContext& services, const RequestContext& ctx,
+                                         const ConfigAddress& pattern, std::optional<ExpectedRevision> expected);
 
 // Lists the schemas of scopes in which the caller may read configs.
 Result<Page<SchemaInfo>> list_schemas(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
@@ -41,10 +42,12 @@ struct EffectiveSchema {
   std::string content;
   std::string etag;  // changes when the schema changes
 };
-Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
+Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address);
 
 // Generates a schema that all published configs with matching keys satisfy. Returns not_found if a pattern matches no
 // config that the caller may read.
-Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> patterns);
+Task<Result<std::string>> generate_schema(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<std::string> patterns);
 
 }  // namespace cc::service

@@ -9,8 +9,8 @@
 #include "server/service/checks/check_config.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
-#include "server/service/history/history.h"
 #include "server/service/configs/transaction.h"
+#include "server/service/history/history.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"
 
@@ -28,14 +28,16 @@ class Schemas : public testing::Test {
   Result<PutSchemaResponse> put(std::string_view pattern, std::string_view schema, bool dry_run = false) {
     return put(node.admin_context(), pattern, schema, dry_run);
   }
-  Result<PutSchemaResponse> put(RequestContext ctx, std::string_view pattern, std::string_view schema, bool dry_run = false) {
+  Result<PutSchemaResponse> put(RequestContext ctx, std::string_view pattern, std::string_view schema,
+                                bool dry_run = false) {
     ctx.dry_run = dry_run;
-    return node.run(
-        put_schema(node.services(), ctx, {.pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
+    return node.run(put_schema(node.services(), ctx,
+                               {.pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
   }
   Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
-    return node.run(service::publish(node.services(), node.admin_context(),
-                                     {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
+    return node.run(
+        service::publish(node.services(), node.admin_context(),
+                         {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
   }
 
   TestNode node;
@@ -64,16 +66,17 @@ TEST_F(Schemas, ApplyAllMatchingSchemas) {
 
 TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto refused = node.run(service::publish(node.services(), node.admin_context(),
-                                                 {.address = kAddress, .content = "port: eighty\n", .format = Format::text}));
+  const auto refused =
+      node.run(service::publish(node.services(), node.admin_context(),
+                                {.address = kAddress, .content = "port: eighty\n", .format = Format::text}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
 
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
-    return node.run(
-        service::publish(node.services(), node.admin_context(), {.address = key(name), .content = content, .format = format}));
+    return node.run(service::publish(node.services(), node.admin_context(),
+                                     {.address = key(name), .content = content, .format = format}));
   };
   const std::string nested = "server:\n  port: eighty\n";
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
@@ -89,8 +92,8 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const ConfigAddress plain = key("dev/shop/default/plain");
   ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), plain, "", std::nullopt)));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
-  const auto again =
-      node.run(service::publish(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
+  const auto again = node.run(
+      service::publish(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
@@ -111,8 +114,8 @@ TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {
 
 TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
   ASSERT_TRUE(put("*/*/*/*", R"({"properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}})"));
-  const auto checked =
-      node.run(check_config(node.services(), node.admin_context(), {.address = kAddress, .content = "a: x\nb: y\n", .format = {}}));
+  const auto checked = node.run(check_config(node.services(), node.admin_context(),
+                                             {.address = kAddress, .content = "a: x\nb: y\n", .format = {}}));
   ASSERT_EQ(checked->problems.size(), 2);
   EXPECT_EQ(checked->problems[0].reason, "a must be an integer, not \"x\"");
   EXPECT_EQ(checked->problems[1].line, 2);
@@ -120,11 +123,13 @@ TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
 
 TEST_F(Schemas, CheckADraftWhenItIsPublished) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto saved = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
+  const auto saved =
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
   ASSERT_TRUE(saved) << saved.error().message;
   EXPECT_THAT(saved->validation_error->message,
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
-  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = {}}));
+  const auto published =
+      node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = {}}));
   EXPECT_THAT(published.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -166,7 +171,8 @@ TEST_F(Schemas, RequirePermissionForTheWholePattern) {
   EXPECT_TRUE(put(shopkeeper, "*/shop/*/application.yaml", "{}"));
   EXPECT_EQ(put(shopkeeper, "*/*/*/application.yaml", "{}").error().code, Code::permission_denied);
   EXPECT_EQ(put(shopkeeper, "*/shop*/*/application.yaml", "{}").error().code, Code::permission_denied);
-  EXPECT_EQ(put(node.make_context(node.make_bearer_token("publisher")), "*/shop/*/a.yaml", "{}").error().code, Code::permission_denied);
+  EXPECT_EQ(put(node.make_context(node.make_bearer_token("publisher")), "*/shop/*/a.yaml", "{}").error().code,
+            Code::permission_denied);
 }
 
 // Applying refuses content that was checked before the schema was saved. The service then checks it again and returns
@@ -205,7 +211,8 @@ TEST_F(Schemas, CanBeProposedFromPublishedConfigs) {
   ASSERT_TRUE(publish("port: 80\nhost: a\n"));
   const auto proposed = node.run(generate_schema(node.services(), node.admin_context(), {"*/shop/*/application.yaml"}));
   EXPECT_THAT(proposed.value(), HasSubstr(R"("required":["port","host"])"));
-  EXPECT_EQ(node.run(generate_schema(node.services(), node.admin_context(), {"*/none/*/*"})).error().code, Code::not_found);
+  EXPECT_EQ(node.run(generate_schema(node.services(), node.admin_context(), {"*/none/*/*"})).error().code,
+            Code::not_found);
 }
 
 }  // namespace

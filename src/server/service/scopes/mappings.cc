@@ -16,9 +16,9 @@
 #include "server/service/instances/instance_queries.h"
 #include "server/service/instances/instance_tracking.h"
 #include "server/service/reads/config_lookup.h"
-#include "server/service/scopes/scopes.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/reads/readable_configs.h"
+#include "server/service/scopes/scopes.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -61,8 +61,9 @@ class MappingSimulator {
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));
     if (instance.protocol == "nacos") {
       const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
-      address = mappings.resolve_nacos_address(either(sent.tenant, address.environment), either(sent.group, address.application),
-                                  either(sent.data_id, address.name));
+      address =
+          mappings.resolve_nacos_address(either(sent.tenant, address.environment),
+                                         either(sent.group, address.application), either(sent.data_id, address.name));
     } else if (!sent.label.empty()) {
       address.cluster = mappings.resolve(MappingKind::spring_label, sent.label);
       auto [it, is_new] = clusters_.try_emplace({address.environment, sent.applications, address.cluster});
@@ -89,7 +90,8 @@ class MappingSimulator {
     if (address == instance.config_address) return true;
     if (instance.is_anonymous) return !release.secret();
     auto [it, is_new] = callers_.try_emplace(instance.principal_name);
-    if (is_new) it->second = services_.user_directory->find_caller_by_name(instance.principal_name, services_.clock.wall_time());
+    if (is_new)
+      it->second = services_.user_directory->find_caller_by_name(instance.principal_name, services_.clock.wall_time());
     return it->second && can_read_content(*it->second, release);
   }
 
@@ -109,10 +111,13 @@ Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const Reque
   std::erase_if(mappings, [&](const Mapping& mapping) {
     if (foreign.contains({mapping.kind, mapping.target})) return true;
     // It could be the name of a secret config.
-    if (mapping.kind == MappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous) return true;
-    const auto target_if = [&](MappingKind kind) { return mapping.kind == kind ? std::string_view(mapping.target) : ""; };
+    if (mapping.kind == MappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous)
+      return true;
+    const auto target_if = [&](MappingKind kind) {
+      return mapping.kind == kind ? std::string_view(mapping.target) : "";
+    };
     return !ctx.caller->has_permission_anywhere(Permission::read, target_if(MappingKind::nacos_namespace),
-                                       target_if(MappingKind::nacos_group));
+                                                target_if(MappingKind::nacos_group));
   });
   return mappings;
 }
@@ -129,7 +134,8 @@ Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind, std::string name) {
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind,
+                                          std::string name) {
   CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_delete, kind, name));
   CO_TRYV(validate_mapping_name(kind, name));
   log::Command command;
@@ -139,7 +145,8 @@ Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const Reques
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
+                                                       Mapping mapping) {
   constexpr std::size_t kPageSize = 1000, kMaxLosses = 1000, kMaxListedInstances = 5;
   const auto current = services.mappings;
   const NameMappings changed = current->with_mapping(mapping);
@@ -155,14 +162,17 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
       const std::string replacement = co_await simulator.resolve(instance, changed);
       if (replacement == instance.config_address) continue;
       // It is still listed for a config that an earlier change has taken away.
-      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.config_address) continue;
+      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.config_address)
+        continue;
       if (losses.size() == kMaxLosses && !losses.contains({instance.config_address, replacement})) {
         preview.instances_incomplete = true;
         continue;
       }
       contract::MappingImpact& loss = losses[{instance.config_address, replacement}];
-      if (loss.instance_count++ == 0) std::tie(loss.address, loss.replacement_address) = std::tie(instance.config_address, replacement);
-      if (loss.instance_count <= kMaxListedInstances) loss.instances.push_back(escape_unprintable(instance.name_or_ip(), services.limits.max_name_bytes));
+      if (loss.instance_count++ == 0)
+        std::tie(loss.address, loss.replacement_address) = std::tie(instance.config_address, replacement);
+      if (loss.instance_count <= kMaxListedInstances)
+        loss.instances.push_back(escape_unprintable(instance.name_or_ip(), services.limits.max_name_bytes));
     }
     range.cursor = page.next_cursor;
   } while (!range.cursor.empty());
@@ -172,10 +182,11 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
 }
 
 Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                               const std::vector<std::string>& applications, const std::string& cluster) {
+                             const std::vector<std::string>& applications, const std::string& cluster) {
   if (cluster.empty() || cluster == kDefaultCluster || is_default_git_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
-    if (!services.view.list_by_prefix(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
+    if (!services.view.list_by_prefix(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty())
+      co_return true;
   }
   for (const std::string& application : applications) {
     const auto clusters = co_await list_clusters(services, ctx, environment, application, {});

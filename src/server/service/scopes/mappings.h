@@ -19,14 +19,16 @@ Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const Reque
 // Both need an administrator of all environments. If clients would get other configs of an environment that needs
 // approvals or is frozen, they also need RequestContext::emergency.
 Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
-Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind, std::string name);
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind,
+                                          std::string name);
 
 // The instances that would no longer get a config with the mapping `mapping`; an empty target deletes it.
 // requires: the caller may make this change
-Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping);
+Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
+                                                       Mapping mapping);
 
 // Whether a Spring client of these applications gets an answer if its label leads to this cluster.
 Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                               const std::vector<std::string>& applications, const std::string& cluster);
+                             const std::vector<std::string>& applications, const std::string& cluster);
 
 }  // namespace cc::service

@@ -16,20 +16,20 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
-#include "server/service/history/history_source.h"
-#include "server/service/promotion/promotion_selection.h"
 #include "server/service/gray/gray.h"
-#include "server/service/run_on_worker.h"
+#include "server/service/history/history_source.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/promotion/promotion_selection.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
-#include "store/proto/command.pb.h"
 #include "store/encryption/inline_values.h"
-#include "store/state/commands/environment_change.h"
+#include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
+#include "store/state/commands/environment_change.h"
 
 namespace cc::service {
 namespace {
@@ -45,7 +45,8 @@ constexpr std::uint32_t kMaxOrder = 1'000'000;
 
 // The sort key of an environment in lists.
 std::string environment_sort_key(const Environment& environment) {
-  return fmt::format("{:07} {}", environment.sort_order == 0 ? kMaxOrder + 1 : environment.sort_order, environment.name);
+  return fmt::format("{:07} {}", environment.sort_order == 0 ? kMaxOrder + 1 : environment.sort_order,
+                     environment.name);
 }
 
 Result<> validate_appearance(const EnvironmentUpdate& change) {
@@ -65,7 +66,8 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
   if (freeze.weekly) {
     TRY(freeze.weekly->utc_offsets, load_utc_offsets(freeze.weekly->time_zone, now));
   } else if (freeze.ends_at <= freeze.starts_at) {
-    return fail(errors::FreezeTimeEmpty{.from = format_timestamp(freeze.starts_at), .until = format_timestamp(freeze.ends_at)});
+    return fail(
+        errors::FreezeTimeEmpty{.from = format_timestamp(freeze.starts_at), .until = format_timestamp(freeze.ends_at)});
   } else if (freeze.ends_at <= now) {
     return fail(errors::FreezeTimeInPast{.until = format_timestamp(freeze.ends_at)});
   }
@@ -94,16 +96,19 @@ Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentUpdate
 }
 
 Task<Result<std::vector<Environment>>> load_environments(ServiceContext& services, const RequestContext& ctx) {
-  return query_state(services, ctx, WorkKind::query, [](const state::Queries& queries) { return queries.list_environments(); });
+  return query_state(services, ctx, WorkKind::query,
+                     [](const state::Queries& queries) { return queries.list_environments(); });
 }
 
-Task<Result<std::optional<Environment>>> find_environment(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+Task<Result<std::optional<Environment>>> find_environment(ServiceContext& services, const RequestContext& ctx,
+                                                          const std::string& name) {
   CO_TRY(const auto items, co_await load_environments(services, ctx));
   const auto it = std::ranges::find(items, name, &Environment::name);
   co_return it == items.end() ? std::nullopt : std::optional(*it);
 }
 
-Task<Result<std::optional<Application>>> find_application(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+Task<Result<std::optional<Application>>> find_application(ServiceContext& services, const RequestContext& ctx,
+                                                          const std::string& name) {
   auto found = co_await query_state(services, ctx, WorkKind::query,
                                     [&](const state::Queries& queries) { return queries.get_application(name); });
   if (found) co_return *std::move(found);
@@ -111,7 +116,8 @@ Task<Result<std::optional<Application>>> find_application(ServiceContext& servic
   co_return fail(std::move(found).error());
 }
 
-Task<Result<std::optional<Cluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx, const ClusterRef& cluster) {
+Task<Result<std::optional<Cluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx,
+                                                  const ClusterRef& cluster) {
   CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_clusters(cluster.environment, cluster.application);
          }));
@@ -126,7 +132,7 @@ Result<> validate_cluster_name(const ClusterRef& cluster, const SizeLimits& limi
 }
 
 // Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
-// newest of its audit records.
+// latest of its audit records.
 Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
   CO_TRY(const bool published, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.has_releases(name);
@@ -142,10 +148,12 @@ Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& c
 
 // For a caller without permission for the application. With the permission for its new team, the caller may
 // create it, but not change an existing one, and not get access to the history of a deleted one.
-Task<Result<>> authorize_new_application(ServiceContext& services, const RequestContext& ctx, const log::PutApplication& payload) {
+Task<Result<>> authorize_new_application(ServiceContext& services, const RequestContext& ctx,
+                                         const log::PutApplication& payload) {
   bool was_deleted = false;
-  if (ctx.caller->has_permission_in_entire_scope(Permission::manage_applications,
-                                  {.environment = {}, .application = payload.name(), .team = payload.team()})) {
+  if (ctx.caller->has_permission_in_entire_scope(
+          Permission::manage_applications,
+          {.environment = {}, .application = payload.name(), .team = payload.team()})) {
     CO_TRYV(validate_new_name(payload.name(), "application", services.limits.max_name_bytes));
     CO_TRY(const auto existing, co_await find_application(services, ctx, payload.name()));
     if (!existing) {
@@ -154,14 +162,15 @@ Task<Result<>> authorize_new_application(ServiceContext& services, const Request
     }
   }
   auto denial = authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, payload.name(),
-                           "", payload.name());
+                          "", payload.name());
   if (!was_deleted) co_return denial;
   co_return fail(errors::ApplicationNameHasHistory{.name = payload.name()});
 }
 
 // All applications read the shared one, and the administrators of its team may publish there. So creating it in a
 // team, or changing its team, requires the permission for all applications.
-Result<> authorize_shared_application(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change) {
+Result<> authorize_shared_application(ServiceContext& services, const RequestContext& ctx,
+                                      const PutApplicationRequest& change) {
   if (change.name != services.user_directory->policy().shared_application) return {};
   const identity::ApplicationTeams& teams = *services.user_directory->application_teams();
   const auto it = teams.find(change.name);
@@ -179,7 +188,8 @@ Result<> authorize_case_variant(ServiceContext& services, const RequestContext& 
 
 // An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
 // all applications of that team.
-Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change) {
+Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx,
+                               const PutApplicationRequest& change) {
   const std::string before(ctx.caller->application_team(change.name));
   const std::string after = change.team.value_or(before);
   if (before == after) return {};
@@ -214,8 +224,8 @@ Result<> set_config_teams(const ServiceContext& services, const std::string& app
 }
 
 // It is like a role for all callers, so it needs the permission to grant one.
-Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx, const std::map<std::string, bool>& environments,
-                            log::PutApplication& out) {
+Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
+                            const std::map<std::string, bool>& environments, log::PutApplication& out) {
   for (const auto& [environment, open] : environments) {
     TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
     const Scope team_scope{.environment = environment, .application = {}, .team = out.team()};
@@ -230,7 +240,8 @@ Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
 Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, AuditAction action) {
-  if (ctx.caller->kind != identity::Caller::Kind::anonymous || ctx.caller->has_permission_anywhere(Permission::read)) return {};
+  if (ctx.caller->kind != identity::Caller::Kind::anonymous || ctx.caller->has_permission_anywhere(Permission::read))
+    return {};
   return authorize(services, ctx, Permission::read, action, "");
 }
 
@@ -250,7 +261,7 @@ struct CopyItem {
 };
 
 Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, const std::string& from,
-                                                  const std::string& to) {
+                                              const std::string& to) {
   std::vector<CopyItem> items;
   std::uint64_t size = 0;
   for (view::PackedReleasePtr& release : list_published_configs(services, from + "/")) {
@@ -258,16 +269,17 @@ Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, co
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
     const bool secret = is_secret(services, address);
     address.environment = to;
-    items.push_back({std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
+    items.push_back(
+        {std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
   }
   if (size <= services.limits.max_transfer_bytes) return items;
-  return fail(
-      errors::EnvironmentTooLargeToCopy{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)});
+  return fail(errors::EnvironmentTooLargeToCopy{.size = format_size(size),
+                                                .limit = format_size(services.limits.max_transfer_bytes)});
 }
 
 // Blocks. If the source has secrets that the caller may not see, it only sets `hidden`.
-Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyring, const CopyItem& config, const Deadline& deadline,
-                  log::PublishConfigs::Item& out, std::optional<ConfigAddress>& hidden) {
+Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyring, const CopyItem& config,
+                     const Deadline& deadline, log::PublishConfigs::Item& out, std::optional<ConfigAddress>& hidden) {
   const ReleasePtr source = config.source->unpack();
   const ContentPolicy& policy = config.policy;
   std::string content = read_for_validation(ctx, *source);
@@ -276,7 +288,8 @@ Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyri
     hidden = source->address;
     return {};
   }
-  if (has_values) content = encryption::reencrypt_values_for_target(*keyring, source->address, content, policy.address, "");
+  if (has_values)
+    content = encryption::reencrypt_values_for_target(*keyring, source->address, content, policy.address, "");
   TRY(ContentCheckResult check_result, check_content(policy, source->format, content, source->address_text, deadline));
   check_result.md5 = md5_hex(content);
   check_result.sha256 = sha256_hex(content);
@@ -290,8 +303,9 @@ Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyri
 }
 
 // Fills in the command, and `copy` as a preview.
-Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx, const contract::CopyEnvironmentRequest& request,
-                         log::PutEnvironment& out, CopyEnvironmentResult& copy) {
+Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx,
+                         const contract::CopyEnvironmentRequest& request, log::PutEnvironment& out,
+                         CopyEnvironmentResult& copy) {
   copy = {};
   copy.revision = services.view.revision();
   CO_TRY(const auto configs, list_copy_items(services, request.source, request.target.name));
@@ -306,11 +320,12 @@ Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx, co
   for (const CopyItem& item : configs) {
     copy.configs.push_back(item.policy.address.to_string());
     const GrayReleases* const gray = item.source->gray_releases();
-    if (gray != nullptr && !gray->contents().empty()) copy.configs_with_gray_releases.emplace_back(item.source->address());
+    if (gray != nullptr && !gray->contents().empty())
+      copy.configs_with_gray_releases.emplace_back(item.source->address());
   }
   std::optional<ConfigAddress> hidden;
-  const Result<> checked =
-      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+  const Result<> checked = co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         for (const CopyItem& item : configs) {
           TRYV(check_deadline(deadline));
           TRYV(encode_copy(ctx, keyring.get(), item, deadline, *publishing.add_configs(), hidden));
@@ -328,7 +343,8 @@ Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx,
   out.set_comment("The application was deleted");
   CO_TRY(const auto environments, co_await load_environments(services, ctx));
   for (const Environment& environment : environments) {
-    for (const view::PackedReleasePtr& release : list_published_configs(services, fmt::format("{}/{}/", environment.name, application))) {
+    for (const view::PackedReleasePtr& release :
+         list_published_configs(services, fmt::format("{}/{}/", environment.name, application))) {
       const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
       CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::application_delete, address));
       log::PublishConfigs::Item& item = *out.add_configs();
@@ -339,7 +355,8 @@ Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx,
   co_return Result<>{};
 }
 
-Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext& ctx, contract::DeleteApplicationResponse& preview) {
+Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext& ctx,
+                                  contract::DeleteApplicationResponse& preview) {
   std::vector<std::string> addresses;
   for (const contract::DependentResource& dependent : preview.dependents) {
     if (dependent.kind == "config") addresses.push_back(dependent.name);
@@ -347,7 +364,8 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
   if (addresses.empty()) co_return Result<>{};
   CO_TRY(const CountInstancesResult counts, co_await count_instances(services, ctx, std::move(addresses)));
   for (const ReleaseInstanceCounts& count : counts.items) {
-    if (preview.configs_in_use.empty() || preview.configs_in_use.back().address != count.address) preview.configs_in_use.push_back({.address = count.address});
+    if (preview.configs_in_use.empty() || preview.configs_in_use.back().address != count.address)
+      preview.configs_in_use.push_back({.address = count.address});
     preview.configs_in_use.back().instances += count.state_counts.total();
   }
   preview.instances_incomplete = counts.is_incomplete();
@@ -361,12 +379,13 @@ Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate&
   return validate_rollout_rule(services, change);
 }
 
-Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
+                                                  PageRequest page) {
   CO_TRYV(authorize_list(services, ctx, AuditAction::environment_list));
   CO_TRY(auto items, co_await load_environments(services, ctx));
   std::ranges::sort(items, {}, environment_sort_key);
   co_return paginate_by_name(items, page, environment_sort_key,
-                         [&](const Environment& item) { return can_see_scope(ctx, item.name); });
+                             [&](const Environment& item) { return can_see_scope(ctx, item.name); });
 }
 
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx) {
@@ -388,20 +407,23 @@ Task<Result<Environment>> read_environment(ServiceContext& services, const Reque
 // The three functions below return the item after the change. If it was deleted in the meantime, or if the query fails,
 // they return the given values, because the change was successful.
 
-Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate change) {
+Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
+                                                     EnvironmentUpdate change) {
   CO_TRYV(check_environment_change(services, ctx, change));
   log::Command command;
   state::to_proto(change, *command.mutable_put_environment());
   const Environment fallback = state::merge_environment_change(
-      command.put_environment(),
-      {.name = change.name, .created_at = services.clock.wall_time(), .freezes = change.freezes.value_or(change.added_freezes)});
+      command.put_environment(), {.name = change.name,
+                                  .created_at = services.clock.wall_time(),
+                                  .freezes = change.freezes.value_or(change.added_freezes)});
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_environment(services, ctx, change.name);
   co_return PutResult<Environment>{
       .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
 }
 
-Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx, contract::CopyEnvironmentRequest request) {
+Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx,
+                                                     contract::CopyEnvironmentRequest request) {
   const std::string& name = request.target.name;
   CO_TRYV(check_environment_change(services, ctx, request.target));
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::environment_put, name, name));
@@ -430,18 +452,19 @@ Task<Result<CommitResult>> delete_environment(ServiceContext& services, const Re
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx,
+                                                  PageRequest page) {
   CO_TRYV(authorize_list(services, ctx, AuditAction::application_list));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return can_see_scope(ctx, "", name); };
-  co_return co_await query_state(services, ctx, WorkKind::query,
-                                 [&](const state::Queries& queries) -> Result<Page<Application>> {
-                                   TRY(Page<Application> found, queries.list_applications(page, visible));
-                                   TRYV(queries.fill_last_change_times(found.items, [&](const ConfigAddress& address) {
-                                     return ctx.caller->has_permission(Permission::read, address.environment, address.application);
-                                   }));
-                                   return found;
-                                 });
+  co_return co_await query_state(
+      services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<Page<Application>> {
+        TRY(Page<Application> found, queries.list_applications(page, visible));
+        TRYV(queries.fill_last_change_times(found.items, [&](const ConfigAddress& address) {
+          return ctx.caller->has_permission(Permission::read, address.environment, address.application);
+        }));
+        return found;
+      });
 }
 
 Task<Result<Application>> read_application(ServiceContext& services, const RequestContext& ctx, std::string name) {
@@ -452,7 +475,8 @@ Task<Result<Application>> read_application(ServiceContext& services, const Reque
   co_return *found;
 }
 
-Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest request) {
+Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx,
+                                                     PutApplicationRequest request) {
   log::Command command;
   auto& payload = *command.mutable_put_application();
   payload.set_name(request.name);
@@ -476,10 +500,10 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
   if (request.config_teams) CO_TRYV(set_config_teams(services, request.name, *request.config_teams, payload));
   if (request.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *request.anonymous_read, payload));
   const Application fallback{.name = request.name,
-                          .team = payload.team(),
-                          .description = payload.description(),
-                          .created_at = services.clock.wall_time(),
-                          .parsers = request.parsers.value_or(std::vector<std::string>())};
+                             .team = payload.team(),
+                             .description = payload.description(),
+                             .created_at = services.clock.wall_time(),
+                             .parsers = request.parsers.value_or(std::vector<std::string>())};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_application(services, ctx, request.name);
   co_return PutResult<Application>{
@@ -487,7 +511,7 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
 }
 
 Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& services, const RequestContext& ctx,
-                                                     contract::DeleteApplicationRequest request) {
+                                                         contract::DeleteApplicationRequest request) {
   const std::string& name = request.name;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::application_delete, name, "", name));
   CO_TRYV(validate_name(name, "application", services.limits.max_name_bytes));
@@ -541,10 +565,10 @@ Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const Req
   payload.set_name(cluster.name);
   if (description) payload.set_description(*description);
   const Cluster fallback{.environment = cluster.environment,
-                      .application = cluster.application,
-                      .name = cluster.name,
-                      .description = payload.description(),
-                      .created_at = services.clock.wall_time()};
+                         .application = cluster.application,
+                         .name = cluster.name,
+                         .description = payload.description(),
+                         .created_at = services.clock.wall_time()};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const auto stored = co_await find_cluster(services, ctx, cluster);
   co_return PutResult<Cluster>{

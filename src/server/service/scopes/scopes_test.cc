@@ -48,7 +48,8 @@ class ScopesTest : public testing::Test {
 
 TEST_F(ScopesTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a.properties").value();
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = true})));
+  ASSERT_TRUE(node.run(
+      publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = true})));
   RequestContext ctx = user("vera", {.role = Role::viewer, .scope = {}});
   const auto copy_with = [&](Role role, const char* environment) {
     identity::Caller caller = *ctx.caller;
@@ -83,8 +84,8 @@ TEST_F(ScopesTest, CreatesChangesReadsAndDeletesAnEnvironment) {
 }
 
 TEST_F(ScopesTest, ListsEnvironmentsByOrderThenByName) {
-  EXPECT_TRUE(
-      put_env(node.admin_context(), {.name = "prod", .description = {}, .sort_order = 3, .color = "red", .production = true}));
+  EXPECT_TRUE(put_env(node.admin_context(),
+                      {.name = "prod", .description = {}, .sort_order = 3, .color = "red", .production = true}));
   EXPECT_TRUE(put_env(node.admin_context(), {.name = "test", .description = {}, .sort_order = 2}));
   EXPECT_TRUE(put_env(node.admin_context(), {.name = "late", .description = {}, .sort_order = 12}));
   EXPECT_TRUE(put_env(node.admin_context(), {.name = "all", .description = {}}));
@@ -146,10 +147,12 @@ TEST_F(ScopesTest, CreatesListsAndDeletesClusters) {
       node.run(put_cluster(node.services(), node.admin_context(), {"dev", "shop", "shanghai"}, "the site")).value();
   EXPECT_TRUE(created.created);
   EXPECT_EQ(created.item.name, "shanghai");
-  EXPECT_EQ(
-      node.run(put_cluster(node.services(), node.admin_context(), {"dev", "shop", "shanghai"}, {})).value().item.description,
-      "the site");
-  EXPECT_THAT(item_names(node.run(list_clusters(node.services(), node.admin_context(), "dev", "", {}))), ElementsAre("shanghai"));
+  EXPECT_EQ(node.run(put_cluster(node.services(), node.admin_context(), {"dev", "shop", "shanghai"}, {}))
+                .value()
+                .item.description,
+            "the site");
+  EXPECT_THAT(item_names(node.run(list_clusters(node.services(), node.admin_context(), "dev", "", {}))),
+              ElementsAre("shanghai"));
   EXPECT_THAT(item_names(node.run(list_clusters(node.services(), node.admin_context(), "prod", "", {}))), IsEmpty());
   EXPECT_EQ(node.run(put_cluster(node.services(), node.admin_context(), {"pord", "shop", "x"}, {})).error().code,
             Code::not_found);
@@ -159,10 +162,13 @@ TEST_F(ScopesTest, CreatesListsAndDeletesClusters) {
 
 TEST_F(ScopesTest, RejectsDeletionOfInvalidNames) {
   for (const char* bad : {"\xff", "", "..", "a\nb"}) {
-    EXPECT_EQ(node.run(delete_environment(node.services(), node.admin_context(), bad)).error().code, Code::invalid_argument);
-    EXPECT_EQ(node.run(delete_application(node.services(), node.admin_context(), {bad})).error().code, Code::invalid_argument);
+    EXPECT_EQ(node.run(delete_environment(node.services(), node.admin_context(), bad)).error().code,
+              Code::invalid_argument);
+    EXPECT_EQ(node.run(delete_application(node.services(), node.admin_context(), {bad})).error().code,
+              Code::invalid_argument);
     for (const ClusterRef& name : {ClusterRef{bad, "a", "b"}, {"dev", bad, "b"}, {"dev", "a", bad}})
-      EXPECT_EQ(node.run(delete_cluster(node.services(), node.admin_context(), name)).error().code, Code::invalid_argument);
+      EXPECT_EQ(node.run(delete_cluster(node.services(), node.admin_context(), name)).error().code,
+                Code::invalid_argument);
   }
 }
 
@@ -225,7 +231,8 @@ TEST_F(ScopesTest, LetsATeamAdministratorManageOnlyItsApplications) {
   const std::string ann = node.make_bearer_token("ann");
   EXPECT_TRUE(put_app(node.make_context(ann), {.name = "shop", .team = "sales"}));
   EXPECT_TRUE(put_app(node.make_context(ann), {.name = "shop", .team = {}, .description = "ann"}));
-  EXPECT_EQ(put_app(node.make_context(ann), {.name = "other", .team = "finance"}).error().code, Code::permission_denied);
+  EXPECT_EQ(put_app(node.make_context(ann), {.name = "other", .team = "finance"}).error().code,
+            Code::permission_denied);
   EXPECT_EQ(put_app(node.make_context(ann), {.name = "other"}).error().code, Code::permission_denied);
   EXPECT_EQ(put_app(node.make_context(ann), {.name = "ledger", .team = "sales"}).error().code, Code::permission_denied);
 }

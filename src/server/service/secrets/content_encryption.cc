@@ -11,12 +11,13 @@ void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warn
   if (!is_secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
 }
 
-void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool is_secret, std::string content,
-                 ContentCheckResult check_result, log::PublishConfigs::Item& out) {
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool is_secret,
+                         std::string content, ContentCheckResult check_result, log::PublishConfigs::Item& out) {
   std::optional<std::string> stored;
-  if (keyring != nullptr && (is_secret || keyring->key_count() > 1)) {  // during a rotation, values get the newest key
-    stored = is_secret ? keyring->encrypt(address.to_string(), content)
-                    : encryption::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
+  if (keyring != nullptr && (is_secret || keyring->key_count() > 1)) {  // during a rotation, values get the latest key
+    stored = is_secret
+                 ? keyring->encrypt(address.to_string(), content)
+                 : encryption::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
   }
   if (stored) {
     content = *std::move(stored);
@@ -44,13 +45,14 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
   command.set_skip_unchanged(true);
 }
 
-void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result, log::PublishConfigs::Item& out) {
+void mark_same_as_published(const ReleasePtr& published, const ContentCheckResult& check_result,
+                            log::PublishConfigs::Item& out) {
   if (published && published->secret && !published->deleted && published->sha256 == check_result.sha256)
     out.set_same_content_revision(published->revision);
 }
 
-void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, std::string content, std::string md5,
-                 log::SaveDraft& out) {
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, std::string content,
+                         std::string md5, log::SaveDraft& out) {
   if (keyring != nullptr) {
     content = keyring->encrypt(address.to_string(), content);
     md5 = md5_hex(content);
@@ -59,48 +61,58 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
   out.set_md5(std::move(md5));
 }
 
-Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx, const Release& previous_release,
-                                   Format format, std::string content, encryption::PlaintextPolicy plaintext_policy,
-                                   const Deadline& deadline) {
+Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                           const Release& previous_release, Format format, std::string content,
+                                           encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
   if (!previous_release.revealed_copy) return content;
-  const encryption::Document old{.format = previous_release.format, .content = previous_release.content.unchecked_bytes()};
+  const encryption::Document old{.format = previous_release.format,
+                                 .content = previous_release.content.unchecked_bytes()};
   const encryption::Document updated{.format = format, .content = content};
   if (try_reveal_secret(ctx, previous_release.address_text, previous_release.number))
-    return encryption::restore_encrypted_values(keyring, previous_release.address, old, updated, plaintext_policy, deadline);
+    return encryption::restore_encrypted_values(keyring, previous_release.address, old, updated, plaintext_policy,
+                                                deadline);
   // The caller sees no key of a secret config, and the error would name one.
   if (plaintext_policy == encryption::PlaintextPolicy::reject && !previous_release.secret)
     TRYV(encryption::check_no_plaintext_downgrade(previous_release.address, old, updated, deadline));
   return content;
 }
 
-Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx, const ReleasePtr& published,
-                                       const ConfigAddress& address, Format format, std::string content,
-                                       encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
+Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                              const ReleasePtr& published, const ConfigAddress& address, Format format,
+                                              std::string content, encryption::PlaintextPolicy plaintext_policy,
+                                              const Deadline& deadline) {
   if (keyring == nullptr) return content;
   if (published) {
-    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
+    TRY(content,
+        reencrypt_known_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
     TRYV(check_deadline(deadline));
   }
-  if (encryption::has_encrypted_values(content)) TRYV(encryption::validate_encrypted_values(*keyring, address, format, content));
+  if (encryption::has_encrypted_values(content))
+    TRYV(encryption::validate_encrypted_values(*keyring, address, format, content));
   return content;
 }
 
-Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
-                                            std::string_view name, Format format, std::string& content,
-                                            encryption::PlaintextPolicy plaintext_policy) {
+Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
+                                                           const ContentPolicy& policy, std::string_view name,
+                                                           Format format, std::string& content,
+                                                           encryption::PlaintextPolicy plaintext_policy) {
   const ConfigAddress& address = policy.address;
   CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, name));
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
   if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
-  if (!services.keyring || !((latest != nullptr && latest->has_encrypted_values()) || encryption::has_encrypted_values(content)))
+  if (!services.keyring ||
+      !((latest != nullptr && latest->has_encrypted_values()) || encryption::has_encrypted_values(content)))
     co_return check_result;
   const ReleasePtr published = services.view.find(address.to_string());
   const auto encrypt = [&, keyring = services.keyring](const Deadline& deadline) {
-    return preserve_encrypted_values(keyring.get(), ctx, published, address, format, content, plaintext_policy, deadline);
+    return preserve_encrypted_values(keyring.get(), ctx, published, address, format, content, plaintext_policy,
+                                     deadline);
   };
   // Both contents are parsed, and several times.
-  const bool is_slow = needs_worker_thread(content) || (published && needs_worker_thread(published->content.unchecked_bytes()));
-  Result<std::string> encrypted = co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
+  const bool is_slow =
+      needs_worker_thread(content) || (published && needs_worker_thread(published->content.unchecked_bytes()));
+  Result<std::string> encrypted =
+      co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
   if (!encrypted) co_return fail(std::move(encrypted).error().with_context(name));
   check_result.md5 = md5_hex(*encrypted);
   check_result.sha256 = sha256_hex(*encrypted);
@@ -108,7 +120,8 @@ Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& servi
   co_return check_result;
 }
 
-Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored, bool is_config_secret) {
+Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
+                           bool is_config_secret) {
   stored.secret = stored.secret || is_config_secret;
   if (stored.secret) mark_response_private(ctx);
   if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal_secret(ctx, stored.address, 0))
@@ -118,19 +131,22 @@ Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestCont
 }
 
 Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
-                                   bool is_config_secret) {
-  if ((stored.secret || is_config_secret) && !ctx.caller->matches_actor(stored.author)) begin_secret_validation(ctx, stored.address, 0);
+                                           bool is_config_secret) {
+  if ((stored.secret || is_config_secret) && !ctx.caller->matches_actor(stored.author))
+    begin_secret_validation(ctx, stored.address, 0);
   return encryption::decrypt_draft(keyring, std::move(stored));
 }
 
-std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx, const StoredText& stored) {
+std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                       const StoredText& stored) {
   if (stored.is_secret) {
-    if (!ctx.caller->matches_actor(stored.author) && !try_reveal_secret(ctx, stored.address, stored.release_number)) return std::nullopt;
+    if (!ctx.caller->matches_actor(stored.author) && !try_reveal_secret(ctx, stored.address, stored.release_number))
+      return std::nullopt;
     mark_response_private(ctx);
   }
   if (!is_encrypted(stored.content)) return std::string(stored.content);
   auto decrypted = keyring != nullptr ? keyring->decrypt(stored.address, stored.content)
-                                   : encryption::Keyring().decrypt(stored.address, stored.content);
+                                      : encryption::Keyring().decrypt(stored.address, stored.content);
   if (decrypted) return std::move(decrypted->content);
   set_decryption_error(ctx, std::move(decrypted).error());
   return std::nullopt;
@@ -141,7 +157,7 @@ bool can_decrypt(const encryption::Keyring* keyring, std::string_view address) {
 }
 
 std::optional<std::string> decrypt_without_access_check(const encryption::Keyring* keyring, std::string_view address,
-                                             std::string_view content) {
+                                                        std::string_view content) {
   if (!is_encrypted(content)) return std::string(content);
   if (keyring == nullptr) return std::nullopt;
   auto decrypted = keyring->decrypt(address, content);

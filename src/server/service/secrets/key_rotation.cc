@@ -8,8 +8,8 @@
 #include "model/encrypted_content.h"
 #include "server/archive/archive.h"
 #include "server/service/authorization.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/errors.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
@@ -17,7 +17,8 @@
 namespace cc::service {
 namespace {
 
-std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext& services, const encryption::Keyring& keyring) {
+std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext& services,
+                                                            const encryption::Keyring& keyring) {
   const std::string voter_key = encryption::derive_public_key(services.encryption_key);
   std::vector<contract::ObserverKeyStatus> result;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
@@ -25,7 +26,8 @@ std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext
     contract::ObserverKeyStatus& entry = result.emplace_back();
     entry.node = server.id;
     entry.has_voter_key = server.encryption_public_key == voter_key;
-    const auto observer = std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
+    const auto observer =
+        std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
     if (observer != keyring.observer_grants().end()) entry.environments = observer->environments;
   }
   return result;
@@ -33,7 +35,7 @@ std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext
 
 // Blocks.
 Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& services, const encryption::Keyring& keyring,
-                                              const Deadline& deadline) {
+                                                   const Deadline& deadline) {
   const state::Queries queries = services.queries.with_deadline(deadline);
   TRY(const state::StoredKeyring stored, queries.get_keyring());
   // A key that is not in the keyring is listed, too: what needs it is lost.
@@ -67,11 +69,13 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
   }
   status.key_count = ids.size() / kKeyIdBytes;
   status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped_keyring, services.encryption_key);
-  status.old_keys_retired = status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_keys && services.has_retired_keys());
+  status.old_keys_retired =
+      status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_keys && services.has_retired_keys());
   return status;
 }
 
-Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContext& services,
+                                                                   const RequestContext& ctx) {
   const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return contract::EncryptionStatus{};
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
@@ -89,8 +93,9 @@ std::vector<std::string> nodes_with_other_key(const ServiceContext& services, co
   const std::string local_key = encryption::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
-    const bool has_part = server.type == consensus::MemberType::observer &&
-                          std::ranges::count(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id) != 0;
+    const bool has_part =
+        server.type == consensus::MemberType::observer &&
+        std::ranges::count(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id) != 0;
     if (!has_part && server.encryption_public_key != local_key) nodes.push_back(server.id.text());
   }
   return nodes;
@@ -107,7 +112,8 @@ Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& 
   co_return co_await compute_encryption_status(services, ctx);
 }
 
-Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services,
+                                                                          const RequestContext& ctx) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_rotate, ""));
   CO_TRY(const state::StoredKeyring stored,
          co_await query_state(services, ctx, WorkKind::query,
@@ -116,8 +122,10 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   if (!keyring) co_return fail(encryption_not_ready_error());
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
-  if (!keyring_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id())) co_return fail(errors::KeyringChangedMeanwhile{});
-  if (keyring->key_count() >= encryption::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->key_count()});
+  if (!keyring_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id()))
+    co_return fail(errors::KeyringChangedMeanwhile{});
+  if (keyring->key_count() >= encryption::Keyring::kMaxKeys)
+    co_return fail(errors::TooManyOldKeys{.count = keyring->key_count()});
   if (const auto others = nodes_with_other_key(services, *keyring); !others.empty())
     co_return fail(errors::RotationNodesNotReady{.nodes = others});
   log::Command command;
@@ -128,9 +136,9 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   CO_TRY(const log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
   // The rotation has happened, also if the state is too large to be counted now.
   auto status = co_await compute_encryption_status(services, ctx);
-  co_return PutResult<contract::EncryptionStatus>{
-      .item = std::move(status).value_or(contract::EncryptionStatus{.key_count = keyring->key_count() + 1, .uses_current_key = true}),
-      .replayed = outcome.is_duplicate()};
+  co_return PutResult<contract::EncryptionStatus>{.item = std::move(status).value_or(contract::EncryptionStatus{
+                                                      .key_count = keyring->key_count() + 1, .uses_current_key = true}),
+                                                  .replayed = outcome.is_duplicate()};
 }
 
 std::string encrypt_credential(const ServiceContext& services, std::string_view scope, std::string_view plaintext) {

@@ -19,10 +19,11 @@ Error encryption_not_ready_error();
 Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx);
 // Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring. The leader
 // then encrypts everything again, and retires the older keys: server/node/leader/keyring_job.h.
-Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services, const RequestContext& ctx);
+Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services,
+                                                                          const RequestContext& ctx);
 
-// The hash of a password or the text of an access key, as it is stored. `scope`: see model/encrypted_content.h. Without a keyring
-// it stays as it is, and the log refuses it.
+// The hash of a password or the text of an access key, as it is stored. `scope`: see model/encrypted_content.h. Without
+// a keyring it stays as it is, and the log refuses it.
 std::string encrypt_credential(const ServiceContext& services, std::string_view scope, std::string_view plaintext);
 
 }  // namespace cc::service

@@ -9,9 +9,9 @@
 
 #include "documents/formats/format.h"
 #include "model/encrypted_content.h"
-#include "server/service/checks/errors.h"
-#include "server/service/checks/content_policy.h"
 #include "server/service/audit/record_reveals.h"
+#include "server/service/checks/content_policy.h"
+#include "server/service/checks/errors.h"
 #include "server/service/context.h"
 #include "server/service/secrets/errors.h"
 #include "store/encryption/keyring.h"
@@ -21,10 +21,10 @@ namespace {
 
 struct SecretAccessLog {
   identity::CallerPtr caller{};
-  std::set<SecretReveal> revealed{};         // by a user; for other callers no records are written
+  std::set<SecretReveal> revealed{};       // by a user; for other callers no records are written
   std::vector<SecretReveal> unrecorded{};  // those of `revealed` that are not on a disk yet
-  std::string validating{};             // the hidden config that is being checked; "": none
-  std::string denied{};             // a hidden config that was opened; "": none
+  std::string validating{};                // the hidden config that is being checked; "": none
+  std::string denied{};                    // a hidden config that was opened; "": none
   std::optional<Error> decryption_error{};
   bool is_closed = false;
 };
@@ -51,7 +51,8 @@ bool is_audited_caller(const identity::Caller& caller) {
   return caller.kind == identity::Caller::Kind::user;
 }
 
-bool try_reveal_in_scope(const RequestContext& ctx, const ConfigAddressParts& scope, std::string_view target, ReleaseNumber release_number) {
+bool try_reveal_in_scope(const RequestContext& ctx, const ConfigAddressParts& scope, std::string_view target,
+                         ReleaseNumber release_number) {
   if (!ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application)) return false;
   SecretAccessLog* const access_log = get_or_create_access_log(ctx);
   if (access_log == nullptr || !is_audited_caller(*ctx.caller)) return true;
@@ -75,14 +76,18 @@ bool was_revealed(const std::any* any, const Release& release) {
   if (!needs_reveal(release)) return true;
   if (is_encrypted(release.content.unchecked_bytes())) return false;
   const auto* const access_log = std::any_cast<SecretAccessLog>(any);
-  return access_log != nullptr && access_log->caller->has_permission(Permission::reveal, release.address.environment, release.address.application) &&
-         (!is_audited_caller(*access_log->caller) || access_log->revealed.contains(SecretReveal{release.address_text, release.number}));
+  return access_log != nullptr &&
+         access_log->caller->has_permission(Permission::reveal, release.address.environment,
+                                            release.address.application) &&
+         (!is_audited_caller(*access_log->caller) ||
+          access_log->revealed.contains(SecretReveal{release.address_text, release.number}));
 }
 
 }  // namespace
 
 bool is_masked(const Release& release) {
-  return release.secret && !release.deleted && release.sha256.empty() && release.content.unchecked_bytes() == kSecretMask;
+  return release.secret && !release.deleted && release.sha256.empty() &&
+         release.content.unchecked_bytes() == kSecretMask;
 }
 
 Result<> check_decryptable(const Release& release) {
@@ -99,7 +104,8 @@ const std::string& reveal_content(const RequestContext& ctx, const Release& rele
   if (!needs_reveal(release)) return release.content.unchecked_bytes();
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   const bool can_record = ctx.secret_accesses != nullptr || !is_audited_caller(*ctx.caller);
-  if (can_record && try_reveal_secret(ctx, release.address_text, release.number)) return release.content.unchecked_bytes();
+  if (can_record && try_reveal_secret(ctx, release.address_text, release.number))
+    return release.content.unchecked_bytes();
   if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->denied = release.address_text;
   return mask_text();
 }
@@ -151,7 +157,7 @@ bool try_reveal_secret(const RequestContext& ctx, std::string_view address, Rele
 
 bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application) {
   return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},
-                 fmt::format("{}/{}", environment, application), 0);
+                             fmt::format("{}/{}", environment, application), 0);
 }
 
 void mark_response_private(const RequestContext& ctx) {
@@ -159,7 +165,8 @@ void mark_response_private(const RequestContext& ctx) {
 }
 
 void set_decryption_error(const RequestContext& ctx, Error error) {
-  if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->decryption_error = std::move(error);
+  if (SecretAccessLog* const access_log = get_or_create_access_log(ctx))
+    access_log->decryption_error = std::move(error);
 }
 
 std::vector<std::string> list_unpublished_reveals(const RequestContext& ctx) {
@@ -184,9 +191,11 @@ Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext
   co_return Result<>{};
 }
 
-Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release, bool is_validation_error) {
+Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
+                                   bool is_validation_error) {
   if (sent_release != nullptr) CO_TRYV(check_decryptable(*sent_release));
-  if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release)) co_return fail(errors::SecretNotOpened{.key = sent_release->address_text});
+  if (sent_release != nullptr && !was_revealed(ctx.secret_accesses, *sent_release))
+    co_return fail(errors::SecretNotOpened{.key = sent_release->address_text});
   SecretAccessLog* const access_log = find_access_log(ctx);
   if (access_log == nullptr) co_return Result<>{};
   access_log->is_closed = true;

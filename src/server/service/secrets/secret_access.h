@@ -24,31 +24,32 @@ struct ServiceContext;
 inline constexpr std::string_view kSecretMask = "***";
 // Whether the release is a masked copy: see mask_unless_permitted().
 bool is_masked(const Release& release);
-// get_keyring::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a hidden
-// one.
+// get_keyring::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a
+// hidden one.
 Result<> check_decryptable(const Release& release);
 // Whether the caller may not see the content.
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release);
 
-// The bytes. If they are hidden from the caller, it returns kSecretMask, and the request fails: it gets no answer from its
-// handler and makes no change. To answer such a caller, ask is_hidden_from_caller() first. A masked copy opens as kSecretMask for all.
+// The bytes. If they are hidden from the caller, it returns kSecretMask, and the request fails: it gets no answer from
+// its handler and makes no change. To answer such a caller, ask is_hidden_from_caller() first. A masked copy opens as
+// kSecretMask for all.
 const std::string& reveal_content(const RequestContext& ctx, const Release& release);
-// The bytes if the request with this note has opened them, or if they are not secret; otherwise kSecretMask. For the work
-// on an answer that other requests share, or that goes on after the note was closed.
+// The bytes if the request with this note has opened them, or if they are not secret; otherwise kSecretMask. For the
+// work on an answer that other requests share, or that goes on after the note was closed.
 const std::string& content_if_revealed(const std::any& secret_accesses, const Release& release);
 // The bytes if they are not secret; otherwise kSecretMask.
 const std::string& content_if_public(const Release& release);
 // is_blank_text() of the content, also of a secret one: a blank content is no secret.
 bool has_blank_content(const Release& release);
 
-// Like reveal_content(), but also for a caller who may not see the bytes: to check them, or to publish them again. Until
-// end_secret_validation(), such a caller gets no warnings, and one fixed error for whatever is invalid.
+// Like reveal_content(), but also for a caller who may not see the bytes: to check them, or to publish them again.
+// Until end_secret_validation(), such a caller gets no warnings, and one fixed error for whatever is invalid.
 const std::string& read_for_validation(const RequestContext& ctx, const Release& release);
 // Call it when no error or warning can tell about the content any more.
 void end_secret_validation(const RequestContext& ctx);
 bool is_validating_hidden_content(const RequestContext& ctx);
-// read_for_validation() for checks with `policy`, which then hides the errors itself: also those that become a part of a
-// successful answer. Needs no end_secret_validation().
+// read_for_validation() for checks with `policy`, which then hides the errors itself: also those that become a part of
+// a successful answer. Needs no end_secret_validation().
 const std::string& read_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy);
 
 // For a secret that is not the content of a Release: a checksum, a comment, a cached answer. Returns whether the caller
@@ -70,8 +71,9 @@ void set_decryption_error(const RequestContext& ctx, Error error);
 // request has opened a hidden content. A change needs it first, because it can copy a secret.
 Task<Result<>> flush_secret_audit(ServiceContext& services, const RequestContext& ctx);
 // The last step of a request with a note. An error must be sent instead of its answer. Afterwards the request can open
-// no further secret. `sent_release`: the release that is the body; may be null. `is_validation_error`: the answer refuses a content or
-// another argument.
-Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release, bool is_validation_error);
+// no further secret. `sent_release`: the release that is the body; may be null. `is_validation_error`: the answer
+// refuses a content or another argument.
+Task<Result<>> finish_secret_audit(ServiceContext& services, RequestContext ctx, const Release* sent_release,
+                                   bool is_validation_error);
 
 }  // namespace cc::service

@@ -87,7 +87,8 @@ Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext
   if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
   if (release->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
     return reveal_or_deny(services, ctx, std::move(release));
-  if (can_reveal(*ctx.caller, release->address)) TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
+  if (can_reveal(*ctx.caller, release->address))
+    TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
   if (!try_reveal_secret(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
   return release->revealed_copy ? release->revealed_copy : release;
 }
@@ -96,7 +97,9 @@ Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext
   if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
   if (release->secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
   TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  return try_reveal_secret(ctx, release->address_text, release->number) && release->revealed_copy ? release->revealed_copy : release;
+  return try_reveal_secret(ctx, release->address_text, release->number) && release->revealed_copy
+             ? release->revealed_copy
+             : release;
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
@@ -104,7 +107,8 @@ bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
   return latest != nullptr && latest->secret();
 }
 
-Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret) {
+Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                      std::optional<bool> secret) {
   if (secret.value_or(true) || !is_secret(services, address)) return {};
   return authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address);
 }
@@ -117,8 +121,10 @@ bool is_secret(const ServiceContext& services, const ConfigAddress& address, con
   return draft.secret || is_secret(services, address);
 }
 
-bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, const Draft& draft) {
-  return !ctx.caller->matches_actor(draft.author) && is_secret(services, address, draft) && !can_reveal(*ctx.caller, address);
+bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                     const Draft& draft) {
+  return !ctx.caller->matches_actor(draft.author) && is_secret(services, address, draft) &&
+         !can_reveal(*ctx.caller, address);
 }
 
 void mask_draft(Draft& draft) {
@@ -134,7 +140,7 @@ void hide_checksums(const ServiceContext& services, const RequestContext& ctx, R
   info.warnings_json.clear();
   const ReleasePtr published = services.view.find(info.address_text);
   const bool is_visible = published && published->revision == info.revision && published->number == info.number &&
-                     try_reveal_metadata(ctx, published->address);
+                          try_reveal_metadata(ctx, published->address);
   info.size_bytes = is_visible ? published->content.size() : 0;
   info.md5 = is_visible ? published->md5 : "";
   info.sha256 = is_visible ? published->sha256 : "";

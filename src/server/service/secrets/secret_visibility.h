@@ -1,5 +1,6 @@
-// What callers get in place of secrets. A secret content requires the permission `reveal_or_deny` (secret_access.h). Other
-// callers get kSecretMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
+// What callers get in place of secrets. A secret content requires the permission `reveal_or_deny` (secret_access.h).
+// Other callers get kSecretMask, without checksums and size, since these reveal short secrets. Anonymous callers get
+// nothing.
 #pragma once
 
 #include <optional>
@@ -21,7 +22,8 @@ bool can_reveal(const identity::Caller& caller, const ConfigAddress& address);
 // Whether lists and events tell the checksums, sizes and changed keys of secrets. Never to a user: each look at a list
 // would need a record. If so, the answer is neither cached nor compressed.
 bool try_reveal_metadata(const RequestContext& ctx, const ConfigAddress& address);
-// The release for an event, without its content. An answer with one that exposes_secret() needs mark_response_private().
+// The release for an event, without its content. An answer with one that exposes_secret() needs
+// mark_response_private().
 ReleasePtr redact_for_listing(const identity::Caller& caller, ReleasePtr release);
 bool exposes_secret(const ReleasePtr& release);
 
@@ -35,7 +37,8 @@ ReleasePtr with_encrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
-// mask_unless_permitted() and decrypt_values_if_permitted(), for responses with content. Opens it. unauthenticated for an anonymous caller.
+// mask_unless_permitted() and decrypt_values_if_permitted(), for responses with content. Opens it. unauthenticated for
+// an anonymous caller.
 Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 // For protocols whose clients would use kSecretMask as the content: refuses callers without the permission. Opens it.
 Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
@@ -43,14 +46,16 @@ Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext
 // Whether the config is secret, or was secret when it was deleted.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);
 // secret=false makes the content of drafts visible: it requires the permission `reveal_or_deny`.
-Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret);
+Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                      std::optional<bool> secret);
 // Whether publishing unchanged content may be skipped. Not allowed for a caller who may not see it, because the result
 // would confirm a guess.
 bool can_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
 // Whether the draft belongs to a secret config, or makes its config secret.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft);
 // Whether the content of a draft is hidden from the caller. Its author can always see it.
-bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, const Draft& draft);
+bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                     const Draft& draft);
 void mask_draft(Draft& draft);
 
 // Removes size and checksums of secret releases from a list. With try_reveal_metadata(), those of the published

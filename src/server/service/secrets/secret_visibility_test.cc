@@ -112,7 +112,8 @@ TEST_F(SecretVisibilityTest, RecognisesARepeatedPublishWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "new.properties"};
   const RequestContext ctx = as("paul");
   for (const bool repeated : {false, true}) {
-    const auto published = node.run(publish(node.services(), ctx, {.address = address, .content = "a=1\n", .secret = true}));
+    const auto published =
+        node.run(publish(node.services(), ctx, {.address = address, .content = "a=1\n", .secret = true}));
     ASSERT_TRUE(published) << published.error().message;
     EXPECT_EQ(published->replayed, repeated);
   }
@@ -132,15 +133,17 @@ TEST_F(SecretVisibilityTest, DoesNotConfirmAGuessByARollback) {
     ASSERT_TRUE(reverted) << reverted.error().message;
     EXPECT_FALSE(reverted->published.front().unchanged) << guess;
   }
-  const auto by_admin = node.run(roll_back_config(node.services(), node.admin_context(), kSecretAddress, 1, "", std::nullopt));
+  const auto by_admin =
+      node.run(roll_back_config(node.services(), node.admin_context(), kSecretAddress, 1, "", std::nullopt));
   EXPECT_TRUE(by_admin->published.front().unchanged);
 }
 
 TEST_F(SecretVisibilityTest, KeepsADraftSecretWhenItsConfigIsNoLongerSecret) {
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
-                                  {.address = kSecretAddress, .content = "a=5\n", .format = {}, .expected_revision = {}, .base_release = {}})));
-  ASSERT_TRUE(
-      node.run(publish(node.services(), node.admin_context(), {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
+  ASSERT_TRUE(node.run(save_draft(
+      node.services(), node.admin_context(),
+      {.address = kSecretAddress, .content = "a=5\n", .format = {}, .expected_revision = {}, .base_release = {}})));
+  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+                               {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
   EXPECT_EQ(read_as("paul"), "b=1\n");
   EXPECT_EQ(node.run(read_draft(node.services(), as("paul"), kSecretAddress)).value().content, kSecretMask);
 }
@@ -167,7 +170,8 @@ TEST_F(SecretVisibilityTest, RejectsTheMaskAsNewContent) {
 TEST_F(SecretVisibilityTest, RejectsComparisonsWithoutAccessToBothSides) {
   const DiffSide draft{.kind = DiffSide::Kind::draft}, published{.kind = DiffSide::Kind::published};
   ASSERT_TRUE(node.run(save_draft(node.services(), as("paul"), {.address = kSecretAddress, .content = "a=1\n"})));
-  const auto guessed = node.run(load_diff_contents(node.services(), as("paul"), kSecretAddress, draft, published)).value();
+  const auto guessed =
+      node.run(load_diff_contents(node.services(), as("paul"), kSecretAddress, draft, published)).value();
   EXPECT_EQ(guessed.before, "a=1\n");  // the author knows the content
   EXPECT_EQ(guessed.after, "***\n");
   const DiffSide first{.kind = DiffSide::Kind::release, .release_number = 1};
@@ -179,7 +183,8 @@ TEST_F(SecretVisibilityTest, RejectsComparisonsWithoutAccessToBothSides) {
 TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
   const ConfigAddress address{"dev", "shop", "default", "was-open.properties"};
   const auto publish_one = [&](std::optional<bool> secret) {
-    return node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = secret}));
+    return node.run(
+        publish(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = secret}));
   };
   const auto first_for = [&](const std::string& user) {
     return node.run(read_release(node.services(), as(user), address, 1)).value().value->content.unchecked_bytes();
@@ -189,9 +194,12 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
   ASSERT_TRUE(publish_one(true));
   EXPECT_EQ(first_for("vera"), kSecretMask);
   EXPECT_EQ(first_for("ada"), "a=1\n");
-  const DiffSide first{.kind = DiffSide::Kind::release, .release_number = 1}, published{.kind = DiffSide::Kind::published};
-  EXPECT_EQ(node.run(load_diff_contents(node.services(), as("vera"), address, first, published)).value().before, "***\n");
-  for (const ReleaseInfo& info : node.run(list_releases(node.services(), as("vera"), address, {})).value().value.items) {
+  const DiffSide first{.kind = DiffSide::Kind::release, .release_number = 1},
+      published{.kind = DiffSide::Kind::published};
+  EXPECT_EQ(node.run(load_diff_contents(node.services(), as("vera"), address, first, published)).value().before,
+            "***\n");
+  for (const ReleaseInfo& info :
+       node.run(list_releases(node.services(), as("vera"), address, {})).value().value.items) {
     EXPECT_TRUE(info.secret);
     EXPECT_EQ(info.size_bytes, 0u);
     EXPECT_EQ(info.md5 + info.sha256, "");
@@ -201,8 +209,8 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
 TEST_F(SecretVisibilityTest, HidesVersionsFromWhenTheConfigWasSecretInComparisons) {
   const std::string key = kSecretAddress.to_string();
   const CompareSide then{.scope = key, .as_of = node.view().find(key)->revision}, now{.scope = key};
-  ASSERT_TRUE(
-      node.run(publish(node.services(), node.admin_context(), {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
+  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
+                               {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
   const CompareResponse seen = node.run(compare_scopes(node.services(), as("vera"), {then, now})).value();
   ASSERT_EQ(seen.configs.size(), 1u);
   EXPECT_EQ(seen.configs.front().kind, contract::DiffKind::hidden);
@@ -217,7 +225,9 @@ TEST_F(SecretVisibilityTest, KeepsChecksumsOfSecretsAndDraftsOutOfTheAuditLog) {
   const auto records = [&](const std::string& target) {
     std::string all;
     for (const AuditRecord& record :
-         node.run(list_audit_records(node.services(), node.admin_context(), {.target = target}, {})).value().value.items)
+         node.run(list_audit_records(node.services(), node.admin_context(), {.target = target}, {}))
+             .value()
+             .value.items)
       all += record.before_json + record.after_json + "\n";
     return all;
   };

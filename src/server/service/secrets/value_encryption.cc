@@ -5,8 +5,8 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 #include "server/service/secrets/secret_access.h"
@@ -20,12 +20,14 @@ constexpr std::size_t kMaxValueBytes = 16u << 10;
 }  // namespace
 
 Result<std::string> encrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                               const std::string& application, std::string_view value) {
+                                  const std::string& application, std::string_view value) {
   const std::string target = environment + "/" + application;
   TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));
-  if (!ctx.caller->has_permission_anywhere(Permission::edit_draft, environment, application))  // also for one shared config
-    TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
+  if (!ctx.caller->has_permission_anywhere(Permission::edit_draft, environment,
+                                           application))  // also for one shared config
+    TRYV(
+        authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
   if (value.empty()) return fail(errors::SealValueEmpty{});
   if (value.size() > kMaxValueBytes) {
     return fail(errors::SealValueTooLarge{.limit = format_size(kMaxValueBytes)},
@@ -42,7 +44,7 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
 }
 
 Result<std::string> decrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                                 const std::string& application, std::string_view ciphertext) {
+                                  const std::string& application, std::string_view ciphertext) {
   const std::string target = environment + "/" + application;
   TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));

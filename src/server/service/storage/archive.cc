@@ -1,8 +1,8 @@
 #include "server/service/storage/archive.h"
 
 #include "server/service/access/login.h"
-#include "server/service/authorization.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/run_on_worker.h"
@@ -23,11 +23,13 @@ Task<Result<ProjectionStatus>> read_archive_status(ServiceContext& services, con
   co_return services.archive->status(services.view.revision());
 }
 
-Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx, state::FeedPosition after) {
+Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx,
+                                                            state::FeedPosition after) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::archive_verify, "archive"));
   CO_TRYV(require_archive(services));
-  co_return co_await run_on_worker(services, ctx, WorkKind::archive_query,
-                               [&](const Deadline& deadline) { return services.archive->verify_batch(after, deadline); });
+  co_return co_await run_on_worker(services, ctx, WorkKind::archive_query, [&](const Deadline& deadline) {
+    return services.archive->verify_batch(after, deadline);
+  });
 }
 
 Task<Result<CommitResult>> rebuild_archive(ServiceContext& services, const RequestContext& ctx) {

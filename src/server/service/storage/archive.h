@@ -14,7 +14,8 @@ namespace cc::service {
 Task<Result<ProjectionStatus>> read_archive_status(ServiceContext& services, const RequestContext& ctx);
 
 // Requires the permission `operate`. Verifies one part, beginning at a position.
-Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx, state::FeedPosition after);
+Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx,
+                                                            state::FeedPosition after);
 
 // Requires the permission `operate`. Writes an audit record.
 Task<Result<CommitResult>> rebuild_archive(ServiceContext& services, const RequestContext& ctx);

@@ -11,8 +11,8 @@
 #include "server/notifications/events.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "server/service/subscriptions/errors.h"
 #include "store/proto/command.pb.h"
@@ -37,7 +37,8 @@ Result<> authorize_subscription(ServiceContext& services, const RequestContext& 
   return fail(errors::SubscriptionScopeNotManaged{.scope = subscription_scope(subscription).to_string()});
 }
 
-contract::SubscriptionResponse describe_subscription(const encryption::Keyring* keyring, const Subscription& subscription) {
+contract::SubscriptionResponse describe_subscription(const encryption::Keyring* keyring,
+                                                     const Subscription& subscription) {
   const auto receiver = notifications::decrypt_receiver(keyring, subscription);
   return {.name = subscription.name,
           .environment = subscription.environment,
@@ -46,7 +47,8 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
           .receiver_type = std::string(to_string(subscription.receiver_type)),
           .language = std::string(to_string(subscription.language)),
           .include_values = subscription.include_values,
-          .address = receiver ? notifications::redact_receiver_address(receiver->receiver_type, receiver->address) : std::string(),
+          .address = receiver ? notifications::redact_receiver_address(receiver->receiver_type, receiver->address)
+                              : std::string(),
           .is_signed = !subscription.secret.empty(),
           .created_by = subscription.created_by,
           .created_at = subscription.created_at,
@@ -56,21 +58,22 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
 
 Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
                                                             const std::string& name) {
-  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::query,
-                                        [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+  CO_TRY(auto subscriptions, co_await query_state(services, ctx, WorkKind::query, [](const state::Queries& queries) {
+           return queries.list_subscriptions();
+         }));
   const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
   if (found == subscriptions.end()) co_return std::nullopt;
   co_return std::move(*found);
 }
 
 // A subscription that the caller may manage. The error does not show whether another one exists.
-Task<Result<Subscription>> require_subscription(ServiceContext& services, const RequestContext& ctx, const std::string& name,
-                                                AuditAction action) {
+Task<Result<Subscription>> require_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                const std::string& name, AuditAction action) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(services, ctx, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
-  CO_TRYV(
-      mask_denial_as_not_found(authorize_subscription(services, ctx, *found, action), errors::UnknownSubscription{.name = name}));
+  CO_TRYV(mask_denial_as_not_found(authorize_subscription(services, ctx, *found, action),
+                                   errors::UnknownSubscription{.name = name}));
   co_return *std::move(found);
 }
 
@@ -81,8 +84,10 @@ const notifications::Options& notification_options(const ServiceContext& service
 
 Result<> validate_subscription(const ServiceContext& services, const Subscription& subscription) {
   TRYV(validate_new_name(subscription.name, "subscription", services.limits.max_name_bytes));
-  if (!subscription.environment.empty()) TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
-  if (!subscription.application.empty()) TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
+  if (!subscription.environment.empty())
+    TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
+  if (!subscription.application.empty())
+    TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
   return notifications::validate_events(subscription.events);
 }
 
@@ -92,9 +97,11 @@ struct SubscriptionPlan {
   notifications::Receiver receiver;
   std::string new_secret;
 };
-Result<SubscriptionPlan> plan_subscription(const ServiceContext& services, const contract::PutSubscriptionRequest& change,
-                                  const std::optional<Subscription>& before) {
-  SubscriptionPlan plan{.subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
+Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
+                                           const contract::PutSubscriptionRequest& change,
+                                           const std::optional<Subscription>& before) {
+  SubscriptionPlan plan{
+      .subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
   Subscription& subscription = plan.subscription;
   subscription.environment = change.environment.value_or(subscription.environment);
   subscription.application = change.application.value_or(subscription.application);
@@ -146,35 +153,43 @@ Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, cons
   const auto waiting = co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
     return queries.list_deliveries(subscription.name, NotificationDelivery::State::waiting, {.limit = 1, .cursor = {}});
   });
-  if (!waiting || waiting->items.empty() || waiting->items.front().first_audit_id <= subscription.last_processed_audit_id) co_return;
+  if (!waiting || waiting->items.empty() ||
+      waiting->items.front().first_audit_id <= subscription.last_processed_audit_id)
+    co_return;
   ctx.idempotency_key.clear();  // that of the test
   // If this fails, the message is sent later.
-  static_cast<void>(co_await retry_deliveries(services, ctx, subscription.name, {waiting->items.front().first_audit_id}));
+  static_cast<void>(
+      co_await retry_deliveries(services, ctx, subscription.name, {waiting->items.front().first_audit_id}));
 }
 
 }  // namespace
 
-Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services, const RequestContext& ctx,
-                                                                   PageRequest page) {
+Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
+                                                                      const RequestContext& ctx, PageRequest page) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
-  CO_TRY(const auto subscriptions, co_await query_state(services, ctx, WorkKind::query,
-                                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
-  CO_TRY(auto found, paginate_by_name(
-                         subscriptions, page, [](const Subscription& subscription) -> const std::string& { return subscription.name; },
-                         [&](const Subscription& subscription) { return can_manage_subscription(*ctx.caller, subscription); }));
+  CO_TRY(const auto subscriptions,
+         co_await query_state(services, ctx, WorkKind::query,
+                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+  CO_TRY(
+      auto found,
+      paginate_by_name(
+          subscriptions, page, [](const Subscription& subscription) -> const std::string& { return subscription.name; },
+          [&](const Subscription& subscription) { return can_manage_subscription(*ctx.caller, subscription); }));
   Page<contract::SubscriptionResponse> out{.items = {}, .next_cursor = std::move(found.next_cursor)};
   for (const Subscription& subscription : found.items)
     out.items.push_back(describe_subscription(services.keyring.get(), subscription));
   co_return out;
 }
 
-Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
+Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                               std::string name) {
   CO_TRY(const auto found, co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
   co_return describe_subscription(services.keyring.get(), found);
 }
 
-Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
-                                                                        contract::PutSubscriptionRequest request) {
+Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
+                                                                            const RequestContext& ctx,
+                                                                            contract::PutSubscriptionRequest request) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
   if (!services.keyring) co_return fail(encryption_not_ready_error());
   Result<log::Outcome> outcome;
@@ -197,8 +212,8 @@ Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(Serv
   CO_TRY(const auto stored, co_await find_subscription(services, ctx, request.name));
   if (!stored) co_return fail(errors::SubscriptionDeletedMeanwhile{});
   PutResult<contract::PutSubscriptionResponse> out{.item = {describe_subscription(services.keyring.get(), *stored), {}},
-                                               .created = outcome->created(),
-                                               .replayed = outcome->is_duplicate()};
+                                                   .created = outcome->created(),
+                                                   .replayed = outcome->is_duplicate()};
   if (outcome->created()) {
     CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), *stored));
     out.item.secret = receiver.secret;
@@ -218,45 +233,52 @@ Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const R
   if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
     CO_TRYV(mask_denial_as_not_found(authorize_subscription(services, ctx, *found, AuditAction::subscription_delete),
-                         errors::UnknownSubscription{.name = name}));
+                                     errors::UnknownSubscription{.name = name}));
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
+Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                   std::string name) {
   CO_TRY(const Subscription found, co_await require_subscription(services, ctx, name, AuditAction::subscription_test));
   if (services.notification_options == nullptr || !services.notification_options->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
   CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), found));
   const notifications::ChangeEvent change{.record = {.time = services.clock.wall_time(),
-                                                .actor = ctx.caller->name,
-                                                .client_ip = {},
-                                                .request_id = ctx.request_id,
-                                                .action = std::string(to_string(AuditAction::subscription_test)),
-                                                .target = name,
-                                                .outcome = "done",
-                                                .message = {},
-                                                .before_json = {},
-                                                .after_json = {}}};
+                                                     .actor = ctx.caller->name,
+                                                     .client_ip = {},
+                                                     .request_id = ctx.request_id,
+                                                     .action = std::string(to_string(AuditAction::subscription_test)),
+                                                     .target = name,
+                                                     .outcome = "done",
+                                                     .message = {},
+                                                     .before_json = {},
+                                                     .after_json = {}}};
   const auto send_test = [&](const Deadline&) -> Result<contract::TestSubscriptionResponse> {
     notifications::MessageSender sender(notification_options(services), services.cluster_id, services.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + ctx.request_id, {});
-    return contract::TestSubscriptionResponse{
-        .accepted = attempt.is_accepted(), .status = attempt.http_status, .duration = attempt.duration, .response = attempt.response_excerpt};
+    return contract::TestSubscriptionResponse{.accepted = attempt.is_accepted(),
+                                              .status = attempt.http_status,
+                                              .duration = attempt.duration,
+                                              .response = attempt.response_excerpt};
   };
-  CO_TRY(const contract::TestSubscriptionResponse tested, co_await run_on_worker(services, ctx, WorkKind::outbound, send_test));
+  CO_TRY(const contract::TestSubscriptionResponse tested,
+         co_await run_on_worker(services, ctx, WorkKind::outbound, send_test));
   if (tested.accepted) co_await retry_failing_delivery(services, ctx, found);
   co_return tested;
 }
 
-Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::optional<NotificationDelivery::State> state, PageRequest page) {
+Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                                         std::string name,
+                                                         std::optional<NotificationDelivery::State> state,
+                                                         PageRequest page) {
   CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
-  co_return co_await query_state(services, ctx, WorkKind::query,
-                                 [&](const state::Queries& queries) { return queries.list_deliveries(name, state, page); });
+  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return queries.list_deliveries(name, state, page);
+  });
 }
 
 Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::vector<std::uint64_t> delivery_ids) {
+                                            std::vector<std::uint64_t> delivery_ids) {
   CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_retry));
   log::Command command;
   command.mutable_retry_deliveries()->set_name(name);

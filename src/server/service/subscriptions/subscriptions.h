@@ -18,24 +18,29 @@
 namespace cc::service {
 
 // Sorted by name; only those that the caller may manage.
-Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services, const RequestContext& ctx,
-                                                                   PageRequest page);
-Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
+Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceContext& services,
+                                                                      const RequestContext& ctx, PageRequest page);
+Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                               std::string name);
 
 // With RequestContext::dry_run the result is empty.
-Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
-                                                                        contract::PutSubscriptionRequest request);
+Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
+                                                                            const RequestContext& ctx,
+                                                                            contract::PutSubscriptionRequest request);
 Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
 // before is sent again at once.
-Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
+Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                                   std::string name);
 
 // Latest first.
-Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::optional<NotificationDelivery::State> state, PageRequest page);
+Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                                         std::string name,
+                                                         std::optional<NotificationDelivery::State> state,
+                                                         PageRequest page);
 // Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
 Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::vector<std::uint64_t> delivery_ids);
+                                            std::vector<std::uint64_t> delivery_ids);
 
 }  // namespace cc::service

@@ -10,16 +10,17 @@
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
 #include "server/service/reads/readable_configs.h"
-#include "server/service/transfer/transfer_scope.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/transfer/transfer_scope.h"
 
 namespace cc::service {
 namespace {
 
 // Masks contents that the caller may not see.
-Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestContext& ctx, std::vector<view::PackedReleasePtr>& releases) {
+Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestContext& ctx,
+                              std::vector<view::PackedReleasePtr>& releases) {
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->secret(); });
   for (view::PackedReleasePtr& release : releases) {
@@ -39,13 +40,15 @@ Result<> check_export_size(const SizeLimits& limits, const std::vector<view::Pac
   for (const view::PackedReleasePtr& release : releases)
     total += release->content_size();
   if (total <= limits.max_transfer_bytes) return {};
-  return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.max_transfer_bytes)},
-              boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.max_transfer_bytes}}));
+  return fail(
+      errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.max_transfer_bytes)},
+      boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.max_transfer_bytes}}));
 }
 
 }  // namespace
 
-ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix, const std::string& cluster_id)
+ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix,
+                           const std::string& cluster_id)
     : secret_accesses_(std::move(secret_accesses)),
       releases_(std::move(releases)),
       prefix_(std::move(prefix)),
@@ -62,11 +65,11 @@ Result<> ExportStream::add(const Release& release) {
   const std::string name = release.address_text.substr(prefix_.size());
   TRYV(zip_.add(name, content_if_revealed(secret_accesses_, release)));
   manifest_.configs.emplace(name, ManifestEntry{.format = release.format,
-                                               .secret = release.secret,
-                                               .revision = release.revision,
-                                               .md5 = is_masked(release) ? md5_hex(kSecretMask) : release.md5,
-                                               .declared_type = release.declared_type,
-                                               .encrypted_data_key = release.encrypted_data_key});
+                                                .secret = release.secret,
+                                                .revision = release.revision,
+                                                .md5 = is_masked(release) ? md5_hex(kSecretMask) : release.md5,
+                                                .declared_type = release.declared_type,
+                                                .encrypted_data_key = release.encrypted_data_key});
   return {};
 }
 
@@ -84,8 +87,8 @@ Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
   return bytes + rest;
 }
 
-Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                                       const std::string& application) {
+Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
+                                             const std::string& environment, const std::string& application) {
   const std::string prefix = transfer_prefix(environment, application);
   CO_TRYV(validate_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(validate_name(application, "application"));
@@ -98,11 +101,12 @@ Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const Req
     }));
   }
   CO_TRYV(check_export_size(services.limits, releases));
-  co_return std::make_shared<ExportStream>(ctx.secret_accesses != nullptr ? *ctx.secret_accesses : std::any(), std::move(releases), prefix,
-                                     services.cluster_id);
+  co_return std::make_shared<ExportStream>(ctx.secret_accesses != nullptr ? *ctx.secret_accesses : std::any(),
+                                           std::move(releases), prefix, services.cluster_id);
 }
 
-Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream, std::size_t min_bytes) {
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream,
+                                            std::size_t min_bytes) {
   Result<std::string> chunk;
   co_await services.workers.run(WorkKind::scan, std::move(owner), [&] {
     try {

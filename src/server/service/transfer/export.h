@@ -19,7 +19,8 @@ namespace cc::service {
 class ExportStream {
  public:
   // `prefix`: "dev/", "dev/shop/". All `releases` are below it. `secret_accesses`: of the request that has opened them.
-  ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix, const std::string& cluster_id);
+  ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix,
+               const std::string& cluster_id);
 
   // The next piece, `min_bytes` bytes or slightly more; the last one may be shorter. Blocks.
   Result<std::string> next_chunk(std::size_t min_bytes);
@@ -42,9 +43,10 @@ using ExportStreamPtr = std::shared_ptr<ExportStream>;
 // Exports the published configs that the caller may read, with secrets masked, as <app>/<cluster>/<name>, or for one
 // application as <cluster>/<name>, and kManifestFile with format and revision of each. not_found when the environment
 // or application does not exist; exhausted when the total size exceeds limits.transfer.
-Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
-                                       const std::string& application);
+Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
+                                             const std::string& environment, const std::string& application);
 // ExportStream::next_chunk() on a worker thread.
-Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream, std::size_t min_bytes);
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream,
+                                            std::size_t min_bytes);
 
 }  // namespace cc::service

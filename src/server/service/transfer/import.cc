@@ -10,8 +10,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
-#include "base/zip.h"
 #include "base/text/text.h"
+#include "base/zip.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/import/export_manifest.h"
@@ -25,12 +25,12 @@
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
-#include "server/service/transfer/migration.h"
-#include "server/service/transfer/transfer_scope.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/transfer/migration.h"
+#include "server/service/transfer/transfer_scope.h"
 
 namespace cc::service {
 namespace {
@@ -57,7 +57,7 @@ struct ImportFile {
   ContentCheckResult check_result{};
   bool removed = false;                               // not in the zip: the config will be deleted
   std::string declared_type{}, encrypted_data_key{};  // of the listing
-  log::PublishConfigs::Item history{};                 // only `origin` and `earlier`
+  log::PublishConfigs::Item history{};                // only `origin` and `earlier`
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->secret); }
@@ -106,11 +106,12 @@ class ImportErrors {
 };
 
 // Converts file names to config keys. Invalid names are errors.
-std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportErrors& file_errors) {
+std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std::string& prefix,
+                                        ImportErrors& file_errors) {
   std::vector<ImportFile> files;
   std::set<ConfigAddress> seen;
   for (ZipEntry& entry : entries) {
-    if (entry.name.ends_with('/')) continue;  // a folder
+    if (entry.name.ends_with('/')) continue;  // a directory
     auto address = ConfigAddress::parse(prefix + entry.name);
     if (!address) {
       file_errors.add(entry.name, address.error());
@@ -142,12 +143,12 @@ std::vector<PublishedConfig> take_masked(std::vector<ImportFile>& files) {
   std::erase_if(files, [&](const ImportFile& file) {
     if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kSecretMask) return false;
     masked.push_back({.address = file.address.to_string(),
-                    .release_number = file.published->number,
-                    .revision = file.published->revision,
-                    .md5 = {},
-                    .sha256 = {},
-                    .unchanged = true,
-                    .format = std::string(to_string(file.published->format))});
+                      .release_number = file.published->number,
+                      .revision = file.published->revision,
+                      .md5 = {},
+                      .sha256 = {},
+                      .unchanged = true,
+                      .format = std::string(to_string(file.published->format))});
     return true;
   });
   return masked;
@@ -160,7 +161,7 @@ Revision max_manifest_revision(const ExportManifest& manifest) {
   return latest;
 }
 
-// Describes the newest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
+// Describes the latest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
 // (hotfix)".
 Error newer_change_error(const ImportFile& file) {
   if (!file.published) return errors::ImportConfigGone{};
@@ -172,12 +173,12 @@ Error newer_change_error(const ImportFile& file) {
     error = std::move(error).with_advice(
         errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
   error.details_json = json::serialize(json::object{{"address", latest.address_text},
-                                               {"revision", latest.revision},
-                                               {"release", latest.number},
-                                               {"deleted", latest.deleted},
-                                               {"author", latest.author},
-                                               {"comment", latest.comment},
-                                               {"time", time}});
+                                                    {"revision", latest.revision},
+                                                    {"release", latest.number},
+                                                    {"deleted", latest.deleted},
+                                                    {"author", latest.author},
+                                                    {"comment", latest.comment},
+                                                    {"time", time}});
   return error;
 }
 
@@ -228,8 +229,8 @@ bool can_be_removed(const ImportFile& file, std::string_view source, const state
 // Removes the files whose configs have changed only here, and names them in `result`. Returns conflict if another
 // file would overwrite a change, unless such files are skipped too.
 Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
-                                const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
-                                ImportResult& result) {
+                              const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
+                              ImportResult& result) {
   const std::size_t count = files.size();
   ImportErrors changed, foreign;
   std::erase_if(files, [&](const ImportFile& file) {
@@ -262,10 +263,11 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
 }
 
 std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::string_view source,
-                                             const std::vector<state::ImportedRelease>& earlier) {
+                                           const std::vector<state::ImportedRelease>& earlier) {
   std::set<std::string> others;
   for (const state::ImportedRelease& entry : earlier) {
-    if (!is_same_migration_source(entry.source, source) && migration_source_product(entry.source) == migration_source_product(source) &&
+    if (!is_same_migration_source(entry.source, source) &&
+        migration_source_product(entry.source) == migration_source_product(source) &&
         caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_config_address(entry.address))))
       others.insert(entry.source);
   }
@@ -273,14 +275,15 @@ std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::
 }
 
 // Counts the earlier releases as a dry run reports them. requires: validate_import_files()
-Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
-                       const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,
-                       const Deadline& deadline) {
+Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
+                       const ImportParams& params, const ExportManifest& manifest, std::vector<ImportFile>& files,
+                       ImportResult& result, const Deadline& deadline) {
   for (ImportFile& file : files) {
     const ManifestEntry* const listed = manifest.find(file.name);
     if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
     const HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
-    TRY(const std::uint64_t missing, add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
+    TRY(const std::uint64_t missing,
+        add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
     const auto taken = static_cast<std::uint64_t>(file.history.history_size());
     result.imported_history_count += taken;
     result.omitted_history_count += missing - taken;
@@ -296,7 +299,8 @@ Result<> check_data_loss(const identity::Caller& caller, bool is_migration, cons
   ImportErrors newer, blank;
   for (const ImportFile& file : files) {
     if (leaves_unchanged(caller, file)) continue;
-    if (file.exported_revision && *file.exported_revision != file.revision()) newer.add(file.name, newer_change_error(file));
+    if (file.exported_revision && *file.exported_revision != file.revision())
+      newer.add(file.name, newer_change_error(file));
     if (!is_migration && !file.removed && file.exists() && is_blank_text(file.content) &&
         !has_blank_content(*file.published)) {
       const ReleaseNumber release_number = file.published->number;
@@ -314,7 +318,8 @@ Result<> check_data_loss(const identity::Caller& caller, bool is_migration, cons
 
 // .NET and TypeScript use JSON with comments, which is not valid JSON. New configs of this type become text; existing
 // JSON configs do not change their format.
-void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& manifest, std::vector<std::string>& keys) {
+void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& manifest,
+                         std::vector<std::string>& keys) {
   for (ImportFile& file : files) {
     if (file.removed || file.format != Format::json || file.exists() || manifest.find(file.name) != nullptr ||
         !is_json_with_comments(file.content)) {
@@ -326,7 +331,7 @@ void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& m
 }
 
 // Content that is already published is not checked against schemas that were saved later, so that they do not prevent
-// the import of a whole folder. If the config changes before the commit, the log refuses the unchecked content.
+// the import of a whole directory. If the config changes before the commit, the log refuses the unchecked content.
 ContentPolicy import_file_policy(const ImportFile& file, const identity::Caller& caller) {
   ContentPolicy policy = file.policy;
   if (!policy.schemas.empty() && !is_hidden_from(caller, file) && file.exists() &&
@@ -337,8 +342,9 @@ ContentPolicy import_file_policy(const ImportFile& file, const identity::Caller&
   return policy;
 }
 
-Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, bool force,
-                   std::vector<ImportFile>& files, ImportErrors& file_errors, const Deadline& deadline) {
+Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
+                               bool force, std::vector<ImportFile>& files, ImportErrors& file_errors,
+                               const Deadline& deadline) {
   for (ImportFile& file : files) {
     if (deadline.is_expired()) {
       return fail(errors::ImportCheckTimeout{});
@@ -348,21 +354,21 @@ Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyri
       file_errors.add(file.name, fits.error());
     } else if (auto not_masked = check_not_masked(file.content, file.address.name); file.is_secret() && !not_masked) {
       file_errors.add(file.name, not_masked.error());
-    } else if (auto check_result =
-                   check_content(import_file_policy(file, *ctx.caller), file.format, file.content, file.address.name, deadline);
+    } else if (auto check_result = check_content(import_file_policy(file, *ctx.caller), file.format, file.content,
+                                                 file.address.name, deadline);
                !check_result) {
       TRYV(check_deadline(deadline));
       file_errors.add(file.name, check_result.error());
-    } else if (auto encrypted = preserve_encrypted_values(keyring, ctx, file.published, file.address, file.format, file.content,
-                                                to_plaintext_policy(force), deadline);
+    } else if (auto encrypted = preserve_encrypted_values(keyring, ctx, file.published, file.address, file.format,
+                                                          file.content, to_plaintext_policy(force), deadline);
                !encrypted) {
       TRYV(check_deadline(deadline));
       file_errors.add(file.name, encrypted.error());
     } else {
       file.check_result = {.md5 = md5_hex(*encrypted),
-                   .sha256 = sha256_hex(*encrypted),
-                   .warnings = std::move(check_result->warnings),
-                   .schema_revision = check_result->schema_revision};
+                           .sha256 = sha256_hex(*encrypted),
+                           .warnings = std::move(check_result->warnings),
+                           .schema_revision = check_result->schema_revision};
       if (keyring != nullptr) file.check_result.base_revision = file.revision();
       file.content = *std::move(encrypted);
     }
@@ -370,7 +376,8 @@ Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyri
   return {};
 }
 
-// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires: validate_import_files()
+// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires:
+// validate_import_files()
 void find_plain_secrets(const std::vector<ImportFile>& files, ImportResult& result) {
   std::size_t remaining_bytes = 4u << 20;
   for (const ImportFile& file : files) {
@@ -402,16 +409,18 @@ Permission import_permission(const RequestContext& ctx, Permission change) {
   return ctx.dry_run ? Permission::edit_draft : change;
 }
 
-Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params, const std::vector<ImportFile>& files) {
+Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,
+                          const std::vector<ImportFile>& files) {
   std::set<std::string> applications;
   for (const ImportFile& file : files) {
     // A team that owns a shared config needs no permission for the application.
     const Permission needed = import_permission(ctx, Permission::publish);
-    const bool is_owned =
-        ctx.caller->has_permission(needed, file.address) && !ctx.caller->has_permission(needed, params.environment, file.address.application);
+    const bool is_owned = ctx.caller->has_permission(needed, file.address) &&
+                          !ctx.caller->has_permission(needed, params.environment, file.address.application);
     if (!file.address.application.empty() && !is_owned) applications.insert(file.address.application);
     if (file.removed)
-      TRYV(authorize(services, ctx, import_permission(ctx, Permission::remove), AuditAction::config_import, file.address));
+      TRYV(authorize(services, ctx, import_permission(ctx, Permission::remove), AuditAction::config_import,
+                     file.address));
   }
   for (const std::string& application : applications) {
     TRYV(authorize(services, ctx, import_permission(ctx, Permission::publish), AuditAction::config_import,
@@ -420,7 +429,8 @@ Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, c
   return {};
 }
 
-PublishResult preview_import(const ServiceContext& services, const identity::Caller& caller, const std::vector<ImportFile>& files) {
+PublishResult preview_import(const ServiceContext& services, const identity::Caller& caller,
+                             const std::vector<ImportFile>& files) {
   PublishResult change{.published = {}, .revision = services.view.revision()};
   for (const ImportFile& file : files) {
     if (file.removed) continue;
@@ -443,10 +453,12 @@ PublishResult preview_import(const ServiceContext& services, const identity::Cal
 // Makes the commit fail with conflict if the config has changed since this check, or since the export.
 void set_import_precondition(const identity::Caller& caller, const ImportFile& file, log::PublishConfigs::Item& item) {
   if (!file.exported_revision) return;
-  to_proto(ExpectedRevision(leaves_unchanged(caller, file) ? file.revision() : *file.exported_revision), *item.mutable_expected());
+  to_proto(ExpectedRevision(leaves_unchanged(caller, file) ? file.revision() : *file.exported_revision),
+           *item.mutable_expected());
 }
 
-log::Command make_import_command(const ServiceContext& services, const RequestContext& ctx, ImportParams& params, std::vector<ImportFile>& files) {
+log::Command make_import_command(const ServiceContext& services, const RequestContext& ctx, ImportParams& params,
+                                 std::vector<ImportFile>& files) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(params.comment));
@@ -466,7 +478,8 @@ log::Command make_import_command(const ServiceContext& services, const RequestCo
     item.set_encrypted_data_key(file.encrypted_data_key);
     mark_same_as_published(file.published, file.check_result, item);
     set_command_warnings(file.is_secret(), file.check_result.warnings, item);
-    set_command_content(services.keyring.get(), file.address, file.is_secret(), std::move(file.content), std::move(file.check_result), item);
+    set_command_content(services.keyring.get(), file.address, file.is_secret(), std::move(file.content),
+                        std::move(file.check_result), item);
     if (file.secret) item.set_secret(true);
   }
   enable_skip_unchanged(services, ctx, publishing);
@@ -483,8 +496,8 @@ Task<bool> is_replayed_import(ServiceContext& services, const RequestContext& ct
 }
 
 // Adds the refusal or the rollout to the forecast. requires: call.dry_run
-Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& params, std::vector<ImportFile>& files,
-                      ImportResult& result) {
+Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& params,
+                            std::vector<ImportFile>& files, ImportResult& result) {
   for (const ImportFile& file : files) {
     const Permission needed = file.removed ? Permission::remove : Permission::publish;
     if (ctx.caller->has_permission(needed, file.address)) continue;
@@ -506,7 +519,8 @@ Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx,
 
 }  // namespace
 
-Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx, ImportParams params) {
+Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx,
+                                          ImportParams params) {
   RequestContext ctx = original_ctx;
   if (!ctx.pipeline && ctx.caller->kind == identity::Caller::Kind::access_key) ctx.pipeline.emplace();
   if (ctx.pipeline && params.force) ctx.pipeline->force = true;
@@ -530,20 +544,21 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   ImportErrors file_errors;
   ExportManifest manifest;
   ImportResult result;
-  CO_TRY(std::vector<ImportFile> files,
-         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<std::vector<ImportFile>> {
-           TRY(auto entries, unpack(services.limits, params.zip));
-           // A retry may pack the same files again, with other times and in another order.
-           for (const ZipEntry& entry : entries) {
-             ctx.fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
-             if (!services.previous_jwt_secret.empty())
-               ctx.previous_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
-           }
-           TRY(manifest, extract_manifest(entries));
-           result.ignored_files = remove_system_files(entries, manifest);
-           TRYV(convert_third_party_export(entries, manifest, target));
-           return to_import_files(std::move(entries), prefix, file_errors);
-         }));
+  CO_TRY(
+      std::vector<ImportFile> files,
+      co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<std::vector<ImportFile>> {
+        TRY(auto entries, unpack(services.limits, params.zip));
+        // A retry may pack the same files again, with other times and in another order.
+        for (const ZipEntry& entry : entries) {
+          ctx.fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
+          if (!services.previous_jwt_secret.empty())
+            ctx.previous_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
+        }
+        TRY(manifest, extract_manifest(entries));
+        result.ignored_files = remove_system_files(entries, manifest);
+        TRYV(convert_third_party_export(entries, manifest, target));
+        return to_import_files(std::move(entries), prefix, file_errors);
+      }));
   params.zip = {};
   CO_TRYV(validate_migration(params, manifest));
   if (params.migration && params.source.empty()) params.source = kUnknownMigrationSource;
@@ -552,8 +567,10 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   CO_TRYV(authorize_import(services, ctx, params, files));
   const ExportOrigin local_origin{.cluster_id = services.cluster_id, .scope = prefix.substr(0, prefix.size() - 1)};
   result.revisions_compared = !local_origin.cluster_id.empty() && manifest.origin == local_origin;
-  if (result.revisions_compared && max_manifest_revision(manifest) > services.view.revision()) {  // the export came from another node
-    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = max_manifest_revision(manifest)}));
+  if (result.revisions_compared &&
+      max_manifest_revision(manifest) > services.view.revision()) {  // the export came from another node
+    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline,
+                                       {.min_revision = max_manifest_revision(manifest)}));
   }
   for (ImportFile& file : files) {
     file.published = services.view.find(file.address.to_string());
@@ -563,7 +580,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
                   : file.exists()   ? file.published->format
                                     : detect_format(file.address.name, file.content);
     file.policy = make_content_policy(services, file.address, file.is_secret());
-    if (migration_source_product(params.source) == "spring") file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};
+    if (migration_source_product(params.source) == "spring")
+      file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;
       file.encrypted_data_key = listed->encrypted_data_key;
@@ -587,8 +605,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
            }));
   }
   Result<> losses, overwrites;
-  CO_TRYV(
-      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+  CO_TRYV(co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         if (params.migration && !params.force)
           overwrites = skip_locally_changed(keyring.get(), ctx, params, earlier, files, result);
         result.other_sources = find_sibling_sources(*ctx.caller, params.source, earlier);

@@ -5,13 +5,13 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
-#include "base/zip.h"
 #include "base/error_matchers.h"
 #include "base/text/text.h"
+#include "base/zip.h"
 #include "documents/import/export_manifest.h"
+#include "server/service/test_node.h"
 #include "server/service/transfer/export.h"
 #include "server/service/transfer/import.h"
-#include "server/service/test_node.h"
 
 namespace cc::service {
 namespace {
@@ -87,8 +87,8 @@ Result<std::string> whole(const Result<ExportStreamPtr>& exporting) {
 
 class Transfer : public testing::Test {
  protected:
-  Result<ImportResult> import_as(RequestContext ctx, const Files& files, bool dry_run = false, std::string application = "shop",
-                             std::string environment = "dev") {
+  Result<ImportResult> import_as(RequestContext ctx, const Files& files, bool dry_run = false,
+                                 std::string application = "shop", std::string environment = "dev") {
     ctx.dry_run = dry_run;
     return node.run(import_configs(node.services(), ctx,
                                    {.environment = std::move(environment),
@@ -96,7 +96,9 @@ class Transfer : public testing::Test {
                                     .zip = zipped(files),
                                     .comment = "moved"}));
   }
-  Result<ImportResult> import(const Files& files, bool dry_run = false) { return import_as(node.admin_context(), files, dry_run); }
+  Result<ImportResult> import(const Files& files, bool dry_run = false) {
+    return import_as(node.admin_context(), files, dry_run);
+  }
 
   std::string exported(const std::string& application = "shop") {
     return whole(node.run(export_configs(node.services(), node.admin_context(), "dev", application))).value();
@@ -108,8 +110,9 @@ class Transfer : public testing::Test {
   }
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
-    ASSERT_TRUE(node.run(publish(node.services(), node.make_context(node.make_bearer_token(user)),
-                                 {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
+    ASSERT_TRUE(
+        node.run(publish(node.services(), node.make_context(node.make_bearer_token(user)),
+                         {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
   }
   std::string published_content(const std::string& key) {
     const ReleasePtr release = node.view().find(key);
@@ -156,8 +159,8 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip).count("default/plain.txt"), 1u);
-  const auto change = node.run(
-      import_configs(node.services(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip}));
+  const auto change = node.run(import_configs(node.services(), node.admin_context(),
+                                              {.environment = "prod", .application = "shop", .zip = *zip}));
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published.size(), formats.size());
   for (const auto& [name, format] : formats)
@@ -166,7 +169,8 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 
 TEST_F(Transfer, KeepsConfigsSecret) {
   const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
+  ASSERT_TRUE(
+      node.run(publish(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
   ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
@@ -189,8 +193,8 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
   publish_as("anna", "a.txt", "hers", "hotfix");
   publish_as("anna", "b.txt", "hers");
   publish_as("anna", "new.txt", "hers");
-  ASSERT_TRUE(node.run(
-      delete_config(node.services(), node.make_context(node.make_bearer_token("anna")), {"dev", "shop", "default", "c.txt"}, "", {})));
+  ASSERT_TRUE(node.run(delete_config(node.services(), node.make_context(node.make_bearer_token("anna")),
+                                     {"dev", "shop", "default", "c.txt"}, "", {})));
   const auto refused = import_zip(zip);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
@@ -227,8 +231,8 @@ TEST_F(Transfer, DeletesConfigsThatTheListingMarksAsRemoved) {
     return import({{"default/a.txt", "a2"},
                    {std::string(kManifestFile),
                     serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
-                                    .configs = {{"default/a.txt", {.revision = at}},
-                                                {"default/b.txt", {.revision = revision, .removed = true}}}})}});
+                                        .configs = {{"default/a.txt", {.revision = at}},
+                                                    {"default/b.txt", {.revision = revision, .removed = true}}}})}});
   };
   const auto refused = with(0);
   ASSERT_FALSE(refused) << "it was made after the export";
@@ -246,7 +250,7 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
   ASSERT_TRUE(import({{"default/a.txt", "a1"}, {"default/b.txt", "b1"}}));
   const std::string listing =
       serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
-                      .configs = {{"default/b.txt", {.revision = node.view().revision(), .removed = true}}}});
+                          .configs = {{"default/b.txt", {.revision = node.view().revision(), .removed = true}}}});
   const RequestContext ctx = node.admin_context();
   for (const bool repeated : {false, true}) {
     const auto done = import_as(ctx, {{"default/a.txt", "a1"}, {std::string(kManifestFile), listing}});
@@ -259,11 +263,12 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
 // The first request has changed the secret, and its user must not learn that it has this content now.
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
-  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+  ASSERT_TRUE(
+      node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const Revision exported_at = node.view().find(address.to_string())->revision;
   const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
-                                              .configs = {{"default/passwords.txt", {.revision = exported_at}}}});
+                                                  .configs = {{"default/passwords.txt", {.revision = exported_at}}}});
   const Files files{{"default/passwords.txt", "new"}, {std::string(kManifestFile), listing}};
   const RequestContext ctx = node.make_context(node.make_bearer_token("paul"));
   for (const bool repeated : {false, true}) {
@@ -381,7 +386,7 @@ TEST_F(Transfer, ImportsNothingIfAFileIsInvalidAndNamesAllInvalidOnes) {
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
   EXPECT_THAT(refused.error(), HasReason("import_files_invalid", {{"count", 3}, {"total", 7}}));
   EXPECT_THAT(refused.error().details_json, AllOf(HasSubstr("default/bad.json"), HasSubstr("default/worse.yaml"),
-                                             HasSubstr("top-level.txt"), HasSubstr("\"line\":2")));
+                                                  HasSubstr("top-level.txt"), HasSubstr("\"line\":2")));
   EXPECT_EQ(node.view().config_count(), 0u);
 }
 
@@ -399,14 +404,16 @@ TEST_F(Transfer, NamesTheFirstOfManyInvalidFilesAndCountsAll) {
 
 TEST_F(Transfer, MakesInvalidNamesPrintable) {
   const auto rejection = [&](const std::string& name, bool has_utf8_flag = false) {
-    const auto refused = node.run(
-        import_configs(node.services(), node.admin_context(),
-                       {.environment = "dev", .application = "shop", .zip = make_single_file_zip(name, "{", has_utf8_flag)}));
+    const auto refused = node.run(import_configs(
+        node.services(), node.admin_context(),
+        {.environment = "dev", .application = "shop", .zip = make_single_file_zip(name, "{", has_utf8_flag)}));
     EXPECT_FALSE(refused) << name;
     const Error error = refused ? Error{} : refused.error();
     EXPECT_EQ(error.code, Code::invalid_argument);
-    EXPECT_EQ(find_invalid_utf8(error.message + error.details_json), std::string::npos) << error.message << error.details_json;
-    EXPECT_EQ((error.message + error.details_json).find('\x1b'), std::string::npos) << error.message << error.details_json;
+    EXPECT_EQ(find_invalid_utf8(error.message + error.details_json), std::string::npos)
+        << error.message << error.details_json;
+    EXPECT_EQ((error.message + error.details_json).find('\x1b'), std::string::npos)
+        << error.message << error.details_json;
     return error;
   };
   const auto details = boost::json::parse(rejection("default/\x1b[31m.json").details_json).as_object();
@@ -424,8 +431,8 @@ TEST_F(Transfer, RoundTripsABackslashInAName) {
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
-  EXPECT_TRUE(node.run(
-      import_configs(node.services(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip})));
+  EXPECT_TRUE(node.run(import_configs(node.services(), node.admin_context(),
+                                      {.environment = "prod", .application = "shop", .zip = *zip})));
   EXPECT_TRUE(node.view().find("prod/shop/default/logs\\old.txt"));
 }
 
@@ -446,7 +453,8 @@ TEST_F(Transfer, ChecksPermissionBeforeReadingTheZip) {
   for (const AuditRecord& record : node.audit_records({.action = "config.import"}))
     refused.push_back(record.actor + " " + record.target);
   EXPECT_THAT(refused, testing::UnorderedElementsAre("vera dev/", "otto dev/", "paul dev/", "anonymous dev/"));
-  EXPECT_EQ(code(node.make_context(node.make_bearer_token("paul")), "prod"), Code::invalid_argument) << "who may import something is told";
+  EXPECT_EQ(code(node.make_context(node.make_bearer_token("paul")), "prod"), Code::invalid_argument)
+      << "who may import something is told";
 }
 
 TEST_F(Transfer, RejectsAnUnknownEnvironmentAlsoInADryRun) {
@@ -488,8 +496,8 @@ TEST_F(Transfer, RequiresPermissionForEveryApplicationInTheZip) {
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const RequestContext paul = node.make_context(node.make_bearer_token("paul"));
   EXPECT_TRUE(import_as(paul, {{"shop/default/a", "x"}}, false, ""));
-  const auto refused =
-      import_as(node.make_context(node.make_bearer_token("paul")), {{"shop/default/b", "x"}, {"other/default/c", "x"}}, false, "");
+  const auto refused = import_as(node.make_context(node.make_bearer_token("paul")),
+                                 {{"shop/default/b", "x"}, {"other/default/c", "x"}}, false, "");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
   EXPECT_EQ(node.view().find("dev/shop/default/b"), nullptr);
@@ -499,10 +507,12 @@ TEST_F(Transfer, RequiresPermissionForEveryApplicationInTheZip) {
 TEST_F(Transfer, ExportsOnlyReadableConfigs) {
   ASSERT_TRUE(import_as(node.admin_context(), {{"shop/default/a", "x"}, {"other/default/b", "y"}}, false, ""));
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
-  const auto zip = whole(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
+  const auto zip =
+      whole(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), (Files{{"shop/default/a", "x"}}));
-  EXPECT_FALSE(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
+  EXPECT_FALSE(
+      node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
 }
 
 TEST_F(Transfer, LimitsTheTotalSize) {

@@ -26,11 +26,12 @@ constexpr std::size_t kMaxImportMarks = 1000, kMaxMarkName = 1024, kMaxMarkValue
 
 // An old comment cannot be corrected, so it is no reason to refuse an import.
 std::string imported_comment(const SizeLimits& limits, const std::string& comment) {
-  return validate_text_field(limits, comment, "comment") ? comment : escape_unprintable(comment, limits.max_comment_bytes / 5);
+  return validate_text_field(limits, comment, "comment") ? comment
+                                                         : escape_unprintable(comment, limits.max_comment_bytes / 5);
 }
 
 void encode_origin(const SizeLimits& limits, std::string_view source, const SourceRelease& release,
-                log::PublishConfigs::Item::Origin& out) {
+                   log::PublishConfigs::Item::Origin& out) {
   out.set_author(make_imported_author(source, release.author));
   out.set_time_ms(release.time.time_since_epoch().count());
   out.set_comment(imported_comment(limits, release.comment));
@@ -46,7 +47,8 @@ bool can_enter_history(const SizeLimits& limits, const SourceRelease& release) {
 // Times alone do not show which releases are here already: the old server's clock can be ahead, and Nacos forgets when
 // an old content was published.
 std::span<const SourceRelease> releases_after(const std::string& sha256, std::span<const SourceRelease> releases) {
-  const auto same = std::ranges::find(releases, sha256, [](const SourceRelease& release) { return sha256_hex(release.content); });
+  const auto same =
+      std::ranges::find(releases, sha256, [](const SourceRelease& release) { return sha256_hex(release.content); });
   return same == releases.end() ? releases : std::span(same + 1, releases.end());
 }
 
@@ -73,7 +75,8 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
                                            const Deadline& deadline, log::PublishConfigs::Item& out) {
   const auto& [source, address, manifest_entry, published, is_secret] = history;
   if (manifest_entry.earlier_releases.empty() && manifest_entry.release == SourceRelease{}) return 0;
-  const bool is_trusted = caller.has_permission(Permission::manage_applications, address.environment, address.application);
+  const bool is_trusted =
+      caller.has_permission(Permission::manage_applications, address.environment, address.application);
   if (is_trusted && (!manifest_entry.release.author.empty() || manifest_entry.release.time != Timestamp{})) {
     encode_origin(limits, source, manifest_entry.release, *out.mutable_origin());
   } else {
@@ -93,10 +96,11 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
     if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
     log::PublishConfigs::Item& item = *out.add_history();
     encode_origin(limits, source, release, *item.mutable_origin());
-    item.set_format(std::string(to_string(validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : Format::text)));
+    item.set_format(std::string(
+        to_string(validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : Format::text)));
     item.set_encrypted_data_key(release.encrypted_data_key);
     set_command_content(keyring, address, is_secret, release.content,
-                {.md5 = md5_hex(release.content), .sha256 = sha256_hex(release.content)}, item);
+                        {.md5 = md5_hex(release.content), .sha256 = sha256_hex(release.content)}, item);
   }
   return missing;
 }
@@ -119,7 +123,8 @@ Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const
   });
 }
 
-Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx, contract::PutImportMarksRequest request) {
+Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx,
+                                            contract::PutImportMarksRequest request) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::import_mark, ""));
   if (request.marks.size() > kMaxImportMarks) co_return fail(errors::ImportMarksInvalid{});
   log::Command command;

@@ -7,8 +7,8 @@
 #include "base/async/deadline.h"
 #include "base/async/task.h"
 #include "base/result.h"
-#include "contract/configs/migration.h"
 #include "contract/configs/import_export.h"
+#include "contract/configs/migration.h"
 #include "documents/import/export_manifest.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -36,7 +36,9 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
 Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& services, const RequestContext& ctx,
                                                          contract::ListMigratedConfigsRequest filter);
 // Marks name users and applications, so they are only for administrators of everything.
-Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx, contract::ListImportMarksRequest filter);
-Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx, contract::PutImportMarksRequest request);
+Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
+                                                 contract::ListImportMarksRequest filter);
+Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx,
+                                            contract::PutImportMarksRequest request);
 
 }  // namespace cc::service

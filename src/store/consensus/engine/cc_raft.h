@@ -23,7 +23,7 @@ typedef struct {
 } cc_bytes;
 
 typedef struct {
-  uint64_t id;  // unique in the group for ever: a node that lost its data folder needs a new one
+  uint64_t id;  // unique in the group for ever: a node that lost its data directory needs a new one
   uint64_t election_ticks, heartbeat_ticks;
   uint64_t message_bytes;        // maximum size of the entries in one message; at least one entry is sent
   uint64_t messages_on_the_way;  // maximum number of unanswered messages with entries, for each member

@@ -10,7 +10,8 @@ namespace cc::consensus {
 
 std::vector<Peer> initial_peers(const Options& options) {
   std::vector<Peer> initial_members = options.peers;
-  if (initial_members.empty() && !options.join_existing) initial_members.push_back({.id = options.node_id, .address = options.address});
+  if (initial_members.empty() && !options.join_existing)
+    initial_members.push_back({.id = options.node_id, .address = options.address});
   std::ranges::sort(initial_members, {}, &Peer::id);
   return initial_members;
 }
@@ -38,7 +39,8 @@ std::vector<MemberId> member_ids(const MemberList& members) {
   return ids;
 }
 
-BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const std::map<NodeId, NodeInfo>& known_peers) {
+BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
+                                   const std::map<NodeId, NodeInfo>& known_peers) {
   const std::vector<Peer> initial_members = initial_peers(options);
   const std::string names = format_members(initial_members);
   BootstrapStatus out{.cluster_exists = options.join_existing};
@@ -57,10 +59,11 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const 
     std::string_view reason;
     if (found != known_peers.end()) {
       const NodeInfo& other = found->second;
-      reason = other.initial_members != names             ? ", which has other raft.peers than this node"
-            : other.restoring != options.restore_from_backup ? ", which differs from this node in backup.restore_from"
-            : other.initial_member_ids != ids          ? ", which is not connected to all other nodes yet"
-                                                : "";
+      reason = other.initial_members != names ? ", which has other raft.peers than this node"
+               : other.restoring != options.restore_from_backup
+                   ? ", which differs from this node in backup.restore_from"
+               : other.initial_member_ids != ids ? ", which is not connected to all other nodes yet"
+                                                 : "";
       if (reason.empty()) continue;
     }
     missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node_id, member.address, reason);
@@ -88,8 +91,10 @@ MemberList initial_members_from_backup(const Options& options, const Log::EntryI
   const std::vector<Peer> initial_members = initial_peers(options);
   MemberList members;
   for (const Peer& peer : initial_members) {
-    const std::string name = fmt::format("{} {} {} {}", last_entry.term, last_entry.index, format_members(initial_members), peer.id);
-    members.items.push_back({.id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});
+    const std::string name =
+        fmt::format("{} {} {} {}", last_entry.term, last_entry.index, format_members(initial_members), peer.id);
+    members.items.push_back(
+        {.id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});
   }
   return members;
 }

@@ -2,7 +2,7 @@
 // existing group adds it.
 //
 // Each initial member writes the same list of members to its log. So all of them must be connected and know the member
-// ids of each other: a node with a new data folder is a new member.
+// ids of each other: a node with a new data directory is a new member.
 #pragma once
 
 #include <map>
@@ -24,13 +24,14 @@ std::string format_members(const MemberList& members);
 std::vector<MemberId> member_ids(const MemberList& members);
 
 struct BootstrapStatus {
-  MemberList members;        // of the new group; id 0: not connected yet
-  bool can_bootstrap = false;  // all initial members are connected, agree on this list, and none is in a group
-  bool cluster_exists = false;    // there is a group already
-  std::string wait_reason;  // the reason, as text, if it cannot form a group yet
+  MemberList members;           // of the new group; id 0: not connected yet
+  bool can_bootstrap = false;   // all initial members are connected, agree on this list, and none is in a group
+  bool cluster_exists = false;  // there is a group already
+  std::string wait_reason;      // the reason, as text, if it cannot form a group yet
 };
-// Evaluates what the connected nodes have reported. `self`: the member id of this node's folder.
-BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const std::map<NodeId, NodeInfo>& known_peers);
+// Evaluates what the connected nodes have reported. `self`: the member id of this node's directory.
+BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
+                                   const std::map<NodeId, NodeInfo>& known_peers);
 
 // The initial members of a group that begins with a backup. Each node computes the same ids without asking the others:
 // they are derived from the position where the log begins, which is unique in the group.

@@ -55,7 +55,8 @@ TEST(Bootstrap, DoesNotHappenWithDifferentPeers) {
 }
 
 TEST(Bootstrap, DoesNotHappenTwice) {
-  const BootstrapStatus bootstrap = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node_id = 3, .bootstrapped = true}}});
+  const BootstrapStatus bootstrap =
+      evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node_id = 3, .bootstrapped = true}}});
   EXPECT_FALSE(bootstrap.can_bootstrap);
   EXPECT_TRUE(bootstrap.cluster_exists);
   EXPECT_THAT(bootstrap.wait_reason, AllOf(HasSubstr("the existing cluster"), HasSubstr("config-center cluster add")));

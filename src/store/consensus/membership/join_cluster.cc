@@ -11,7 +11,7 @@
 namespace cc::consensus {
 namespace {
 
-// If this node belonged to a group before it lost its folder, that group connects within this time: nodes try each
+// If this node belonged to a group before it lost its directory, that group connects within this time: nodes try each
 // second.
 constexpr std::chrono::milliseconds kBootstrapGracePeriod{2500};
 
@@ -39,8 +39,11 @@ Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
 std::vector<Status::JoinRequest> PeerDiscovery::join_requests(const MemberList& members) const {
   std::vector<Status::JoinRequest> requests;
   for (const auto& [node, info] : known_peers_) {
-    if (!info.join_as || info.bootstrapped || disconnected_nodes_.contains(node) || members.find_by_node_id(node) != nullptr) continue;
-    requests.push_back({.id = node, .address = info.address, .member_type = *info.join_as, .can_vote = !info.observer_only});
+    if (!info.join_as || info.bootstrapped || disconnected_nodes_.contains(node) ||
+        members.find_by_node_id(node) != nullptr)
+      continue;
+    requests.push_back(
+        {.id = node, .address = info.address, .member_type = *info.join_as, .can_vote = !info.observer_only});
   }
   return requests;
 }

@@ -11,7 +11,7 @@ namespace cc::consensus {
 namespace {
 
 constexpr char kFormat = 1;
-constexpr MemberId kPlaceholder = MemberId{1} << 61;  // below the ids of folders
+constexpr MemberId kPlaceholder = MemberId{1} << 61;  // below the ids of directories
 constexpr char kVoter = 1, kObserver = 0, kJoining = 2;
 
 char encode_membership(MemberType membership) {
@@ -70,15 +70,16 @@ Result<MemberList> MemberList::with_change(const MembershipChange& change, Membe
   switch (change.kind) {
     case MembershipChange::Kind::add_voter:
     case MembershipChange::Kind::add_observer:
-      next.items.push_back({.id = id,
-                          .address = change.address,
-                          .type = change.kind == MembershipChange::Kind::add_voter ? MemberType::joining : MemberType::observer,
-                          .node_id = change.node_id});
+      next.items.push_back(
+          {.id = id,
+           .address = change.address,
+           .type = change.kind == MembershipChange::Kind::add_voter ? MemberType::joining : MemberType::observer,
+           .node_id = change.node_id});
       break;
     case MembershipChange::Kind::promote:
       if (found->type != MemberType::observer) {
         return found->type == MemberType::voter ? fail(errors::NodeAlreadyVoter{.node = found->node_id.text()})
-                                                      : fail(errors::NodeAlreadyJoining{.node = found->node_id.text()});
+                                                : fail(errors::NodeAlreadyJoining{.node = found->node_id.text()});
       }
       found->type = MemberType::joining;
       break;
@@ -154,9 +155,7 @@ Result<MemberList> MemberList::decode(std::string_view bytes) {
     member.address = bytes.substr(at + 1, end - at - 1);
     const char code = bytes[end + 1];
     if (code != kVoter && code != kObserver && code != kJoining) return format_error();
-    member.type = code == kVoter      ? MemberType::voter
-                        : code == kObserver ? MemberType::observer
-                                            : MemberType::joining;
+    member.type = code == kVoter ? MemberType::voter : code == kObserver ? MemberType::observer : MemberType::joining;
     bytes.remove_prefix(end + 2);
     if (member.id == 0 || member.node_id.empty() || members.find(member.id) != nullptr) return format_error();
     members.items.push_back(std::move(member));

@@ -10,8 +10,8 @@
 
 namespace cc::consensus {
 
-// The id of a node whose data folder is not known yet, because it was added or the group was restored. The id of its
-// folder replaces it at the first connection. The same for the same `seed`.
+// The id of a node whose data directory is not known yet, because it was added or the group was restored. The id of its
+// directory replaces it at the first connection. The same for the same `seed`.
 MemberId make_placeholder_member_id(std::uint64_t seed);
 bool is_placeholder_member_id(MemberId id);
 
@@ -35,10 +35,10 @@ struct MemberList {
   bool empty() const { return items.empty(); }
   friend bool operator==(const MemberList&, const MemberList&) = default;
 
-  // The list after a change. `id`: that of the data folder of an added node. Errors for impossible changes:
+  // The list after a change. `id`: that of the data directory of an added node. Errors for impossible changes:
   // invalid_argument, not_found, already_exists.
   Result<MemberList> with_change(const MembershipChange& change, MemberId id) const;
-  // The list after a node came back with a new data folder: it becomes a voter again when it has caught up.
+  // The list after a node came back with a new data directory: it becomes a voter again when it has caught up.
   // invalid_argument if no voter would be left, or if the id is 0 or in use.
   Result<MemberList> with_new_member_id(const NodeId& node, MemberId id) const;
 

@@ -14,12 +14,15 @@
 namespace cc::consensus {
 
 Result<Index> RaftNode::propose_membership_change(const MembershipChange& change) {
-  if ((change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::promote) && !delegate_.can_vote(change.node_id))
+  if ((change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::promote) &&
+      !delegate_.can_vote(change.node_id))
     return fail(errors::CertificateOfObserverCannotVote{.node = change.node_id.text()});
   MemberId id = delegate_.find_member_id(change.node_id);
   if (id == 0) id = make_placeholder_member_id(hash64(fmt::format("{} {}", last_index(), change.node_id)));
   TRY(const MemberList next, members_.with_change(change, id));
-  const auto can_serve = [this](const Member& member) { return member.type == MemberType::voter && has_state(member.id); };
+  const auto can_serve = [this](const Member& member) {
+    return member.type == MemberType::voter && has_state(member.id);
+  };
   if (std::ranges::any_of(members_.items, can_serve) && std::ranges::none_of(next.items, can_serve)) {
     return fail(errors::OnlyVoterWithState{.node = change.node_id.text()});
   }
@@ -62,14 +65,15 @@ Result<Index> RaftNode::propose_members(const MemberList& new_members) {
   return index;
 }
 
-// One of two voters has lost its data folder. Nothing was committed without this node, so it has everything, and
-// continues with the members `new_members`. raft-rs would wait for a majority of both voters. So the list is written like that
-// of a recovered group (Log::recover), and the group is opened again.
+// One of two voters has lost its data directory. Nothing was committed without this node, so it has everything, and
+// continues with the members `new_members`. raft-rs would wait for a majority of both voters. So the list is written
+// like that of a recovered group (Log::recover), and the group is opened again.
 //
 // Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
 // and continued with other voters. So that change is applied first.
 Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
-  if (persisting_count_ > 0 || !unpersisted_readies_.empty() || storage_.is_appending() || storage_.is_saving_snapshot())
+  if (persisting_count_ > 0 || !unpersisted_readies_.empty() || storage_.is_appending() ||
+      storage_.is_saving_snapshot())
     return fail(errors::RaftLogBeingWritten{});
   if (!unapplied_changes_.empty()) {
     TRYV(storage_.save_commit_index(*unapplied_changes_.begin()));

@@ -37,7 +37,7 @@ bool PeerDiscovery::on_rejected(const Peer& peer, const Error& error, const Raft
     return false;
   }
   kLog.error("this node and another one refuse each other",
-            {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
+             {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
   rejections_.record_rejection(peer, error);
   if (raft == nullptr) return false;
   const bool has_leader = !raft->is_log_empty() && !raft->is_sole_voter() && !raft->is_stale();
@@ -73,16 +73,18 @@ void PeerDiscovery::reconcile_members(RaftNode& raft) {
     if (!is_leader || address == member.address) continue;
     // An operator may have added the node under another address that works.
     if (!self && raft.is_reachable(member.node_id) && !nodes_with_new_address_.contains(member.node_id)) continue;
-    const MembershipChange correction{.kind = MembershipChange::Kind::update_address, .node_id = member.node_id, .address = address};
+    const MembershipChange correction{
+        .kind = MembershipChange::Kind::update_address, .node_id = member.node_id, .address = address};
     const std::string old_address = member.address;
-    if (!raft.propose_membership_change(correction)) continue;  // it has just been elected; or the address is another node's
+    if (!raft.propose_membership_change(correction))
+      continue;  // it has just been elected; or the address is another node's
     kLog.warn("the address of a node has changed",
-             {{"node", correction.node_id.text()}, {"address", correction.address}, {"was", old_address}});
+              {{"node", correction.node_id.text()}, {"address", correction.address}, {"was", old_address}});
     return;
   }
 }
 
-// Only the leader does: followers may not know the new folder yet.
+// Only the leader does: followers may not know the new directory yet.
 void PeerDiscovery::reject_replaced_members(Network& network, const RaftNode& raft) {
   if (raft.role() != Role::leader || raft.has_pending_membership_change()) return replaced_at_.clear();
   const SteadyTime now = clock_.now();
@@ -107,14 +109,16 @@ void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raf
   if (raft.role() != Role::leader || raft.has_pending_membership_change()) return removal_notice_at_.clear();
   const SteadyTime now = clock_.now();
   for (const auto& [node, info] : known_peers_) {
-    if (!info.bootstrapped || disconnected_nodes_.contains(node) || raft.members().find_by_node_id(node) != nullptr) continue;
+    if (!info.bootstrapped || disconnected_nodes_.contains(node) || raft.members().find_by_node_id(node) != nullptr)
+      continue;
     SteadyTime& next = removal_notice_at_.emplace(node, now + 2 * options_.election_timeout).first->second;
     if (now < next) continue;
     next = now + kNoticeInterval;
     network.reject_peer(
-        node, {kRemovedCode, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
-                                     "folder, and add it with: config-center cluster add",
-                                     node)});
+        node,
+        {kRemovedCode, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
+                                   "folder, and add it with: config-center cluster add",
+                                   node)});
   }
 }
 
@@ -127,7 +131,8 @@ void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
   std::vector<NodeInfo> survivors;
   if (raft.is_bootstrapped()) {
     if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_error_.reset();  // whatever others claim
-    survivor_info_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_), .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
+    survivor_info_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_),
+                                  .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
     survivors.push_back(local_info(&raft));
   }
   // Also those that are not connected now: while the best one restarts, an older log must not be named.
@@ -137,7 +142,8 @@ void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
   if (survivors.empty()) return quorum_loss_error_.reset();
   Error error = quorum_loss_error(survivors);
   const SteadyTime now = clock_.now();
-  if (!quorum_loss_error_ || quorum_loss_error_->message != error.message || now - quorum_loss_logged_at_ >= kLogInterval) {
+  if (!quorum_loss_error_ || quorum_loss_error_->message != error.message ||
+      now - quorum_loss_logged_at_ >= kLogInterval) {
     kLog.error("the cluster has lost its majority", {{"reason", error}});
     quorum_loss_logged_at_ = now;
   }
@@ -146,7 +152,8 @@ void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
 
 void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
   NodeInfo current = local_info(&raft);
-  if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id || current.initial_member_ids != sent_info_.initial_member_ids ||
+  if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id ||
+      current.initial_member_ids != sent_info_.initial_member_ids ||
       current.command_versions != sent_info_.command_versions || current.missing_state != sent_info_.missing_state ||
       current.first_index != sent_info_.first_index || current.survivor_info != sent_info_.survivor_info) {
     sent_info_ = current;
@@ -193,7 +200,8 @@ NodeId PeerDiscovery::find_node_id(MemberId member) const {
 
 bool PeerDiscovery::can_reach_voter(const MemberList& members) const {
   return std::ranges::any_of(members.items, [this](const Member& member) {
-    return member.type == MemberType::voter && known_peers_.contains(member.node_id) && !disconnected_nodes_.contains(member.node_id);
+    return member.type == MemberType::voter && known_peers_.contains(member.node_id) &&
+           !disconnected_nodes_.contains(member.node_id);
   });
 }
 

@@ -11,8 +11,8 @@
 
 #include "base/clock.h"
 #include "store/consensus/log.h"
-#include "store/consensus/membership/restore_registry.h"
 #include "store/consensus/membership/rejection_tracker.h"
+#include "store/consensus/membership/restore_registry.h"
 #include "store/consensus/raft_node.h"
 #include "store/consensus/transport/network.h"
 
@@ -21,7 +21,11 @@ namespace cc::consensus {
 class PeerDiscovery {
  public:
   PeerDiscovery(const Clock& clock, const Options& options, const StateMachine& state_machine, MemberId self)
-      : clock_(clock), options_(options), state_machine_(state_machine), self_(self), restore_registry_(options.directory) {}
+      : clock_(clock),
+        options_(options),
+        state_machine_(state_machine),
+        self_(self),
+        restore_registry_(options.directory) {}
 
   // --- events ---
   // Returns an error if the node must be rejected, with the reason.
@@ -35,9 +39,10 @@ class PeerDiscovery {
   // Forms a group with the other initial members, or alone when no other node connects, or waits until an existing
   // group adds this node. requires: raft.empty()
   Result<> bootstrap_or_join(RaftNode& raft);
-  // On the leader: updates the log for a node with a new address, site or data folder. Node ids are permanent.
+  // On the leader: updates the log for a node with a new address, site or data directory. Node ids are permanent.
   void reconcile_members(RaftNode& raft);
-  // Rejects a data folder that was replaced and comes back: the group has continued without what it had acknowledged.
+  // Rejects a data directory that was replaced and comes back: the group has continued without what it had
+  // acknowledged.
   void reject_replaced_members(Network& network, const RaftNode& raft);
   // On the leader: tells removed nodes that they were removed.
   void reject_removed_members(Network& network, const RaftNode& raft);
@@ -54,30 +59,30 @@ class PeerDiscovery {
   bool can_reach_quorum(const MemberList& members) const;
   NodeId find_node_id(MemberId member) const;
   bool can_reach_voter(const MemberList& members) const;  // whether another voter is connected
-  // Status::max_common_command_version. `local_version`: the newest version that this node knows.
+  // Status::max_common_command_version. `local_version`: the latest version that this node knows.
   std::uint64_t max_common_command_version(const MemberList& members, std::uint64_t local_version) const;
-  std::string_view find_encryption_public_key(const NodeId& node) const;                    // Status::Server::encryption_public_key
-  const std::string& wait_reason() const { return wait_reason_; }                   // Status::wait_reason
-  bool is_removed() const { return removed_; }                                     // Status::is_removed
-  std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;      // Status::join_requests
-  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }  // Status::quorum_loss
+  std::string_view find_encryption_public_key(const NodeId& node) const;  // Status::Server::encryption_public_key
+  const std::string& wait_reason() const { return wait_reason_; }         // Status::wait_reason
+  bool is_removed() const { return removed_; }                            // Status::is_removed
+  std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;  // Status::join_requests
+  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }    // Status::quorum_loss
   bool can_restore() const { return can_restore_; }  // LogCallbacks::can_restore, as of the last bootstrap_or_join()
   void clear_wait_reason() { wait_reason_.clear(); }
 
  private:
-  // Whether a node has connected with the data folder of this member. Until then, the id of a member is a placeholder.
-  // The ids of restored nodes remain placeholders.
+  // Whether a node has connected with the data directory of this member. Until then, the id of a member is a
+  // placeholder. The ids of restored nodes remain placeholders.
   bool has_connected(MemberId member);
 
   const Clock& clock_;
   const Options& options_;
   const StateMachine& state_machine_;
-  const MemberId self_;  // of this node's folder
+  const MemberId self_;  // of this node's directory
   const SteadyTime started_at_ = clock_.now();
-  std::map<NodeId, NodeInfo> known_peers_;   // the last report of each node since this process started
-  std::set<NodeId> disconnected_nodes_;            // those that are not connected now
-  std::set<NodeId> nodes_with_new_address_;           // those that have reported a new address, which the log does not have yet
-  std::map<NodeId, SteadyTime> replaced_at_;  // nodes with a replaced folder, and the time when it was noticed
+  std::map<NodeId, NodeInfo> known_peers_;    // the last report of each node since this process started
+  std::set<NodeId> disconnected_nodes_;       // those that are not connected now
+  std::set<NodeId> nodes_with_new_address_;   // those that have reported a new address, which the log does not have yet
+  std::map<NodeId, SteadyTime> replaced_at_;  // nodes with a replaced directory, and the time when it was noticed
   RestoreRegistry restore_registry_;
   RejectionTracker rejections_;
   NodeInfo sent_info_;

@@ -35,7 +35,8 @@ bool PeerTrust::is_voter(const NodeId& node, const MemberList& members, Index me
   if (members.find(self_) == nullptr) members_index = 0;
   return std::ranges::any_of(voter_list_by_reporter_, [&](const auto& report) {
     const auto& [reporter, list] = report;
-    return list.members_index > members_index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(reporter, members);
+    return list.members_index > members_index && std::ranges::count(list.nodes, node) > 0 &&
+           is_known_voter(reporter, members);
   });
 }
 

@@ -20,7 +20,7 @@ VoterList make_voter_list(const MemberList& members, Index members_index);
 
 class PeerTrust {
  public:
-  // `options` must stay valid. `self`: the id of this node's folder.
+  // `options` must stay valid. `self`: the id of this node's directory.
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
   // `observer_only`: NodeInfo::observer_only. It holds until the next hello of the node.
@@ -29,8 +29,9 @@ class PeerTrust {
 
   void on_voter_list(const NodeId& from, VoterList list) { voter_list_by_reporter_[from] = std::move(list); }
 
-  // `members`, `members_index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
-  // counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are trusted.
+  // `members`, `members_index`: the list that this node has applied. It may be old, so a newer list of one of its
+  // voters also counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are
+  // trusted.
   bool is_voter(const NodeId& node, const MemberList& members, Index members_index) const;
 
  private:

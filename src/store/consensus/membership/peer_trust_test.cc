@@ -9,9 +9,9 @@ struct PeerTrustTest : testing::Test {
   Options options;
   PeerTrust trust{options, 10};
   const MemberList members{{{.id = 10, .node_id = 1},
-                         {.id = 20, .node_id = 2},
-                         {.id = 30, .type = MemberType::joining, .node_id = 3},
-                         {.id = 40, .type = MemberType::observer, .node_id = 4}}};
+                            {.id = 20, .node_id = 2},
+                            {.id = 30, .type = MemberType::joining, .node_id = 3},
+                            {.id = 40, .type = MemberType::observer, .node_id = 4}}};
 };
 
 TEST_F(PeerTrustTest, TrustsVotersAndJoiningMembersOnly) {

@@ -23,10 +23,13 @@ bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>
 
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors) {
   const auto last_entry = [](const NodeInfo& info) { return info.survivor_info.value_or(SurvivorInfo{}).last_entry; };
-  const auto make_code = [&](const NodeInfo& info) { return make_recovery_code(info.node_id, info.member_id, last_entry(info)); };
+  const auto make_code = [&](const NodeInfo& info) {
+    return make_recovery_code(info.node_id, info.member_id, last_entry(info));
+  };
   // An observer can claim a vote and any log, but not another certificate.
-  const NodeInfo& best = *std::ranges::max_element(
-      survivors, {}, [](const NodeInfo& info) { return std::tuple(!info.observer_only, info.survivor_info, info.node_id); });
+  const NodeInfo& best = *std::ranges::max_element(survivors, {}, [](const NodeInfo& info) {
+    return std::tuple(!info.observer_only, info.survivor_info, info.node_id);
+  });
   const NodeInfo& latest = *std::ranges::max_element(
       survivors, {}, [&](const NodeInfo& info) { return std::tuple(last_entry(info), info.node_id); });
   Error advice = errors::MajorityLostData{.node = best.node_id.text(), .code = make_code(best)};

@@ -11,11 +11,11 @@
 
 namespace cc::consensus {
 
-// Whether so many voters have reported an empty data folder that the others cannot elect a leader. Voters that are
+// Whether so many voters have reported an empty data directory that the others cannot elect a leader. Voters that are
 // only absent do not count: they may return with their data. `known_peers`: the last report of each other node.
 bool has_lost_quorum(const MemberList& members, const std::map<NodeId, NodeInfo>& known_peers);
 
-// Status::quorum_loss. It names the voter with the newest log, or an observer if no voter is left. If another node
+// Status::quorum_loss. It names the voter with the latest log, or an observer if no voter is left. If another node
 // has a newer log, it names that one, too. requires: not empty; all have a `survivor`
 Error quorum_loss_error(const std::vector<NodeInfo>& survivors);
 

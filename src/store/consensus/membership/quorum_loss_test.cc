@@ -35,7 +35,9 @@ TEST(Survivors, AdviceNamesTheBestVoterAndAnyNewerLog) {
       {.node_id = 1, .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 2, .index = 90}}},
       {.node_id = 2, .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 3, .index = 50}}},
       {.node_id = 3, .survivor_info = SurvivorInfo{.is_voter = false, .last_entry = {.term = 3, .index = 51}}},
-      {.node_id = 4, .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 9, .index = 99}}, .observer_only = true}};
+      {.node_id = 4,
+       .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 9, .index = 99}},
+       .observer_only = true}};
   EXPECT_THAT(quorum_loss_error(all).message, HasReason("majority_lost_data", {{"code", "2:3:50:00000000"}}));
   EXPECT_THAT(quorum_loss_error(all).message, HasReason("observer_has_newer_log", {{"code", "4:9:99:00000000"}}));
   EXPECT_THAT(quorum_loss_error({all[0], all[1]}).message, testing::Not(HasReason("observer_has_newer_log")));

@@ -24,7 +24,8 @@ bool RejectionTracker::is_rejected_by_majority(bool log_is_empty) const {
     const auto found = rejection_counts_.find(peer.id);
     return found != rejection_counts_.end() && found->second >= 2;
   });
-  return leader_rejection_count_ >= 2 || 2 * static_cast<std::size_t>(confirmed) > peers_.size() + (log_is_empty ? 0 : 1);
+  return leader_rejection_count_ >= 2 ||
+         2 * static_cast<std::size_t>(confirmed) > peers_.size() + (log_is_empty ? 0 : 1);
 }
 
 }  // namespace cc::consensus

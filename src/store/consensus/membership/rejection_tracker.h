@@ -4,7 +4,8 @@
 // A single rejection does not count: that node may be wrong, or may still remember an earlier process of this node.
 // Only the given nodes count, by id and address, so that another node with the secret cannot stop this one. Only
 // messages from authenticated nodes count: `conflict`, and `not_found` from the leader, which speaks for the majority,
-// when this data folder belongs to no member any more. Any other error could be caused by an attacker on the network.
+// when this data directory belongs to no member any more. Any other error could be caused by an attacker on the
+// network.
 #pragma once
 
 #include <map>

@@ -68,7 +68,8 @@ TEST_F(RejectionTrackerTest, OfTheLeaderCountAsAMajority) {
 TEST_F(RejectionTrackerTest, DoNotCountAnotherNodeAtAnAddress) {
   refusals.set_peers({kSelf, kSecond, kThird}, 1);
   for (int attempt = 0; attempt < 3; ++attempt)
-    refusals.record_rejection(kSecond, errors::OtherNodeAtAddress{.address = kSecond.address, .found = "3", .expected = "2"});
+    refusals.record_rejection(kSecond,
+                              errors::OtherNodeAtAddress{.address = kSecond.address, .found = "3", .expected = "2"});
   EXPECT_FALSE(refusals.is_rejected_by_majority(true));
 }
 

@@ -1,8 +1,8 @@
-// Remembers the data folders of restored nodes.
+// Remembers the data directories of restored nodes.
 //
 // Nodes that begin with the same backup derive their member ids from it (initial_members_from_backup). A node that is
 // restored a second time, while the others continue, has its old id but not what it had acknowledged. So each restored
-// folder also has a random number, and nodes that know the first number reject the second.
+// directory also has a random number, and nodes that know the first number reject the second.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace cc::consensus {
 
-// Kept in the folder of the log. Log thread only.
+// Kept in the directory of the log. Log thread only.
 class RestoreRegistry {
  public:
   explicit RestoreRegistry(const Path& directory) : file_(directory / "restored") {}
 
-  // For a log that begins with a backup: generates the number of its folder.
+  // For a log that begins with a backup: generates the number of its directory.
   Result<> generate_restore_id(MemberId self);
-  // 0: the member's folder was not restored, or its number is not known.
+  // 0: the member's directory was not restored, or its number is not known.
   std::uint64_t find_restore_id(MemberId member);
   // Stores the first number of each member on disk. conflict when the member comes with another number later; an I/O
   // error when the number cannot be stored.

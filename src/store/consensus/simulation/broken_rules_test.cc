@@ -59,7 +59,8 @@ TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
   expect_violation(kLostDirectories, Rule::none, {.persists_commit_index = false});
 }
 TEST_F(BrokenRule, VoteIsOnDiskBeforeMessagesAreSent) {
-  expect_violation({.node_count = 1, .membership_changes = true, .join_as_observers = true}, Rule::none, {.syncs_vote = false});
+  expect_violation({.node_count = 1, .membership_changes = true, .join_as_observers = true}, Rule::none,
+                   {.syncs_vote = false});
 }
 TEST_F(BrokenRule, SnapshotListsItsReceiver) {
   expect_violation(kChangingMembers, Rule::snapshot_lists_receiver, {});

@@ -20,7 +20,7 @@ void Cluster::bootstrap(std::uint64_t node_count) {
     member->options.join_existing = false;
     member->start();
     member->options.peers.clear();
-    member->options.join_existing = true;  // after it has lost its folder
+    member->options.join_existing = true;  // after it has lost its directory
   }
   const std::uint64_t start_step = world.step;
   while (std::ranges::any_of(nodes, [](const auto& member) { return member->disk.last_index() == 0; })) {
@@ -44,7 +44,8 @@ Node& Cluster::random_node() {
 Node* Cluster::leader() {
   Node* found = nullptr;
   for (const auto& member : nodes) {
-    if (member->is_leader() && (found == nullptr || member->raft()->term() > found->raft()->term())) found = member.get();
+    if (member->is_leader() && (found == nullptr || member->raft()->term() > found->raft()->term()))
+      found = member.get();
   }
   return found;
 }
@@ -85,28 +86,32 @@ void Cluster::update_connections() {
   }
 }
 
-// Messages of raft-rs are lost, repeated and reordered, and may reach a later process or data folder of the receiver.
-// The others arrive at most once, in order, and only in the process that was connected when they were sent.
+// Messages of raft-rs are lost, repeated and reordered, and may reach a later process or data directory of the
+// receiver. The others arrive at most once, in order, and only in the process that was connected when they were sent.
 void Cluster::send(Node& from, Node& to, std::string bytes) {
   if (!to.info_version_by_peer_.contains(from.number)) return;
   const auto decoded = decode_message(bytes);
   if (!decoded) throw_violation(from.id(), "sends a message that cannot be read");
   const bool is_raft = std::holds_alternative<RaftMessage>(decoded->content);
   const std::uint64_t sent = transmit(from, to, bytes.size());
-  for (int copies = is_raft && faults.loss_probability > 0 && world.chance(faults.loss_probability / 3) ? 2 : 1; copies > 0; --copies) {
+  for (int copies = is_raft && faults.loss_probability > 0 && world.chance(faults.loss_probability / 3) ? 2 : 1;
+       copies > 0; --copies) {
     if (faults.loss_probability > 0 && world.chance(faults.loss_probability)) continue;
     const bool is_held = is_raft && world.chance(hold_probability);
-    std::uint64_t arrival_step = sent + 1 + world.random(is_held ? 30 * kStepsPerElectionTimeout : faults.max_delay_steps);
+    std::uint64_t arrival_step =
+        sent + 1 + world.random(is_held ? 30 * kStepsPerElectionTimeout : faults.max_delay_steps);
     if (!is_held && (!is_raft || preserve_order || faults.bytes_per_step != 0)) {
       std::uint64_t& last = links_[{from.number, to.number}].last_arrival_step;
       last = arrival_step = std::max(arrival_step, last);
-      if (arrival_step > from.clock.step() + 1 + NetworkFaults().max_delay_steps) last_network_fault_step_ = std::max(last_network_fault_step_, arrival_step);
+      if (arrival_step > from.clock.step() + 1 + NetworkFaults().max_delay_steps)
+        last_network_fault_step_ = std::max(last_network_fault_step_, arrival_step);
     }
-    packets_by_arrival_step_.emplace(arrival_step, Packet{.from = &from,
-                                     .to = &to,
-                                     .bytes = bytes,
-                                     .receiver_incarnation = is_raft ? std::nullopt : std::optional(to.incarnation_),
-                                     .is_held = is_held});
+    packets_by_arrival_step_.emplace(
+        arrival_step, Packet{.from = &from,
+                             .to = &to,
+                             .bytes = bytes,
+                             .receiver_incarnation = is_raft ? std::nullopt : std::optional(to.incarnation_),
+                             .is_held = is_held});
   }
 }
 
@@ -118,7 +123,8 @@ std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
   busy_until_step = start_step + static_cast<double>(bytes) / static_cast<double>(faults.bytes_per_step);
   const auto end_step = static_cast<std::uint64_t>(busy_until_step);
   constexpr std::uint64_t kStepsPerFragment = kStepsPerElectionTimeout / 8;
-  for (auto step = static_cast<std::uint64_t>(start_step) + kStepsPerFragment; step < end_step; step += kStepsPerFragment)
+  for (auto step = static_cast<std::uint64_t>(start_step) + kStepsPerFragment; step < end_step;
+       step += kStepsPerFragment)
     packets_by_arrival_step_.emplace(step, Packet{.from = &from, .to = &to, .receiver_incarnation = to.incarnation_});
   return end_step;
 }
@@ -163,7 +169,8 @@ void Cluster::run(std::uint64_t steps) {
 
 void Cluster::record_client_observation(const Node& node, Index index) {
   if (node.raft() != nullptr)
-    pending_observations_.emplace(node.clock.step(), ClientObservation{.by_observer = node.raft()->is_observer(), .index = index});
+    pending_observations_.emplace(node.clock.step(),
+                                  ClientObservation{.by_observer = node.raft()->is_observer(), .index = index});
 }
 
 // A node that does not call itself stale has what was applied anywhere a few leases ago, whatever has happened. It also
@@ -174,7 +181,8 @@ void Cluster::check_staleness() {
   if (faults != NetworkFaults() || !blocked_links_.empty()) record_network_fault();
   const bool is_stable = world.step > last_network_fault_step_ + kLeaseSteps;
   if (!is_stable) observed_index_ = {};
-  for (; !pending_observations_.empty() && pending_observations_.begin()->first <= world.step; pending_observations_.erase(pending_observations_.begin())) {
+  for (; !pending_observations_.empty() && pending_observations_.begin()->first <= world.step;
+       pending_observations_.erase(pending_observations_.begin())) {
     const auto [by_observer, index] = pending_observations_.begin()->second;
     if (is_stable) observed_index_[by_observer] = std::max(observed_index_[by_observer], index);
   }
@@ -184,9 +192,10 @@ void Cluster::check_staleness() {
     const Index site_index = observed_index_[node->raft()->is_observer()];
     history.counters.lagging_steps += node->visible_index() < site_index;
     if (node->visible_index() >= std::max(site_index, old_index) || node->replica_->is_stale()) continue;
-    throw_violation(node->id(), fmt::format("is not stale, but has only entry {} instead of {}, which {}", node->visible_index(),
-                                      std::max(site_index, old_index),
-                                      site_index > old_index ? "is settled in its site" : "was applied long ago"));
+    throw_violation(node->id(),
+                    fmt::format("is not stale, but has only entry {} instead of {}, which {}", node->visible_index(),
+                                std::max(site_index, old_index),
+                                site_index > old_index ? "is settled in its site" : "was applied long ago"));
   }
 }
 

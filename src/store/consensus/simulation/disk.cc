@@ -92,7 +92,8 @@ Result<> SimulatedLog::save_vote(Term term, MemberId vote) {
   }
   PersistentState& stored = disk_.log;
   if (term < stored.term) throw_violation(disk_.node, "returns to an older term");
-  if (term == stored.term && stored.voted_for != 0 && vote != stored.voted_for) throw_violation(disk_.node, "votes twice in a term");
+  if (term == stored.term && stored.voted_for != 0 && vote != stored.voted_for)
+    throw_violation(disk_.node, "votes twice in a term");
   stored.term = term;
   stored.voted_for = vote;
   return {};
@@ -132,19 +133,22 @@ void SimulatedLog::append(std::vector<Entry> entries) {
 }
 
 void SimulatedLog::truncate(Index from_index) {
-  if (writing_ || is_saving_snapshot() || from_index < disk_.log.first_index || from_index <= disk_.log.snapshot.index || from_index > disk_.last_index())
+  if (writing_ || is_saving_snapshot() || from_index < disk_.log.first_index ||
+      from_index <= disk_.log.snapshot.index || from_index > disk_.last_index())
     throw_violation(disk_.node, fmt::format("truncates its log at {} when the storage does not allow it", from_index));
   truncate_from_ = from_index;
 }
 
 void SimulatedLog::write_entries(std::size_t count) {
-  if (const auto from = std::exchange(truncate_from_, std::nullopt)) disk_.log.entries.resize(*from - disk_.log.first_index);
+  if (const auto from = std::exchange(truncate_from_, std::nullopt))
+    disk_.log.entries.resize(*from - disk_.log.first_index);
   for (std::size_t i = 0; i < count; ++i)
     disk_.log.entries.push_back(deep_copy(entries_[i]));
 }
 
 void SimulatedLog::save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
-  if (is_saving_snapshot() || (trailing_entries == 0 && writing_)) throw_violation(disk_.node, "puts a snapshot when the storage does not allow it");
+  if (is_saving_snapshot() || (trailing_entries == 0 && writing_))
+    throw_violation(disk_.node, "puts a snapshot when the storage does not allow it");
   snapshot_ = {.metadata = metadata, .reference = std::move(reference), .trailing_entries = trailing_entries};
   jobs.add(write_completion_step(), [this] {
     write_snapshot_record();

@@ -1,4 +1,4 @@
-// The data folder of a simulated node, and the three users of it: the log, the snapshots and the state machine.
+// The data directory of a simulated node, and the three users of it: the log, the snapshots and the state machine.
 #pragma once
 
 #include <cstdint>
@@ -24,16 +24,16 @@ struct Disk {
   LogStorage::PersistentState log;
   std::string snapshot_reference;
   Index commit_index = 0;
-  bool log_compacted = false;                    // the newest snapshot has removed entries
+  bool log_compacted = false;                     // the latest snapshot has removed entries
   std::map<std::string, AppliedState> snapshots;  // by the name of the file
   AppliedState state, synced_state;               // the machine's own file: a power failure leaves either
 
   struct Faults {
-    std::uint64_t slowdown_factor = 1;      // of the random part of each write
-    std::uint64_t sync_steps = 0;    // added to each write of the log
-    std::uint64_t commit_steps = 0;  // of each transaction of the state machine
-    bool fail_next_write = false;         // the next write of entries
-    bool fail_all_writes = false;              // all writes of the log
+    std::uint64_t slowdown_factor = 1;  // of the random part of each write
+    std::uint64_t sync_steps = 0;       // added to each write of the log
+    std::uint64_t commit_steps = 0;     // of each transaction of the state machine
+    bool fail_next_write = false;       // the next write of entries
+    bool fail_all_writes = false;       // all writes of the log
   } faults;
   std::uint64_t hangs_until_step = 0;  // no write of the log ends before this step
 
@@ -68,7 +68,9 @@ class SimulatedLog final : public LogStorage {
   Result<LoadResult> load() override;
   void close() override { closing_ = true; }
   Result<> save_vote(Term term, MemberId vote) override;
-  Result<Index> read_commit_index() const override { return world_.durability.persists_commit_index ? disk_.commit_index : 0; }
+  Result<Index> read_commit_index() const override {
+    return world_.durability.persists_commit_index ? disk_.commit_index : 0;
+  }
   Result<> save_commit_index(Index index) override;
   void append(std::vector<Entry> entries) override;
   void truncate(Index from_index) override;
@@ -118,7 +120,9 @@ class SimulatedSnapshots final : public SnapshotStore {
 
   Result<> initialize() const override;
   void on_loaded(const SnapshotReference& reference) override { latest_path_ = file_path(reference); }
-  Path file_path(const SnapshotReference& reference) const override { return std::to_string(reference.last_applied.index); }
+  Path file_path(const SnapshotReference& reference) const override {
+    return std::to_string(reference.last_applied.index);
+  }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
   Result<> check_free_space(std::uint64_t) const override { return {}; }
   void on_committed(const SnapshotReference& reference) override;

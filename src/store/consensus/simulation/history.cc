@@ -8,13 +8,15 @@
 
 namespace cc::consensus::simulation {
 
-void History::record_apply(const NodeId& node, std::string_view command, const AppliedState& new_state, std::uint64_t step) {
+void History::record_apply(const NodeId& node, std::string_view command, const AppliedState& new_state,
+                           std::uint64_t step) {
   const Index index = new_state.applied.index;
   const auto [known, is_first] = commands_.try_emplace(index, std::string(command), new_state.hash);
   if (known->second.hash != new_state.hash || (is_first && index < latest_index_))
     throw_violation(node, fmt::format("has another state at index {} than the others", index));
   if (!is_first) return;
-  if (rejected_commands_.contains(known->second.text)) throw_violation(node, fmt::format("applies {}, which was refused", command));
+  if (rejected_commands_.contains(known->second.text))
+    throw_violation(node, fmt::format("applies {}, which was refused", command));
   applied_commands_.emplace(command);
   latest_index_ = latest_index_by_step_[step] = index;
   ++counters.commands;
@@ -40,15 +42,17 @@ void History::record_leader(const NodeId& node, Term term) {
 
 void History::record_members(const NodeId& node, Index index, const MemberList& members) {
   const auto [known, is_first] = members_.try_emplace(index, members);
-  if (known->second != members) throw_violation(node, fmt::format("has other members at index {} than the others", index));
+  if (known->second != members)
+    throw_violation(node, fmt::format("has other members at index {} than the others", index));
   counters.membership_changes += is_first && index > 1;
 }
 
 Index History::record_response(const NodeId& node, const std::string& command, const Result<std::string>& response,
-                        Index visible_index) {
+                               Index visible_index) {
   if (!response) {
     if (!is_definitely_not_applied(response.error())) return 0;
-    if (applied_commands_.contains(command)) throw_violation(node, fmt::format("refuses {}, which was applied", command));
+    if (applied_commands_.contains(command))
+      throw_violation(node, fmt::format("refuses {}, which was applied", command));
     rejected_commands_.insert(command);
     return 0;
   }

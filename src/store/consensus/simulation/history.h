@@ -23,8 +23,8 @@ inline std::string expected_result(Index index, std::string_view command) {
 }
 
 struct EventCounts {
-  std::uint64_t commands = 0, responses = 0, reads = 0, elections = 0, snapshots = 0, membership_changes = 0, lost_directories = 0,
-                lost_states = 0, leadership_transfers = 0, reopens = 0;
+  std::uint64_t commands = 0, responses = 0, reads = 0, elections = 0, snapshots = 0, membership_changes = 0,
+                lost_directories = 0, lost_states = 0, leadership_transfers = 0, reopens = 0;
   std::uint64_t lagging_steps = 0;  // steps in which a node lacked what was settled in its site, and had to know it
   friend bool operator==(const EventCounts&, const EventCounts&) = default;
 };
@@ -38,13 +38,15 @@ class History {
   void record_leader(const NodeId& node, Term term);
   void record_members(const NodeId& node, Index index, const MemberList& members);
 
-  // `visible_index`: the last command that the node has delivered. Returns the index of an acknowledged command, otherwise 0.
-  Index record_response(const NodeId& node, const std::string& command, const Result<std::string>& response, Index visible_index);
+  // `visible_index`: the last command that the node has delivered. Returns the index of an acknowledged command,
+  // otherwise 0.
+  Index record_response(const NodeId& node, const std::string& command, const Result<std::string>& response,
+                        Index visible_index);
   // `start_index`: latest_index() when the read began.
   void record_read(const NodeId& node, Index start_index, Index visible_index);
 
-  Index latest_index() const { return latest_index_; }    // the last command that any node has applied
-  Index latest_index_at(std::uint64_t step) const;  // the same, at that step
+  Index latest_index() const { return latest_index_; }  // the last command that any node has applied
+  Index latest_index_at(std::uint64_t step) const;      // the same, at that step
 
   EventCounts& counters;
 

@@ -30,24 +30,27 @@ void Node::start() {
   snapshots_.emplace(disk);
   Replica::Disk& replica_disk = *this;
   // Small limits, so that entries are split into several messages, and the leader has to wait for answers.
-  const RaftEngineOptions engine{.max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
+  const RaftEngineOptions engine{
+      .max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
   replica_ = std::make_unique<Replica>(
       Replica::Dependencies{.clock = clock,
-                    .disk = replica_disk,
-                    .wake = [this] { wakeup_pending_ = true; },
-                    .first_request_id = world.random(UINT64_MAX - 1),
-                    .engine_options = engine},
+                            .disk = replica_disk,
+                            .wake = [this] { wakeup_pending_ = true; },
+                            .first_request_id = world.random(UINT64_MAX - 1),
+                            .engine_options = engine},
       options, *state_machine_,
       LogCallbacks{.on_leadership_changed =
                        [this](bool became_leader, Term term) {
                          if (became_leader) cluster_.history.record_leader(id(), term);
                        },
-                   .on_rejected_by_peers = [this](const Error& error) { throw_violation(id(), "is told to stop: " + error.message); },
+                   .on_rejected_by_peers =
+                       [this](const Error& error) { throw_violation(id(), "is told to stop: " + error.message); },
                    .on_state_diverged = [this](Index) { throw_violation(id(), "is told that its state is wrong"); }});
   const auto before = std::exchange(first_index_before_crash_, std::nullopt);
   if (const Result<> opened = replica_->open(); !opened) {
     needs_state_restore_ = opened.error().is<errors::StateBehindLogStart>();
-    if (!needs_state_restore_ && !disk.faults.fail_all_writes) throw_violation(id(), "does not start: " + opened.error().message);
+    if (!needs_state_restore_ && !disk.faults.fail_all_writes)
+      throw_violation(id(), "does not start: " + opened.error().message);
     return terminate_process();
   }
   set_local_info(replica_->node_info());
@@ -126,7 +129,8 @@ bool Node::step() {
   cluster_.history.counters.reopens += !was_open && log_ != nullptr;
   check_invariants();
   if (has_watcher_ && std::exchange(watched_index_, visible_index()) < visible_index())
-    replica_->propagation_tracker().notify_when_reached(watched_index_, [this, index = watched_index_] { cluster_.record_client_observation(*this, index); });
+    replica_->propagation_tracker().notify_when_reached(
+        watched_index_, [this, index = watched_index_] { cluster_.record_client_observation(*this, index); });
   return true;
 }
 
@@ -195,14 +199,17 @@ void Node::send(NodeId to, std::string message) {
   cluster_.send(*this, cluster_.node(to), std::move(message));
 }
 
-void Node::fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) {
+void Node::fetch_file(const Peer& from, std::string name, Path destination,
+                      std::move_only_function<void(Result<>)> callback) {
   World& world = cluster_.world;
-  auto finish = [this, &world, &source = cluster_.node(from.id), name, destination, callback = std::move(callback)]() mutable {
+  auto finish = [this, &world, &source = cluster_.node(from.id), name, destination,
+                 callback = std::move(callback)]() mutable {
     const auto file = source.disk.snapshots.find(name);
-    if (!info_version_by_peer_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.faults.loss_probability))
+    if (!info_version_by_peer_.contains(source.number) || file == source.disk.snapshots.end() ||
+        world.chance(cluster_.faults.loss_probability))
       return callback(fail(Code::unavailable, "the transfer failed"));
     AppliedState& copy = disk.snapshots[destination] = file->second;
-    if (world.chance(0.02)) ++copy.hash;  // damaged
+    if (world.chance(0.02)) ++copy.hash;  // corrupt
     callback({});
   };
   fetch_jobs_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay_steps), std::move(finish));

@@ -1,4 +1,4 @@
-// A simulated machine: its data folder, its clock, its end of the network, and the shipped Replica while its process
+// A simulated machine: its data directory, its clock, its end of the network, and the shipped Replica while its process
 // runs.
 #pragma once
 
@@ -27,7 +27,7 @@ class Node final : Network, Replica::Disk {
   // These three stop the process.
   void lose_data_directory();
   void lose_state();
-  void restore_lost_state();  // the newest file that was lost
+  void restore_lost_state();  // the latest file that was lost
 
   // Requests of clients; History checks the answers. They have no effect unless it runs.
   using AckFlag = std::shared_ptr<const bool>;  // becomes true with the answer
@@ -38,7 +38,9 @@ class Node final : Network, Replica::Disk {
   Replica* replica() const { return replica_.get(); }                             // null: it does not run
   const RaftNode* raft() const { return replica_ ? replica_->raft() : nullptr; }  // null: the log is not open
   bool is_leader() const { return raft() != nullptr && raft()->role() == Role::leader; }
-  Index visible_index() const { return state_machine_->visible_index(); }      // the last command that readers see. requires: it runs
+  Index visible_index() const {
+    return state_machine_->visible_index();
+  }  // the last command that readers see. requires: it runs
   bool needs_state_restore() const { return needs_state_restore_; }  // the only voter has lost it, and does not start
 
   const int number;
@@ -55,7 +57,8 @@ class Node final : Network, Replica::Disk {
   void set_local_info(NodeInfo info) override;
   void reject_peer(NodeId node, Error error) override;
   void send(NodeId to, std::string message) override;
-  void fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) override;
+  void fetch_file(const Peer& from, std::string name, Path destination,
+                  std::move_only_function<void(Result<>)> callback) override;
   Result<> reload_tls() override { return {}; }
   std::optional<Timestamp> certificate_expiry() const override { return std::nullopt; }
 
@@ -87,9 +90,10 @@ class Node final : Network, Replica::Disk {
   SteadyTime next_poll_at_{};
   std::vector<Peer> peers_;
   NodeInfo info_;
-  std::uint64_t info_version_ = 0;        // increases with each change of info_
-  std::map<int, std::uint64_t> info_version_by_peer_;  // the nodes that reach this one, and the info_version_ that it has from them
-  bool has_watcher_ = false;             // a client that is told of each change
+  std::uint64_t info_version_ = 0;  // increases with each change of info_
+  std::map<int, std::uint64_t>
+      info_version_by_peer_;  // the nodes that reach this one, and the info_version_ that it has from them
+  bool has_watcher_ = false;  // a client that is told of each change
   Index watched_index_ = 0, checked_members_index_ = 0;
 };
 

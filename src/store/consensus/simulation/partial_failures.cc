@@ -39,7 +39,8 @@ class FaultTrial {
       other.crash();
       ++down;
     }
-    if (!commits_within(55 * kStepsPerElectionTimeout, leader_)) throw_violation(follower_.id(), "is slow, and no change succeeds");
+    if (!commits_within(55 * kStepsPerElectionTimeout, leader_))
+      throw_violation(follower_.id(), "is slow, and no change succeeds");
     expect_no_election("a slow follower is needed for the majority");
   }
 
@@ -93,7 +94,8 @@ class FaultTrial {
     for (const auto& node : cluster_.nodes)
       node->disk.faults.sync_steps = steps / 2 + world_.random(steps / 2);
     run_workload(15 * kStepsPerElectionTimeout);
-    if (!commits_within(55 * kStepsPerElectionTimeout, leader_)) throw InvariantViolation{"no change succeeds on slow disks"};
+    if (!commits_within(55 * kStepsPerElectionTimeout, leader_))
+      throw InvariantViolation{"no change succeeds on slow disks"};
     expect_no_election("all disks are slow");
   }
 
@@ -115,7 +117,8 @@ class FaultTrial {
   // (decision 0063). Reordering would cause that, but an open connection does not reorder.
   void test_long_apply() {
     cluster_.preserve_order = true;
-    if (!commits_within(15 * kStepsPerElectionTimeout, cluster_.random_node(), fmt::format("{} {}", kSlowCommand, world_.step)))
+    if (!commits_within(15 * kStepsPerElectionTimeout, cluster_.random_node(),
+                        fmt::format("{} {}", kSlowCommand, world_.step)))
       throw InvariantViolation{"a change that takes long to apply does not succeed"};
     cluster_.run(8 * kStepsPerElectionTimeout);
     expect_no_election("a change takes long to apply");
@@ -149,7 +152,8 @@ class FaultTrial {
   void expect_fast_commits_without(const Node& node) {
     if (cluster_.leader() == &node) throw_violation(node.id(), "goes on leading although it is slow");
     cluster_.run(kSlowSync);
-    if (!commits_within(kSlowSync - 1, random_node_except(node))) throw_violation(node.id(), "makes the changes at other nodes slow");
+    if (!commits_within(kSlowSync - 1, random_node_except(node)))
+      throw_violation(node.id(), "makes the changes at other nodes slow");
   }
 
   void expect_left_behind(const Node& node) {
@@ -176,12 +180,18 @@ std::string make_large_command(std::uint64_t number) {
   return fmt::format("large command {:.<{}}", number, 3 * kStepsPerElectionTimeout * kSlowLinkBytesPerStep);
 }
 
-void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload, const std::function<void()>& clear_faults) {
-  std::array faults{&FaultTrial::test_hung_leader_disk,        &FaultTrial::test_slow_leader_disk,
-                    &FaultTrial::test_slow_leader_apply,           &FaultTrial::test_hung_follower_disk,
-                    &FaultTrial::test_failed_follower_disk,        &FaultTrial::test_all_disks_slow,
-                    &FaultTrial::test_large_command_on_slow_links, &FaultTrial::test_long_apply,
-                    &FaultTrial::test_slow_follower_in_quorum,         &FaultTrial::test_lagging_leader};
+void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload,
+                          const std::function<void()>& clear_faults) {
+  std::array faults{&FaultTrial::test_hung_leader_disk,
+                    &FaultTrial::test_slow_leader_disk,
+                    &FaultTrial::test_slow_leader_apply,
+                    &FaultTrial::test_hung_follower_disk,
+                    &FaultTrial::test_failed_follower_disk,
+                    &FaultTrial::test_all_disks_slow,
+                    &FaultTrial::test_large_command_on_slow_links,
+                    &FaultTrial::test_long_apply,
+                    &FaultTrial::test_slow_follower_in_quorum,
+                    &FaultTrial::test_lagging_leader};
   for (std::size_t tried = 0; tried < faults.size(); ++tried) {
     std::swap(faults[tried], faults[tried + cluster.world.random(faults.size() - 1 - tried)]);
     clear_faults();

@@ -15,6 +15,7 @@ std::string make_large_command(std::uint64_t number);
 
 // Injects each such fault once, alone, into a healthy cluster of at least three voters. Throws a Violation if the
 // cluster does not react as promised. `run_workload` sends requests for a moment; `clear_faults` ends the faults.
-void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload, const std::function<void()>& clear_faults);
+void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload,
+                          const std::function<void()>& clear_faults);
 
 }  // namespace cc::consensus::simulation

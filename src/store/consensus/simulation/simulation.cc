@@ -192,8 +192,10 @@ void FaultSchedule::transfer_leadership(const Node& to) {
   if (leader == nullptr) return;
   Node& target = world_.chance(0.5) ? *leader : cluster_.random_node();
   if (target.replica() == nullptr) return;
-  target.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()}, kRequestTimeout, [](auto) {});
-  const double hold_probability = std::exchange(cluster_.hold_probability, world_.chance(0.5) ? 1 : cluster_.hold_probability);
+  target.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()},
+                                      kRequestTimeout, [](auto) {});
+  const double hold_probability =
+      std::exchange(cluster_.hold_probability, world_.chance(0.5) ? 1 : cluster_.hold_probability);
   cluster_.run(1);
   cluster_.hold_probability = hold_probability;
   ++cluster_.history.counters.leadership_transfers;
@@ -205,7 +207,8 @@ void FaultSchedule::transfer_leadership_late(Node& to) {
   recover();
   Node& leader = *cluster_.leader();
   if (&leader == &to) return;
-  leader.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()}, kRequestTimeout, [](auto) {});
+  leader.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()},
+                                      kRequestTimeout, [](auto) {});
   const double hold_probability = std::exchange(cluster_.hold_probability, 1);
   cluster_.run(1);
   cluster_.hold_probability = hold_probability;
@@ -281,8 +284,9 @@ bool FaultSchedule::is_membership_stable(const RaftNode& leader) const {
     if (disk.member_id != member.id || member.type == MemberType::joining) return false;
     if (index > 1 && std::max(disk.commit_index, disk.log.snapshot.index) < index) return false;
     Index entry_index = disk.log.first_index;
-    return std::ranges::none_of(disk.log.entries,
-                                [&](const Entry& entry) { return entry_index++ > index && decode_membership_entry(entry).value(); });
+    return std::ranges::none_of(disk.log.entries, [&](const Entry& entry) {
+      return entry_index++ > index && decode_membership_entry(entry).value();
+    });
   });
 }
 
@@ -300,7 +304,8 @@ bool FaultSchedule::is_replacing_member(const RaftNode& leader) const {
   });
 }
 
-// A group survives the loss of a folder if the other voters still have everything. So one folder is lost at a time.
+// A group survives the loss of a directory if the other voters still have everything. So one directory is lost at a
+// time.
 void FaultSchedule::lose_data_directory() {
   const Node* const leader = cluster_.leader();
   if (leader == nullptr || leader->raft()->is_sole_voter() || !is_membership_stable(*leader->raft())) return;
@@ -333,9 +338,9 @@ void FaultSchedule::change_members() {
   if (target.replica() == nullptr) return;
   change_deadline_ = std::max(target.clock.step(), leader->clock.step()) + 2 * (kRequestTimeout / kStepDuration);
   target.replica()->change_membership(std::move(change), kRequestTimeout,
-                          [this, forwarded = &target != leader](const Result<>& done) {
-                            if (done || !forwarded) change_deadline_ = {};
-                          });
+                                      [this, forwarded = &target != leader](const Result<>& done) {
+                                        if (done || !forwarded) change_deadline_ = {};
+                                      });
 }
 
 // --- recovery ---
@@ -396,11 +401,11 @@ std::string FaultSchedule::describe() const {
     if (raft == nullptr) continue;
     out += fmt::format(
         "\n  node {}: {} in term {}, log {} to {}, commit {}, applied {}, snapshot {}{}{}; members at {}:", node->id(),
-        to_string(raft->role()), raft->term(), raft->first_index(), raft->last_index(), raft->commit_index(), raft->applied_index(),
-        raft->snapshot_index(),
-        raft->is_state_missing()        ? ", no state "
+        to_string(raft->role()), raft->term(), raft->first_index(), raft->last_index(), raft->commit_index(),
+        raft->applied_index(), raft->snapshot_index(),
+        raft->is_state_missing()      ? ", no state "
         : node->replica()->is_stale() ? ", stale "
-                                   : "",
+                                      : "",
         raft->error(), raft->members_index());
     for (const Member& member : raft->members().items) {
       const bool same_directory = cluster_.node(member.node_id).disk.member_id == member.id;
@@ -438,10 +443,10 @@ void FaultSchedule::run() {
 std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const DurabilityOptions& durability,
                                     EventCounts& counters) {
   // Different scenarios do not repeat each other's faults.
-  World world(
-      hash64(fmt::format("{} {} {} {} {} {} {}", seed, scenario.node_count, scenario.minority_down, scenario.membership_changes,
-                         scenario.directory_loss, scenario.join_as_observers, scenario.state_loss)),
-      durability);
+  World world(hash64(fmt::format("{} {} {} {} {} {} {}", seed, scenario.node_count, scenario.minority_down,
+                                 scenario.membership_changes, scenario.directory_loss, scenario.join_as_observers,
+                                 scenario.state_loss)),
+              durability);
   History history(counters);
   Cluster cluster(world, history, random_settings(scenario, world));
   FaultSchedule schedule(scenario, cluster);

@@ -11,14 +11,15 @@
 namespace cc::consensus::simulation {
 
 struct Scenario {
-  std::uint64_t node_count = 3;     // at the start
-  bool minority_down = false;  // a minority stays down after the last fault
+  std::uint64_t node_count = 3;  // at the start
+  bool minority_down = false;    // a minority stays down after the last fault
   bool membership_changes = false;
-  bool directory_loss = false;  // nodes lose their data folder, and come back with the same node id
-  bool join_as_observers = false;    // nodes that join get no vote
-  bool state_loss = false;   // of all nodes but one at once, and there are no copies
-  bool delayed_leadership_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
-  bool partial_failures = false;     // instead of all other faults, one at a time: see partial_failures.h
+  bool directory_loss = false;     // nodes lose their data directory, and come back with the same node id
+  bool join_as_observers = false;  // nodes that join get no vote
+  bool state_loss = false;         // of all nodes but one at once, and there are no copies
+  bool delayed_leadership_transfers =
+      false;                      // a node is asked to lead, and gets that message while it installs a snapshot
+  bool partial_failures = false;  // instead of all other faults, one at a time: see partial_failures.h
 };
 
 // Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.

@@ -57,7 +57,8 @@ void run(const Scenario& scenario) {
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
             << " snapshots restored, " << sum.membership_changes << " membership changes, " << sum.lost_directories
             << " folders lost, " << sum.lost_states << " states lost, " << sum.leadership_transfers << " transfers, "
-            << sum.reopens << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site" << std::endl;
+            << sum.reopens << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site"
+            << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {
@@ -145,7 +146,7 @@ TEST(SimulatedFollower, HearsNoLeaderInAMessageThatRaftIgnores) {
 
   constexpr std::string_view kHeartbeatResponse = "\x08\x09";  // eraftpb.Message with only its type
   follower.replica()->on_message(leader.id(),
-                               encode(cc_message{.bytes = {kHeartbeatResponse.data(), kHeartbeatResponse.size()}}));
+                                 encode(cc_message{.bytes = {kHeartbeatResponse.data(), kHeartbeatResponse.size()}}));
   calm.cluster.run(1);
 
   ASSERT_EQ(follower.raft()->leader(), leader.id());
@@ -159,17 +160,19 @@ bool takes_offered_leases(bool is_removed) {
   Node& leader = *cluster.leader();
   Node& follower = calm.follower();
   if (is_removed) {
-    leader.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node_id = follower.id()}, kRequestTimeout,
-                             [](const Result<>&) {});
-    for (std::uint64_t step = 0; step < kStepsPerElectionTimeout && follower.raft()->members().items.size() == 3; ++step)
+    leader.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node_id = follower.id()},
+                                        kRequestTimeout, [](const Result<>&) {});
+    for (std::uint64_t step = 0; step < kStepsPerElectionTimeout && follower.raft()->members().items.size() == 3;
+         ++step)
       cluster.run(1);
     EXPECT_EQ(follower.raft()->members().items.size(), 2U);
   }
   leader.clock.block(kStepsPerElectionTimeout);
   const SteadyTime end = follower.clock.now() + ReadLease::lease_duration(calm.settings, true) + 10 * kStepDuration;
   while (follower.clock.now() < end) {
-    const ProgressReport offer{
-        .sent_at = leader.clock.now(), .min_receiver_time = follower.clock.now(), .commit_index = follower.raft()->commit_index()};
+    const ProgressReport offer{.sent_at = leader.clock.now(),
+                               .min_receiver_time = follower.clock.now(),
+                               .commit_index = follower.raft()->commit_index()};
     follower.replica()->on_message(leader.id(), encode(offer));
     cluster.run(1);
   }

@@ -58,9 +58,12 @@ class SimulatedClock final : public Clock {
         rate_percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
 
   SteadyTime now() const override {
-    return SteadyTime(SteadyTime::duration(kStepDuration) / 100 * static_cast<std::int64_t>((offset_steps_ + step()) * rate_percent_));
+    return SteadyTime(SteadyTime::duration(kStepDuration) / 100 *
+                      static_cast<std::int64_t>((offset_steps_ + step()) * rate_percent_));
   }
-  Timestamp wall_time() const override { return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch())); }
+  Timestamp wall_time() const override {
+    return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch()));
+  }
 
   // The present call of the log thread takes so long. It returns at once, but the machine is ahead of the world from
   // then on, and does nothing until the world has caught up.

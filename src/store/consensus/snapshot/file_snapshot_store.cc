@@ -19,7 +19,10 @@ constexpr auto kMaxSnapshotBackoff = std::chrono::seconds(600);
 }  // namespace
 
 FileSnapshotStore::FileSnapshotStore(const Path& log_directory, std::uint64_t min_free_bytes, std::stop_token stop)
-    : directory_(log_directory / "snapshots"), min_free_bytes_(min_free_bytes), stop_(std::move(stop)), backoff_(kMinSnapshotBackoff) {}
+    : directory_(log_directory / "snapshots"),
+      min_free_bytes_(min_free_bytes),
+      stop_(std::move(stop)),
+      backoff_(kMinSnapshotBackoff) {}
 
 Path FileSnapshotStore::file_path(Index index) const {
   return directory_ / fmt::format("{:020}", index);
@@ -46,8 +49,8 @@ bool FileSnapshotStore::can_start_snapshot(std::uint64_t size_bytes) {
 Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const {
   const auto free_bytes = free_disk_bytes(directory_);
   if (!free_bytes || *free_bytes >= required_bytes + min_free_bytes_) return {};
-  return fail(
-      errors::NoRoomForSnapshot{.free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(required_bytes)});
+  return fail(errors::NoRoomForSnapshot{
+      .free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(required_bytes)});
 }
 
 Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snapshot) const {
@@ -80,7 +83,7 @@ Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snaps
 void FileSnapshotStore::on_failure(const Error& error) {
   retry_at_ = std::chrono::steady_clock::now() + backoff_;
   kLog.warn("cannot take a snapshot; will retry, and the log grows until then",
-           {{"error", error}, {"after_s", backoff_.count()}});
+            {{"error", error}, {"after_s", backoff_.count()}});
   backoff_ = std::min<std::chrono::seconds>(2 * backoff_, kMaxSnapshotBackoff);
 }
 

@@ -17,7 +17,7 @@ class FileSnapshotStore final : public SnapshotStore {
   // write() and verify() end early, with `unavailable`, once `stop` is requested.
   FileSnapshotStore(const Path& log_directory, std::uint64_t min_free_bytes, std::stop_token stop = {});
 
-  Result<> initialize() const override;  // also creates the folder
+  Result<> initialize() const override;  // also creates the directory
   void on_loaded(const SnapshotReference& reference) override { latest_index_ = reference.last_applied.index; }
   Path file_path(const SnapshotReference& reference) const override { return file_path(reference.last_applied.index); }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
@@ -42,7 +42,7 @@ class FileSnapshotStore final : public SnapshotStore {
   const Path directory_;
   const std::uint64_t min_free_bytes_;
   const std::stop_token stop_;
-  Index latest_index_ = 0;             // of the newest snapshot that the log has
+  Index latest_index_ = 0;         // of the latest snapshot that the log has
   std::uint64_t fetch_count_ = 0;  // number of fetched files
   std::chrono::steady_clock::time_point retry_at_{};
   std::chrono::seconds backoff_;

@@ -20,20 +20,23 @@ Result<Path> SnapshotReceiver::start_fetch(Offer offer, const SnapshotReference&
 }
 
 void SnapshotReceiver::on_fetched(const Path& destination, Result<> result) {
-  if (closing_ || !transfer_ || transfer_->file != destination) return store_.remove_fetched(destination);  // not needed any more
+  if (closing_ || !transfer_ || transfer_->file != destination)
+    return store_.remove_fetched(destination);  // not needed any more
   if (!result) {
     kLog.warn("fetching a snapshot failed; the leader will offer it again", {{"reason", result.error()}});
     return transfer_.reset();
   }
-  storage_.run_in_background([this] { transfer_->verify_result = store_.verify(transfer_->file, transfer_->reference); },
-               [this] { on_verified(); });
+  storage_.run_in_background(
+      [this] { transfer_->verify_result = store_.verify(transfer_->file, transfer_->reference); },
+      [this] { on_verified(); });
 }
 
 void SnapshotReceiver::on_verified() {
   if (closing_) return;
   transfer_->verified = transfer_->verify_result.has_value();
   if (transfer_->verified) return;
-  kLog.error("the fetched snapshot is damaged; it will be fetched again", {{"reason", transfer_->verify_result.error()}});
+  kLog.error("the fetched snapshot is damaged; it will be fetched again",
+             {{"reason", transfer_->verify_result.error()}});
   abort_transfer();
 }
 
@@ -59,7 +62,8 @@ Result<> SnapshotReceiver::install(SnapshotMetadata metadata, const SnapshotRefe
 
 SnapshotReceiver::InstalledSnapshot SnapshotReceiver::finish_install() {
   CHECK(is_installing());
-  InstalledSnapshot installed{.metadata = *std::move(transfer_->metadata), .reference = std::move(transfer_->reference)};
+  InstalledSnapshot installed{.metadata = *std::move(transfer_->metadata),
+                              .reference = std::move(transfer_->reference)};
   transfer_.reset();
   return installed;
 }

@@ -38,8 +38,8 @@ class SnapshotReceiver {
   // Returns the offer once, when it may be passed to raft-rs.
   std::optional<Offer> take_verified_offer();
   void abort_transfer();
-  // Replaces the log by LogStorage::save_snapshot(); finish_install() must follow its end. internal when this is not the
-  // snapshot that was fetched.
+  // Replaces the log by LogStorage::save_snapshot(); finish_install() must follow its end. internal when this is not
+  // the snapshot that was fetched.
   Result<> install(SnapshotMetadata metadata, const SnapshotReference& reference);
   InstalledSnapshot finish_install();  // requires: is_installing()
   void close() { closing_ = true; }
@@ -51,9 +51,9 @@ class SnapshotReceiver {
   struct Transfer {
     std::optional<Offer> offer;  // until it is passed to raft-rs
     SnapshotReference reference;
-    Path file;                           // the fetched file; empty: there is none
+    Path file;                                 // the fetched file; empty: there is none
     Result<> verify_result;                    // of the verification; written by a worker thread
-    bool verified = false;               // it may be passed to raft-rs
+    bool verified = false;                     // it may be passed to raft-rs
     std::optional<SnapshotMetadata> metadata;  // set while it is being written to the log
   };
 

@@ -41,7 +41,7 @@ Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcOffset)) != reference_checksum(std::string(bytes)))
     return fail(errors::SnapshotReferenceDamaged{});
   return SnapshotReference{.last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
-                                       .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
+                                            .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
                            .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),
                            .sha256 = std::string(bytes.substr(kShaOffset)),
                            .in_place = in_place};

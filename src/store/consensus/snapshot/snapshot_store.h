@@ -13,8 +13,8 @@
 namespace cc::consensus {
 
 struct SnapshotReference {
-  StateMachine::AppliedPosition last_applied;               // the last applied command
-  std::uint64_t size_bytes = 0;                     // of the file; in place: approximate size of the machine's own file
+  StateMachine::AppliedPosition last_applied;  // the last applied command
+  std::uint64_t size_bytes = 0;                // of the file; in place: approximate size of the machine's own file
   std::string sha256 = std::string(32, '\0');  // of the file, raw bytes
   // There is no file: the machine's own file has at least this state.
   bool in_place = false;

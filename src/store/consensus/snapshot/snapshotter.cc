@@ -11,13 +11,14 @@ namespace {
 
 constexpr std::uint64_t kEntryOverheadBytes = 64;      // overhead of an entry beside its content
 constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // entries in memory that a snapshot also contains
-constexpr std::uint64_t kMaxIntervalFactor = 4;         // maximum factor between snapshots of a large state
+constexpr std::uint64_t kMaxIntervalFactor = 4;        // maximum factor between snapshots of a large state
 constexpr std::uint64_t kStaggerDivisor = 8;           // each node delays its snapshots by this part of the interval
-constexpr std::uint64_t kMaxRetentionFactor = 8;    // so many times snapshot_threshold_bytes
+constexpr std::uint64_t kMaxRetentionFactor = 8;       // so many times snapshot_threshold_bytes
 
 // A snapshot without a copy.
 Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
-  const SnapshotReference reference{.last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
+  const SnapshotReference reference{
+      .last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
   TRYV(snapshot.sync_in_place());
   return reference;
 }
@@ -57,8 +58,11 @@ void Snapshotter::set_copy_requested(bool requested, Index last_index) {
 // when a member needs a copy. The nodes take their snapshots at different times.
 std::uint64_t Snapshotter::bytes_between_snapshots(const MemberList& members) const {
   const std::uint64_t min_bytes = options_.snapshot_threshold_bytes;
-  const std::uint64_t bytes = should_copy(latest_size_bytes_) ? std::clamp(latest_size_bytes_, min_bytes, kMaxIntervalFactor * min_bytes) : min_bytes;
-  const auto rank = std::ranges::count_if(members.items, [&](const Member& member) { return member.node_id < options_.node_id; });
+  const std::uint64_t bytes = should_copy(latest_size_bytes_)
+                                  ? std::clamp(latest_size_bytes_, min_bytes, kMaxIntervalFactor * min_bytes)
+                                  : min_bytes;
+  const auto rank =
+      std::ranges::count_if(members.items, [&](const Member& member) { return member.node_id < options_.node_id; });
   return bytes + bytes * static_cast<std::uint64_t>(rank) / kStaggerDivisor;
 }
 
@@ -67,7 +71,8 @@ std::uint64_t Snapshotter::bytes_between_snapshots(const MemberList& members) co
 // commit may need that member.
 bool Snapshotter::is_copy_due(Index applied_index) const {
   if (!copy_request_) return false;
-  return applied_index >= copy_request_->min_index || clock_.now() - copy_request_->requested_at >= options_.election_timeout;
+  return applied_index >= copy_request_->min_index ||
+         clock_.now() - copy_request_->requested_at >= options_.election_timeout;
 }
 
 // Keeps entries for a member that installs a copy or was disconnected, if they are not too many: without them it would
@@ -106,7 +111,8 @@ void Snapshotter::start(SnapshotMetadata metadata, bool force) {
   pending_->trailing_entries = force ? 1 : trailing_entry_count();
   // Keeps the entries after the previous snapshot: nodes that lack older ones need a copy.
   if (!should_copy(bytes) && !force)
-    pending_->trailing_entries = std::max(pending_->trailing_entries, static_cast<unsigned>(pending_->metadata.index - latest_.index));
+    pending_->trailing_entries =
+        std::max(pending_->trailing_entries, static_cast<unsigned>(pending_->metadata.index - latest_.index));
   storage_.run_in_background(
       [this] {
         StateMachine::Snapshot& state = *pending_->source;
@@ -139,11 +145,13 @@ std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> result) 
   on_loaded(std::move(taken->metadata), reference);
   bytes_at_snapshot_ = taken->bytes_applied;
   store_.on_committed(reference);
-  kLog.info(in_place_ ? "truncated the log" : "took a snapshot", {{"index", latest_.index}, {"bytes", reference.size_bytes}});
-  return SnapshotResult{.reference = reference, .compact_index = latest_.index - std::min<Index>(taken->trailing_entries, latest_.index)};
+  kLog.info(in_place_ ? "truncated the log" : "took a snapshot",
+            {{"index", latest_.index}, {"bytes", reference.size_bytes}});
+  return SnapshotResult{.reference = reference,
+                        .compact_index = latest_.index - std::min<Index>(taken->trailing_entries, latest_.index)};
 }
 
-// The number of newest entries in memory that fit into kMaxTrailingBytes.
+// The number of latest entries in memory that fit into kMaxTrailingBytes.
 unsigned Snapshotter::trailing_entry_count() const {
   unsigned count = 0;
   std::size_t bytes = 0;

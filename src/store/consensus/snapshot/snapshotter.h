@@ -1,5 +1,5 @@
 // Takes snapshots of this node's state machine: decides when one is due, writes it, and truncates the log on disk. Also
-// knows the newest snapshot, wherever it came from. Log thread only.
+// knows the latest snapshot, wherever it came from. Log thread only.
 #pragma once
 
 #include <cstddef>
@@ -40,18 +40,21 @@ class Snapshotter {
   // `applied_index`: the last applied entry. `force`: by an operator, regardless of the size of the log.
   bool is_due(Index applied_index, const MemberList& members, bool force) const;
   // Starts to write the state at `metadata`, if that is possible now. Unless that fails, it is passed to
-  // LogStorage::save_snapshot(), and finish() must get the result. requires: !is_busy(), and the storage is not is_saving_snapshot()
+  // LogStorage::save_snapshot(), and finish() must get the result. requires: !is_busy(), and the storage is not
+  // is_saving_snapshot()
   void start(SnapshotMetadata metadata, bool force);
   struct SnapshotResult {
     SnapshotReference reference;
     Index compact_index = 0;  // entries up to here are not needed in memory any more
   };
-  // On success the snapshot is the newest.
+  // On success the snapshot is the latest.
   std::optional<SnapshotResult> finish(Result<> result);
 
   bool is_busy() const { return pending_ != nullptr; }
   const SnapshotMetadata& latest() const { return latest_; }
-  bool has_snapshot() const { return latest_size_bytes_ != 0; }  // false while latest() is only the list of the initial members
+  bool has_snapshot() const {
+    return latest_size_bytes_ != 0;
+  }  // false while latest() is only the list of the initial members
 
  private:
   struct PendingSnapshot {
@@ -84,8 +87,8 @@ class Snapshotter {
   std::unique_ptr<PendingSnapshot> pending_;
   std::optional<CopyRequest> copy_request_;
   SnapshotMetadata latest_;
-  std::uint64_t latest_size_bytes_ = 0;               // of the newest snapshot
-  bool in_place_ = false;                // the newest snapshot has no file
+  std::uint64_t latest_size_bytes_ = 0;  // of the latest snapshot
+  bool in_place_ = false;                // the latest snapshot has no file
   std::deque<std::size_t> entry_sizes_;  // of the entries that were applied last
   std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;
 };

@@ -1,4 +1,4 @@
-// Errors of the files in this folder.
+// Errors of the files in this directory.
 #pragma once
 
 #include <system_error>

@@ -87,9 +87,10 @@ void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int err
   request.aio_flags = IOCB_FLAG_RESFD;
   request.aio_resfd = static_cast<std::uint32_t>(completion_event_.native_handle());
   iocb* requests[] = {&request};
-  if (!completion_event_.is_open() || ::syscall(SYS_io_submit, aio_context_, 1, requests) != 1) return write_on_thread();
+  if (!completion_event_.is_open() || ::syscall(SYS_io_submit, aio_context_, 1, requests) != 1)
+    return write_on_thread();
   completion_event_.async_read_some(boost::asio::buffer(&completion_count_, sizeof completion_count_),
-                               [this](const boost::system::error_code&, std::size_t) { reap_completion(); });
+                                    [this](const boost::system::error_code&, std::size_t) { reap_completion(); });
 }
 
 void DiskIo::reap_completion() {
@@ -101,7 +102,8 @@ void DiskIo::reap_completion() {
 }
 
 void DiskIo::write_on_thread() {
-  run_in_background([this] { write_error_ = write_durably(pending_write_); }, [this] { std::exchange(on_write_done_, nullptr)(write_error_); });
+  run_in_background([this] { write_error_ = write_durably(pending_write_); },
+                    [this] { std::exchange(on_write_done_, nullptr)(write_error_); });
 }
 
 }  // namespace cc::consensus

@@ -14,8 +14,8 @@
 
 namespace cc::consensus {
 
-// All calls and all `on_done` functions are on the thread of the io_context; `on_done` never runs within a call. While it is
-// idle, the io_context has no handler of it. The caller keeps the io_context from running out of work.
+// All calls and all `on_done` functions are on the thread of the io_context; `on_done` never runs within a call. While
+// it is idle, the io_context has no handler of it. The caller keeps the io_context from running out of work.
 class DiskIo {
  public:
   explicit DiskIo(boost::asio::io_context& io);
@@ -43,7 +43,7 @@ class DiskIo {
   int running_job_count_ = 0;
   aio_context_t aio_context_ = 0;
   boost::asio::posix::stream_descriptor completion_event_;  // an eventfd; not open if there is no asynchronous I/O
-  std::uint64_t completion_count_ = 0;                        // what is read from it
+  std::uint64_t completion_count_ = 0;                      // what is read from it
   BlockWrite pending_write_;
   int write_error_ = 0;
   std::move_only_function<void(int error)> on_write_done_;

@@ -12,8 +12,8 @@ namespace cc::consensus {
 
 // The numbers are used on disk.
 enum class EntryKind : std::uint16_t {
-  command = 1,  // has a frame: entry_frame.h
-  barrier = 2,  // the empty entry of a new leader
+  command = 1,     // has a frame: entry_frame.h
+  barrier = 2,     // the empty entry of a new leader
   membership = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
 };
 
@@ -29,7 +29,7 @@ struct Entry {
 struct SnapshotMetadata {
   Index index = 0;
   Term term = 0;
-  MemberList members;  // the newest list of members up to `index`, from entry members_index
+  MemberList members;  // the latest list of members up to `index`, from entry members_index
   Index members_index = 0;
 };
 

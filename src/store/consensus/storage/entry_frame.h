@@ -18,9 +18,9 @@ namespace cc::consensus {
 inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
 enum class FrameType : std::uint32_t {
-  command = 1,  // a command for the state machine
-  membership = 2,  // Members::encode(); voters and learners stay the same
-  conf_change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
+  command = 1,      // a command for the state machine
+  membership = 2,   // Members::encode(); voters and learners stay the same
+  conf_change = 3,  // the data of a CC_MEMBERS entry, whose context is Members::encode()
 };
 
 // An entry without a term. requires: the size of `content` fits into 32 bits

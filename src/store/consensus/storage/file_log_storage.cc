@@ -25,14 +25,15 @@ template <typename Work, typename Done>
 void run_for_result(FileLogStorage& files, Work work, Done on_done) {
   const auto result = std::make_shared<std::optional<decltype(work())>>();
   files.run_in_background([result, work = std::move(work)]() mutable { result->emplace(work()); },
-            [result, on_done = std::move(on_done)]() mutable { on_done(std::move(**result)); });
+                          [result, on_done = std::move(on_done)]() mutable { on_done(std::move(**result)); });
 }
 
 }  // namespace
 
 Result<> FileLogStorage::add_error_context(Result<> result, const LocalizedMessage& operation) const {
   if (result) return result;
-  return fail(errors::RaftLogWriteFailed{.operation = operation, .folder = directory_.path().string(), .cause = result.error()});
+  return fail(errors::RaftLogWriteFailed{
+      .operation = operation, .folder = directory_.path().string(), .cause = result.error()});
 }
 
 Result<> FileLogStorage::bootstrap(const MemberList& members) {
@@ -43,8 +44,9 @@ Result<> FileLogStorage::bootstrap(const MemberList& members) {
     return corrupt_log_error(errors::RaftVoteWithoutLog{.folder = directory_.path().string()});
   TRYV(save_vote(1, 0));
   const std::string list = members.encode();
-  return add_error_context(write_first_segment(directory_.path(), {.term = 1, .kind = EntryKind::membership, .bytes = list}),
-                   errors::RaftMakeLog{});
+  return add_error_context(
+      write_first_segment(directory_.path(), {.term = 1, .kind = EntryKind::membership, .bytes = list}),
+      errors::RaftMakeLog{});
 }
 
 Result<FileLogStorage::LoadResult> FileLogStorage::load() {
@@ -54,18 +56,20 @@ Result<FileLogStorage::LoadResult> FileLogStorage::load() {
   TRY(StoredEntries log, load_segments(directory_.path(), snapshot.metadata));
   next_index_ = log.first_index + log.entries.size();
   // Without it the node could vote twice in a term.
-  if (!vote && next_index_ > 1) return corrupt_log_error(errors::RaftLogLacksVote{.folder = directory_.path().string()});
+  if (!vote && next_index_ > 1)
+    return corrupt_log_error(errors::RaftLogLacksVote{.folder = directory_.path().string()});
   if (vote) TRYV(save_vote(vote->term, vote->voted_for));  // after a failed write, it may be in the page cache only
   return LoadResult{.state = {.term = vote ? vote->term : 0,
-                           .voted_for = vote ? vote->voted_for : 0,
-                           .snapshot = std::move(snapshot.metadata),
-                           .first_index = log.first_index,
-                           .entries = std::move(log.entries)},
-                .snapshot_reference = std::move(snapshot.reference)};
+                              .voted_for = vote ? vote->voted_for : 0,
+                              .snapshot = std::move(snapshot.metadata),
+                              .first_index = log.first_index,
+                              .entries = std::move(log.entries)},
+                    .snapshot_reference = std::move(snapshot.reference)};
 }
 
 Result<> FileLogStorage::save_vote(Term term, MemberId voted_for) {
-  return add_error_context(write_vote(directory_.path(), {.term = term, .voted_for = voted_for}), errors::RaftWriteVote{});
+  return add_error_context(write_vote(directory_.path(), {.term = term, .voted_for = voted_for}),
+                           errors::RaftWriteVote{});
 }
 
 void FileLogStorage::append(std::vector<Entry> entries) {
@@ -122,7 +126,8 @@ void FileLogStorage::start_pending_work() {
   if (closing_) {
     if (!disk_.is_idle()) return;
     if (open_segment_) return close_open_segment();
-    if (spare_segment_) static_cast<void>(std::exchange(spare_segment_, std::nullopt).value().close());  // or the next start does it
+    if (spare_segment_)
+      static_cast<void>(std::exchange(spare_segment_, std::nullopt).value().close());  // or the next start does it
     files_closed_ = true;
     boost::asio::post(io_, [] {});  // one more turn of the loop, which calls poll()
     return;
@@ -136,7 +141,8 @@ void FileLogStorage::start_pending_work() {
     segment_busy_ = true;
     return run_in_background([] {}, [this] { finish_append(fail(*failure_)); });
   }
-  if (truncate_pending_ || (open_segment_ && !open_segment_->has_capacity_for(pending_entries_))) return close_open_segment();
+  if (truncate_pending_ || (open_segment_ && !open_segment_->has_capacity_for(pending_entries_)))
+    return close_open_segment();
   if (!open_segment_) {
     open_segment_ = std::exchange(spare_segment_, std::nullopt);
     allocate_spare_segment();
@@ -161,7 +167,10 @@ void FileLogStorage::close_open_segment() {
 void FileLogStorage::allocate_spare_segment() {
   if (std::exchange(allocating_, true)) return;
   run_for_result(
-      *this, [&directory = directory_.path(), number = ++last_segment_number_] { return OpenSegment::allocate(directory, number); },
+      *this,
+      [&directory = directory_.path(), number = ++last_segment_number_] {
+        return OpenSegment::allocate(directory, number);
+      },
       [this](Result<OpenSegment> segment) {
         allocating_ = false;
         if (segment) {
@@ -189,7 +198,8 @@ void FileLogStorage::write_entries() {
 void FileLogStorage::finish_append(Result<> result) {
   segment_busy_ = false;
   pending_entries_.clear();
-  delegate().on_appended(add_error_context(std::move(result), errors::RaftWriteLog{}), std::chrono::steady_clock::now() - append_started_at_);
+  delegate().on_appended(add_error_context(std::move(result), errors::RaftWriteLog{}),
+                         std::chrono::steady_clock::now() - append_started_at_);
 }
 
 // Appends continue meanwhile, unless the snapshot replaces the log.

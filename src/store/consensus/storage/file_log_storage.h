@@ -1,4 +1,4 @@
-// The log on disk: term and vote, entries in segments, and the reference to the newest snapshot. Why it is our own
+// The log on disk: term and vote, entries in segments, and the reference to the latest snapshot. Why it is our own
 // code: docs/decisions/0002.
 //
 // All calls except probe_disk() are on the log thread, which runs `io` and keeps it from running out of work.
@@ -24,7 +24,8 @@ namespace cc::consensus {
 
 class FileLogStorage final : public LogStorage {
  public:
-  FileLogStorage(boost::asio::io_context& io, const LogDirectory& directory) : io_(io), directory_(directory), disk_(io) {}
+  FileLogStorage(boost::asio::io_context& io, const LogDirectory& directory)
+      : io_(io), directory_(directory), disk_(io) {}
   FileLogStorage(const FileLogStorage&) = delete;
 
   MemberId member_id() const override { return directory_.member_id(); }
@@ -63,7 +64,7 @@ class FileLogStorage final : public LogStorage {
   bool closing_ = false, files_closed_ = false, close_reported_ = false;
 
   std::optional<OpenSegment> open_segment_, spare_segment_;
-  unsigned last_segment_number_ = 0;  // number of the newest of them
+  unsigned last_segment_number_ = 0;  // number of the latest of them
   bool allocating_ = false;
   bool segment_busy_ = false;     // it is being written or closed
   std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail

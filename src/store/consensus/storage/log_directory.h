@@ -1,4 +1,4 @@
-// The folder of the log: the node and the member that it belongs to, and its repair after a crash.
+// The directory of the log: the node and the member that it belongs to, and its repair after a crash.
 #pragma once
 
 #include <cstdint>
@@ -11,20 +11,20 @@
 
 namespace cc::consensus {
 
-// A random id for a data folder, greater than every make_placeholder_member_id().
+// A random id for a data directory, greater than every make_placeholder_member_id().
 MemberId generate_member_id();
 
-// The caller ensures that only one process uses the folder.
+// The caller ensures that only one process uses the directory.
 class LogDirectory {
  public:
-  // Creates the folder if needed, and assigns it to `node` permanently. `member`: the member id of a new folder; 0: a
-  // random one. conflict when the folder belongs to another node.
+  // Creates the directory if needed, and assigns it to `node` permanently. `member`: the member id of a new directory;
+  // 0: a random one. conflict when the directory belongs to another node.
   static Result<LogDirectory> open(const Path& path, const NodeId& node, MemberId member = 0);
 
   const Path& path() const { return path_; }
   MemberId member_id() const { return member_id_; }
 
-  // Repairs what a crash left. Returns whether there is a log; corruption when its end is damaged.
+  // Repairs what a crash left. Returns whether there is a log; corruption when its end is corrupt.
   Result<bool> recover() const;
 
   // An entry that is known to be committed, stored beside the log at the last change of members. 0: none.

@@ -1,8 +1,8 @@
-// What RaftNode needs from a disk: term and vote, entries, and the reference to the newest snapshot. FileLogStorage is the
-// real one; the simulation has its own.
+// What RaftNode needs from a disk: term and vote, entries, and the reference to the latest snapshot. FileLogStorage is
+// the real one; the simulation has its own.
 //
-// All calls except probe_disk() are on the log thread. After a failed append the owner closes the storage and opens a new
-// one.
+// All calls except probe_disk() are on the log thread. After a failed append the owner closes the storage and opens a
+// new one.
 #pragma once
 
 #include <chrono>
@@ -26,16 +26,16 @@ class LogStorage {
     // The result of append(), and how long the write took.
     virtual void on_appended(Result<> result, std::chrono::nanoseconds elapsed) = 0;
     virtual void on_snapshot_saved(Result<> result) = 0;  // the result of save_snapshot()
-    virtual void on_storage_closed() = 0;            // after close()
+    virtual void on_storage_closed() = 0;                 // after close()
   };
 
-  virtual ~LogStorage() = default;                   // requires: Delegate::on_storage_closed() was called
+  virtual ~LogStorage() = default;  // requires: Delegate::on_storage_closed() was called
   void set_delegate(Delegate& delegate) { delegate_ = &delegate; }  // before any other call
 
-  virtual MemberId member_id() const = 0;   // the member that this log belongs to
-  virtual const Path& path() const = 0;  // for messages
+  virtual MemberId member_id() const = 0;  // the member that this log belongs to
+  virtual const Path& path() const = 0;    // for messages
 
-  // Repairs what a crash left. Returns whether there is a log; corruption when its end is damaged.
+  // Repairs what a crash left. Returns whether there is a log; corruption when its end is corrupt.
   virtual Result<bool> recover() = 0;
   // Writes the first entry of a new log. requires: there is no log
   virtual Result<> bootstrap(const MemberList& members) = 0;
@@ -43,7 +43,7 @@ class LogStorage {
     Term term = 0;
     MemberId voted_for = 0;
     SnapshotMetadata snapshot;
-    Index first_index = 1;            // index of entries[0]; at most snapshot.index + 1
+    Index first_index = 1;      // index of entries[0]; at most snapshot.index + 1
     std::deque<Entry> entries;  // they continue the snapshot, and may overlap it
   };
   struct LoadResult {
@@ -62,9 +62,10 @@ class LogStorage {
   virtual void append(std::vector<Entry> entries) = 0;
   // The next append() replaces the entries from `from_index` on. requires: !is_appending()
   virtual void truncate(Index from_index) = 0;
-  // Then removes entries, but not the last `trailing_entries` that the snapshot covers. With keep == 0 it replaces the whole log.
-  // requires: !is_saving_snapshot(); for keep == 0 also !is_appending(), and no append() until it is done
-  virtual void save_snapshot(const SnapshotMetadata& metadata, std::string snapshot_reference, unsigned trailing_entries) = 0;
+  // Then removes entries, but not the last `trailing_entries` that the snapshot covers. With keep == 0 it replaces the
+  // whole log. requires: !is_saving_snapshot(); for keep == 0 also !is_appending(), and no append() until it is done
+  virtual void save_snapshot(const SnapshotMetadata& metadata, std::string snapshot_reference,
+                             unsigned trailing_entries) = 0;
   virtual bool is_appending() const = 0;
   virtual bool is_saving_snapshot() const = 0;
 

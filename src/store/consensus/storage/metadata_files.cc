@@ -64,7 +64,8 @@ Result<> write_vote(const Path& directory, const Vote& vote) {
   if (file.get() < 0)
     return errno == ENOENT ? write_file(path, content, 0600) : disk_error(errors::RaftFileOpen{}, path, errno);
   const ssize_t bytes_written = ::pwrite(file.get(), content.data(), content.size(), 0);
-  if (bytes_written != std::ssize(content)) return disk_error(errors::RaftFileWrite{}, path, bytes_written < 0 ? errno : EIO);
+  if (bytes_written != std::ssize(content))
+    return disk_error(errors::RaftFileWrite{}, path, bytes_written < 0 ? errno : EIO);
   return {};
 }
 
@@ -74,16 +75,17 @@ Result<std::optional<SnapshotRecord>> read_snapshot_record(const Path& directory
   const std::string list = file->bytes.substr(0, file->numbers[3]);
   TRY(MemberList members, MemberList::decode(list));
   return SnapshotRecord{.metadata = {.index = file->numbers[0],
-                                  .term = file->numbers[1],
-                                  .members = std::move(members),
-                                  .members_index = file->numbers[2]},
+                                     .term = file->numbers[1],
+                                     .members = std::move(members),
+                                     .members_index = file->numbers[2]},
                         .reference = file->bytes.substr(list.size())};
 }
 
 Result<> write_snapshot_record(const Path& directory, const SnapshotRecord& record) {
   const SnapshotMetadata& snapshot = record.metadata;
   const std::string list = snapshot.members.encode();
-  const Metadata metadata{{snapshot.index, snapshot.term, snapshot.members_index, list.size()}, list + record.reference};
+  const Metadata metadata{{snapshot.index, snapshot.term, snapshot.members_index, list.size()},
+                          list + record.reference};
   return write_file(directory / kSnapshotFile, encode_metadata(metadata), 0600);
 }
 

@@ -1,4 +1,4 @@
-// The small files beside the segments: term and vote, and the newest snapshot. Each has a checksum. All functions
+// The small files beside the segments: term and vote, and the latest snapshot. Each has a checksum. All functions
 // block, and what they write is on disk when they return.
 #pragma once
 

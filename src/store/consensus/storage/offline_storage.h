@@ -16,7 +16,7 @@ namespace cc::consensus {
 
 class OfflineStorage final : LogStorage::Delegate {
  public:
-  // requires: folder.prepare() was called
+  // requires: directory.prepare() was called
   explicit OfflineStorage(const LogDirectory& directory) : storage_(io_, directory) { storage_.set_delegate(*this); }
   ~OfflineStorage() override {
     storage_.close();

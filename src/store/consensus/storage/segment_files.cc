@@ -68,7 +68,7 @@ Result<> remove_segment(const Path& path) {
 }
 
 // The sync is for the entries of a process that was killed while it wrote them. The zeros are cut off last: in a short
-// open segment, a damaged header looks like an interrupted write. In a closed one, bytes after its entries are ignored.
+// open segment, a corrupt header looks like an interrupted write. In a closed one, bytes after its entries are ignored.
 Result<> close_segment(const Path& path, int fd, std::size_t end, const ClosedSegment& range) {
   const Path closed = range.path(path.parent_path());
   if (::fdatasync(fd) != 0) return disk_error(errors::RaftFileClose{}, path, errno);
@@ -133,7 +133,8 @@ BlockWrite OpenSegment::stage_entries(Index first_index, std::span<const Entry> 
 }
 
 void OpenSegment::commit_staged() {
-  const std::size_t last_block = staged_end_offset_ / kBlockBytes * kBlockBytes - end_offset_ / kBlockBytes * kBlockBytes;
+  const std::size_t last_block =
+      staged_end_offset_ / kBlockBytes * kBlockBytes - end_offset_ / kBlockBytes * kBlockBytes;
   std::memmove(buffer_.get(), buffer_.get() + last_block, staged_end_offset_ % kBlockBytes);
   entry_count_ += staged_entry_count_;
   end_offset_ = staged_end_offset_;
@@ -152,15 +153,17 @@ Result<bool> close_open_segments(const Path& directory) {
     TRY(std::string bytes, read_file(path));
     SegmentContent decoded = decode_segment(std::move(bytes));
     if (decoded.entries.empty() && decoded.trailing_bytes == 0) continue;
-    const bool follows = list.closed.empty() || decoded.entries.empty() || decoded.first_index == list.closed.back().last + 1;
+    const bool follows =
+        list.closed.empty() || decoded.entries.empty() || decoded.first_index == list.closed.back().last + 1;
     if (used || !follows) return corrupt_log_error(errors::RaftSegmentDoesNotContinue{.file = path.string()});
-    if (decoded.corrupt) return corrupt_log_error(errors::RaftSegmentDamaged{.file = path.string(), .offset = decoded.end_offset});
+    if (decoded.corrupt)
+      return corrupt_log_error(errors::RaftSegmentDamaged{.file = path.string(), .offset = decoded.end_offset});
     used = path;
     content = std::move(decoded);
   }
   if (content.trailing_bytes != 0) {
     kLog.warn("dropped an unfinished write at the end of the log; nothing in it was acknowledged",
-             {{"file", used->string()}, {"offset", content.end_offset}, {"bytes", content.trailing_bytes}});
+              {{"file", used->string()}, {"offset", content.end_offset}, {"bytes", content.trailing_bytes}});
   }
   for (const Path& path : list.open) {
     if (path != used || content.entries.empty()) TRYV(remove_segment(path));
@@ -171,7 +174,8 @@ Result<bool> close_open_segments(const Path& directory) {
   }
   const UniqueFd file(::open(used->c_str(), O_WRONLY | O_CLOEXEC));
   if (file.get() < 0) return disk_error(errors::RaftFileOpen{}, *used, errno);
-  TRYV(close_segment(*used, file.get(), content.end_offset, {content.first_index, content.first_index + content.entries.size() - 1}));
+  TRYV(close_segment(*used, file.get(), content.end_offset,
+                     {content.first_index, content.first_index + content.entries.size() - 1}));
   return true;
 }
 
@@ -195,14 +199,15 @@ Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadat
     SegmentContent content = decode_segment(std::move(bytes));
     const std::size_t count = segment.last - segment.first + 1;
     if (content.first_index != segment.first || content.entries.size() < count)
-      return corrupt_log_error(errors::RaftSegmentDamaged{.file = segment.path(directory).string(), .offset = content.end_offset});
+      return corrupt_log_error(
+          errors::RaftSegmentDamaged{.file = segment.path(directory).string(), .offset = content.end_offset});
     content.entries.resize(count);
     std::ranges::move(content.entries, std::back_inserter(stored.entries));
   }
   // Raft, section 7: a log that does not have the last entry of the snapshot is discarded as a whole.
-  const bool continues_snapshot =
-      stored.first_index == snapshot.index + 1 || (snapshot.index <= list.closed.back().last &&
-                                             stored.entries[snapshot.index - stored.first_index].term == snapshot.term);
+  const bool continues_snapshot = stored.first_index == snapshot.index + 1 ||
+                                  (snapshot.index <= list.closed.back().last &&
+                                   stored.entries[snapshot.index - stored.first_index].term == snapshot.term);
   TRYV(remove_segments_before(directory, stored.first_index));
   if (continues_snapshot) return stored;
   TRYV(truncate_segments(directory, 0));
@@ -219,7 +224,8 @@ Result<> truncate_segments(const Path& directory, Index from_index) {
   TRY(const SegmentList list, list_segments(directory));
   for (const ClosedSegment& segment : list.closed | std::views::reverse) {
     if (segment.last < from_index) break;
-    if (segment.first < from_index) return move_file(segment.path(directory), ClosedSegment{segment.first, from_index - 1}.path(directory));
+    if (segment.first < from_index)
+      return move_file(segment.path(directory), ClosedSegment{segment.first, from_index - 1}.path(directory));
     TRYV(remove_segment(segment.path(directory)));
     TRYV(sync_directory(directory));
   }

@@ -1,4 +1,4 @@
-// The segments in the folder of the log. All functions block.
+// The segments in the directory of the log. All functions block.
 //
 // The segment that is being written, and a spare one, are named "open-N". A closed one is named after its first and
 // last entry; entries in it after that one do not count. A segment is closed before the next one is written to.
@@ -12,8 +12,8 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "base/system/unique_fd.h"
 #include "base/system/file.h"
+#include "base/system/unique_fd.h"
 #include "store/consensus/storage/entry.h"
 
 namespace cc::consensus {
@@ -55,7 +55,7 @@ class OpenSegment {
 };
 
 // Closes the segment that a crash left open, without an unfinished write at its end. Returns whether there are entries.
-// corruption if it is damaged; then no file is changed.
+// corruption if it is corrupt; then no file is changed.
 Result<bool> close_open_segments(const Path& directory);
 
 struct StoredEntries {
@@ -63,7 +63,7 @@ struct StoredEntries {
   std::deque<Entry> entries;
 };
 // Reads the closed segments. Removes those that `snapshot` has replaced, which a crash can leave behind. corruption if
-// a segment is damaged, or entries after the snapshot are missing.
+// a segment is corrupt, or entries after the snapshot are missing.
 Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadata& snapshot);
 
 // Writes a closed segment with the first entry of a log.

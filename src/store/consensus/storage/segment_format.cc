@@ -67,7 +67,7 @@ bool ends_inside_header(std::string_view bytes, std::size_t end) {
   const auto count = get_little_endian<std::uint64_t>(header.substr(kChecksumBytes));
   header.remove_prefix(kChecksumBytes + kEntryCountBytes);
   if (header.size() / kEntryHeaderBytes >= count) return false;
-  // With a damaged count, these would be the data of a complete batch.
+  // With a corrupt count, these would be the data of a complete batch.
   for (; header.size() >= kEntryHeaderBytes; header.remove_prefix(kEntryHeaderBytes)) {
     const auto kind = get_little_endian<std::uint32_t>(header.substr(8));
     if (kind == 0 || kind > std::to_underlying(EntryKind::membership)) return false;
@@ -133,7 +133,8 @@ SegmentContent decode_segment(std::string file_content) {
   if (bytes.starts_with(encode_segment_header(first_index))) {
     content.first_index = first_index;
     content.end_offset = kSegmentHeaderBytes;
-    for (StoredBatch batch; (batch = parse_batch(bytes.substr(content.end_offset))).intact; content.end_offset += batch.size) {
+    for (StoredBatch batch; (batch = parse_batch(bytes.substr(content.end_offset))).intact;
+         content.end_offset += batch.size) {
       for (; !batch.entry_headers.empty(); batch.entry_headers.remove_prefix(kEntryHeaderBytes)) {
         const auto kind = get_little_endian<std::uint32_t>(batch.entry_headers.substr(8));
         const auto size = get_little_endian<std::uint32_t>(batch.entry_headers.substr(12));

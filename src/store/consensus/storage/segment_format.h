@@ -29,10 +29,10 @@ void encode_batch(std::span<const Entry> entries, char* out);
 
 struct SegmentContent {
   Index first_index = 0;
-  std::vector<Entry> entries;  // of the intact batches at the beginning; they share the file's bytes
-  std::size_t end_offset = 0;         // offset after these batches
-  std::size_t trailing_bytes = 0;        // bytes from there to the last one that is not zero
-  bool corrupt = false;        // an interrupted write does not explain the rest
+  std::vector<Entry> entries;      // of the intact batches at the beginning; they share the file's bytes
+  std::size_t end_offset = 0;      // offset after these batches
+  std::size_t trailing_bytes = 0;  // bytes from there to the last one that is not zero
+  bool corrupt = false;            // an interrupted write does not explain the rest
 };
 SegmentContent decode_segment(std::string file_content);
 

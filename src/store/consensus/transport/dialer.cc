@@ -125,8 +125,8 @@ Task<bool> Dialer::try_addresses(Attempt& attempt, IpAddresses addresses) {
     if (attempt.target.interrupted) break;
     if (attempt.outcomes.contains(address)) continue;
     DialResult channel = co_await try_address(attempt, address);
-    const bool accepts =
-        channel && !(*channel)->peer_hello().rejection && (*channel)->peer_hello().node_info.node_id == attempt.target.peer.id;
+    const bool accepts = channel && !(*channel)->peer_hello().rejection &&
+                         (*channel)->peer_hello().node_info.node_id == attempt.target.peer.id;
     attempt.outcomes.emplace(address, std::move(channel));
     if (accepts) co_return true;
   }

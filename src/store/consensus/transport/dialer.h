@@ -26,14 +26,14 @@ struct DialTarget {
 
   const Peer peer;
   // Set by the caller; used only if the node has a host name:
-  IpAddresses candidate_ips;            // where it may be; tried before its name is resolved
+  IpAddresses candidate_ips;          // where it may be; tried before its name is resolved
   bool try_headless_service = false;  // last, try all addresses of headless_service_name()
-  bool interrupted = false;       // the running dial() tries no further address
+  bool interrupted = false;           // the running dial() tries no further address
 
   // Set by dial():
   asio::ip::address current_ip;  // the current or last address
   NodeSocket* node_socket = nullptr;
-  bool in_handshake = false;                                        // the running dial() has its TCP connection
+  bool in_handshake = false;  // the running dial() has its TCP connection
   std::map<std::string, std::future<Result<IpAddresses>>> dns_lookups_by_host;  // unfinished ones, by host name
 };
 

@@ -129,19 +129,19 @@ Result<Hello> decode_hello(std::string_view bytes) {
   if (!in || in->node().empty() || in->address().contains('\0')) return unknown_format_error(errors::PeerHello{});
   TRYV(validate_site_name(in->site()));
   Hello hello{.node_info = {.member_id = in->member_id(),
-                       .restore_id = in->restore_id(),
-                       .address = in->address(),
-                       .site = in->site(),
-                       .cluster_id = in->cluster_id(),
-                       .bootstrapped = in->bootstrapped(),
-                       .initial_members = in->initial_members(),
-                       .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
-                       .command_versions = {.supported = in->supported_version(), .active = in->active_version()},
-                       .encryption_public_key = in->settings_id(),
-                       .missing_state = in->missing_state(),
-                       .first_index = in->first_index(),
-                       .restoring = in->restoring(),
-                       .observer_only = in->observer_only()},
+                            .restore_id = in->restore_id(),
+                            .address = in->address(),
+                            .site = in->site(),
+                            .cluster_id = in->cluster_id(),
+                            .bootstrapped = in->bootstrapped(),
+                            .initial_members = in->initial_members(),
+                            .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
+                            .command_versions = {.supported = in->supported_version(), .active = in->active_version()},
+                            .encryption_public_key = in->settings_id(),
+                            .missing_state = in->missing_state(),
+                            .first_index = in->first_index(),
+                            .restoring = in->restoring(),
+                            .observer_only = in->observer_only()},
               .process_id = in->process_id(),
               .is_configured_peer = in->is_configured_peer()};
   TRY(hello.node_info.node_id, NodeId::parse(in->node(), kSubject));
@@ -149,7 +149,8 @@ Result<Hello> decode_hello(std::string_view bytes) {
   if (in->join_as() == peer::Hello::OBSERVER) hello.node_info.join_as = MemberType::observer;
   if (in->has_survivor()) {
     const peer::Hello::Survivor& survivor = in->survivor();
-    hello.node_info.survivor_info = SurvivorInfo{.is_voter = survivor.is_voter(), .last_entry = {.term = survivor.term(), .index = survivor.index()}};
+    hello.node_info.survivor_info = SurvivorInfo{.is_voter = survivor.is_voter(),
+                                                 .last_entry = {.term = survivor.term(), .index = survivor.index()}};
   }
   if (in->has_rejection()) hello.rejection = rejection_from_wire(in->rejection());
   if (!in->target_node().empty()) {

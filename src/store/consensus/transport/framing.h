@@ -56,18 +56,18 @@ class RecordReader {
 
  private:
   std::string input_;
-  std::size_t offset_ = 0;            // position in input_
-  std::optional<Record> record_;  // an incomplete record
-  std::size_t remaining_bytes_ = 0;       // number of missing bytes of its content
+  std::size_t offset_ = 0;           // position in input_
+  std::optional<Record> record_;     // an incomplete record
+  std::size_t remaining_bytes_ = 0;  // number of missing bytes of its content
 };
 
 // The first record of each side, repeated when its content changes.
 struct Hello {
   NodeInfo node_info;
-  std::string process_id;          // random id of this process: distinguishes two processes with one node id
-  bool is_configured_peer = false;           // this node was configured to connect to the other one
-  std::optional<Error> rejection;  // this node has read the other's hello, and rejects it
-  NodeId target_node{};                   // the node for which the connection is meant; empty: unknown
+  std::string process_id;           // random id of this process: distinguishes two processes with one node id
+  bool is_configured_peer = false;  // this node was configured to connect to the other one
+  std::optional<Error> rejection;   // this node has read the other's hello, and rejects it
+  NodeId target_node{};             // the node for which the connection is meant; empty: unknown
   // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
   std::map<NodeId, std::string> peer_ips{};
 };

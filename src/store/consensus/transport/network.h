@@ -31,7 +31,7 @@
 
 namespace cc::consensus {
 
-// What a member has left after most voters have lost their data folders.
+// What a member has left after most voters have lost their data directories.
 struct SurvivorInfo {
   bool is_voter = false;
   Log::EntryId last_entry;
@@ -41,24 +41,24 @@ struct SurvivorInfo {
 // The data that a node reports about itself on each connection.
 struct NodeInfo {
   NodeId node_id;
-  MemberId member_id = 0;  // member id of its data folder
-  // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
+  MemberId member_id = 0;  // member id of its data directory
+  // Distinguishes directories that were restored from the same backup, and so have the same member id; 0: not restored.
   std::uint64_t restore_id = 0;
-  std::string address;  // address for the other nodes
-  std::string site{};   // Options::site
-  std::string cluster_id;    // StateMachine::cluster_id()
+  std::string address;        // address for the other nodes
+  std::string site{};         // Options::site
+  std::string cluster_id;     // StateMachine::cluster_id()
   bool bootstrapped = false;  // it has the log of an existing group
-  // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
+  // Before a group is formed: its initial members, and the ids of their data directories as far as known to this node.
   std::string initial_members;
   std::vector<MemberId> initial_member_ids;
   StateMachine::CommandVersions command_versions;
-  std::string encryption_public_key;              // Options::encryption_public_key
-  bool missing_state = false;             // RaftNode::missing_state()
-  Index first_index = 0;                // of its log, while it lacks the state; otherwise 0
-  std::optional<MemberType> join_as{};  // Options::join_as, until it has the log of a group
-  bool restoring = false;                // Options::restore, likewise
-  std::optional<SurvivorInfo> survivor_info{};   // set while it sees that the majority is lost
-  bool observer_only = false;           // Options::observer_only, or the receiver sees OU=observer in its certificate
+  std::string encryption_public_key;            // Options::encryption_public_key
+  bool missing_state = false;                   // RaftNode::missing_state()
+  Index first_index = 0;                        // of its log, while it lacks the state; otherwise 0
+  std::optional<MemberType> join_as{};          // Options::join_as, until it has the log of a group
+  bool restoring = false;                       // Options::restore, likewise
+  std::optional<SurvivorInfo> survivor_info{};  // set while it sees that the majority is lost
+  bool observer_only = false;  // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
 
 class Network {
@@ -98,17 +98,18 @@ class Network {
   virtual void set_peers(std::vector<Peer> peers) = 0;
   // Any thread. Sets the data about this node; connected nodes get it.
   virtual void set_local_info(NodeInfo info) = 0;
-  // Any thread. Closes the connections with a node and sends the reason: Receiver::on_rejected() is called there. The node
-  // tries again.
+  // Any thread. Closes the connections with a node and sends the reason: Receiver::on_rejected() is called there. The
+  // node tries again.
   virtual void reject_peer(NodeId node, Error error) = 0;
   // Any thread; cheap, does not block. The message is dropped when the node is not connected, or its queue is full
   // (send_queues.h). At most 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
-  // Any thread. Fetches the file `name` from the offered folder of another node to the new file `destination`, which is
-  // synced. Runs `callback` once on the network thread, at the latest when the network ends. After an error there is no
-  // such file. not_found: the other node has none; already_exists: `destination` exists; timeout: no progress for four times
-  // the timeout.
-  virtual void fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) = 0;
+  // Any thread. Fetches the file `name` from the offered directory of another node to the new file `destination`, which
+  // is synced. Runs `callback` once on the network thread, at the latest when the network ends. After an error there is
+  // no such file. not_found: the other node has none; already_exists: `destination` exists; timeout: no progress for
+  // four times the timeout.
+  virtual void fetch_file(const Peer& from, std::string name, Path destination,
+                          std::move_only_function<void(Result<>)> callback) = 0;
   // Any thread. Reads the TLS files again, for new connections. On an error the old files stay in use.
   virtual Result<> reload_tls() = 0;
   // Any thread. When this node's own certificate expires; nullopt without TLS.
@@ -116,21 +117,23 @@ class Network {
 };
 
 struct NetworkOptions {
-  std::string listen_address;                                    // host:port
+  std::string listen_address;                            // host:port
   std::string secret;                                    // at least 32 random characters
   std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
-  Path snapshot_dir;  // the folder that is offered; only plain files whose names are 1 to 20 digits
+  Path snapshot_dir;  // the directory that is offered; only plain files whose names are 1 to 20 digits
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   SynchronizedClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
-  Path address_cache_file{};        // see peer_address_cache.h; empty: none
-  // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
+  Path address_cache_file{};           // see peer_address_cache.h; empty: none
+  // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of
+  // failing.
   bool allow_wildcard_fallback = false;
 };
 
 // Over TCP, on its own thread. Listens immediately: unavailable when the address cannot be used, invalid_argument for
 // an invalid TLS file or an empty secret. `receiver` must outlive the network.
-Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info, Network::Receiver& receiver);
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info,
+                                                  Network::Receiver& receiver);
 
 }  // namespace cc::consensus

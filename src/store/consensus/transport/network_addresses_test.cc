@@ -1,7 +1,7 @@
 // Tests nodes whose names DNS does not know, as after a change of their addresses.
 #include "store/consensus/transport/dialer.h"
-#include "store/consensus/transport/peer_address_cache.h"
 #include "store/consensus/transport/network_fixture.h"
+#include "store/consensus/transport/peer_address_cache.h"
 
 namespace cc::consensus {
 namespace {

@@ -47,7 +47,7 @@ TEST_F(FileTest, TransfersSeveralFilesAndMessagesAtOnce) {
     auto done = std::make_shared<std::promise<Result<>>>();
     all.push_back(done->get_future());
     (*node1)->fetch_file(node2->peer(), std::to_string(i), temp_dir.path() / ("copy" + std::to_string(i)),
-                  [done](Result<> result) { done->set_value(std::move(result)); });
+                         [done](Result<> result) { done->set_value(std::move(result)); });
   }
   EXPECT_TRUE(node1->send_until_received(*node2, "meanwhile"));
   for (std::size_t i = 0; i < 5; ++i) {

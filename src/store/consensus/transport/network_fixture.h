@@ -86,7 +86,8 @@ class TestNode final : public Network::Receiver {
     for (int i = 0; i < 6000; ++i) {
       sender->send(id(), text);
       MutexLock lock(mutex);
-      if (changed.wait_for(lock, milliseconds(10), [&]() REQUIRES(mutex) { return has_message(sender.id(), text); })) return true;
+      if (changed.wait_for(lock, milliseconds(10), [&]() REQUIRES(mutex) { return has_message(sender.id(), text); }))
+        return true;
     }
     return false;
   }
@@ -109,8 +110,10 @@ class TestNode final : public Network::Receiver {
   }
   // Waits for the first refusal.
   std::pair<Peer, Error> wait_for_rejection() {
-    if (!wait_until([&]() REQUIRES(mutex) { return !rejections.empty(); })) ADD_FAILURE() << "node " << id().text() << " was not refused";
-    return with_lock([&]() REQUIRES(mutex) { return rejections.empty() ? std::pair<Peer, Error>{} : rejections.front(); });
+    if (!wait_until([&]() REQUIRES(mutex) { return !rejections.empty(); }))
+      ADD_FAILURE() << "node " << id().text() << " was not refused";
+    return with_lock(
+        [&]() REQUIRES(mutex) { return rejections.empty() ? std::pair<Peer, Error>{} : rejections.front(); });
   }
   bool has_message(NodeId from, const std::string& text) const REQUIRES(mutex) {
     const auto found = messages.find(from);
@@ -118,7 +121,8 @@ class TestNode final : public Network::Receiver {
   }
   Result<> fetch_file(const Peer& from, std::string name, const Path& destination) {
     std::promise<Result<>> done;
-    network->fetch_file(from, std::move(name), destination, [&](Result<> result) { done.set_value(std::move(result)); });
+    network->fetch_file(from, std::move(name), destination,
+                        [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
   }
 
@@ -167,7 +171,9 @@ class NetworkFixture : public testing::Test {
     b.start();
     connect(a, b);
   }
-  static bool are_connected(TestNode& a, TestNode& b) { return a.send_until_received(b, "hello") && b.send_until_received(a, "hello"); }
+  static bool are_connected(TestNode& a, TestNode& b) {
+    return a.send_until_received(b, "hello") && b.send_until_received(a, "hello");
+  }
 
   TempDirectory temp_dir;
 };

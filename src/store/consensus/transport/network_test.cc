@@ -100,7 +100,9 @@ TEST_F(NetworkTest, KeepsTheOrderOfEachThread) {
     }
   }
   for (int thread = 0; thread < kThreads; ++thread) {
-    ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(1, std::to_string(thread) + " " + std::to_string(kMessagesPerThread - 1)); }));
+    ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) {
+      return node2->has_message(1, std::to_string(thread) + " " + std::to_string(kMessagesPerThread - 1));
+    }));
     std::vector<std::string> expected, came;
     for (int i = 0; i < kMessagesPerThread; ++i)
       expected.push_back(std::to_string(thread) + " " + std::to_string(i));
@@ -202,8 +204,10 @@ TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
   const std::string to_one = reserve_loopback_endpoint(), to_two = reserve_loopback_endpoint();
   node1->start();
   node2->start();
-  const InterceptingProxy first(to_one, node1->peer().address, [&](bool, std::string&) { return !cut_one.exchange(false); });
-  const InterceptingProxy second(to_two, node2->peer().address, [&](bool, std::string&) { return !cut_two.exchange(false); });
+  const InterceptingProxy first(to_one, node1->peer().address,
+                                [&](bool, std::string&) { return !cut_one.exchange(false); });
+  const InterceptingProxy second(to_two, node2->peer().address,
+                                 [&](bool, std::string&) { return !cut_two.exchange(false); });
   (*node1)->set_peers({{2, to_two}});
   (*node2)->set_peers({{1, to_one}});
   ASSERT_TRUE(are_connected(*node1, *node2));
@@ -242,7 +246,8 @@ TEST_F(NetworkTest, FinishesASlowHandshakeWhenTheOtherNodeConnects) {
 }
 
 TEST_F(NetworkTest, ReachesAMovedNodeAtItsNewAddress) {
-  const auto node1 = make_node(1), node2 = make_node(2), moved = std::make_unique<TestNode>(2, reserve_loopback_endpoint(), options());
+  const auto node1 = make_node(1), node2 = make_node(2),
+             moved = std::make_unique<TestNode>(2, reserve_loopback_endpoint(), options());
   node1->start();
   node2->start();
   (*node1)->set_peers({node2->peer()});

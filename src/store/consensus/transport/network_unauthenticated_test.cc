@@ -101,7 +101,8 @@ TEST_F(UnauthenticatedTest, RejectsReplayedMessages) {
   RawClient stranger(node2->peer().address);
   stranger.send(recorded);
   stranger.read_until_closed();
-  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->hello_counts.empty() && node2->messages.empty(); }));
+  EXPECT_TRUE(node2->with_lock(
+      [&]() REQUIRES(node2->mutex) { return node2->hello_counts.empty() && node2->messages.empty(); }));
 }
 
 // After a modified byte, the node ignores the rest of the connection, and connects again.

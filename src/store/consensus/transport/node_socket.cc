@@ -224,8 +224,8 @@ Task<Result<>> NodeSocket::handshake(ConnectionSide side, ConnectionPurpose purp
   if (side == ConnectionSide::dialer) set_alpn_purpose(purpose, tls_stream_.native_handle());
   const OperationGuard operation(*this);
   error_code error;
-  co_await tls_stream_.async_handshake(side == ConnectionSide::dialer ? ssl::stream_base::client : ssl::stream_base::server,
-                                capture_error(error));
+  co_await tls_stream_.async_handshake(
+      side == ConnectionSide::dialer ? ssl::stream_base::client : ssl::stream_base::server, capture_error(error));
   if (error) co_return fail(translate_error(error));
   handshake_done_ = true;
   const std::optional<ConnectionPurpose> agreed = negotiated_purpose(tls_stream_.native_handle());

@@ -97,10 +97,10 @@ class NodeSocket {
   std::list<NodeSocket*>::iterator registry_position_;
   std::optional<SteadyTime> deadline_;
   std::optional<std::chrono::milliseconds> tcp_timeout_, stall_timeout_;
-  std::uint64_t traffic_counter_ = 0;          // grows when the other side acknowledges or sends data
+  std::uint64_t traffic_counter_ = 0;        // grows when the other side acknowledges or sends data
   std::optional<SteadyTime> waiting_since_;  // data waits, and traffic_counter_ has not grown
-  SteadyTime last_progress_at_{};                       // start or last progress of the current operation
-  int pending_operation_count_ = 0;                 // number of running operations
+  SteadyTime last_progress_at_{};            // start or last progress of the current operation
+  int pending_operation_count_ = 0;          // number of running operations
   bool timed_out_ = false;
   bool handshake_done_ = false;
 };

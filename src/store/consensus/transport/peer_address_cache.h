@@ -17,8 +17,8 @@ namespace cc::consensus {
 
 class PeerAddressCache {
  public:
-  // An older file is ignored. DNS has the addresses by then, and a copy of the data folder must not find the nodes of
-  // the original.
+  // An older file is ignored. DNS has the addresses by then, and a copy of the data directory must not find the nodes
+  // of the original.
   static constexpr std::chrono::minutes kMaxFileAge{5};
 
   // `file` empty: nothing is stored. A file that cannot be read or written is no error: DNS still works.

@@ -18,8 +18,8 @@ constexpr int kKeepalivesPerTimeout = 3;  // longer than that of pings, whose an
 
 }  // namespace
 
-PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
-                               SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
+PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello,
+                               Delegate& delegate, SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
                                std::chrono::milliseconds timeout, SynchronizedClock* clock)
     : channel_(std::move(channel)),
       sent_hello_(encode(sent_hello)),
@@ -56,7 +56,8 @@ Result<> PeerConnection::process_input() {
 // On a thin link, heartbeats and pings wait behind a long message for minutes. Its bytes take their place.
 void PeerConnection::report_partial_message() {
   const SteadyTime now = last_contact();
-  if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout) enqueue_record(RecordType::pong, {});
+  if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout)
+    enqueue_record(RecordType::pong, {});
   if (!channel_->has_partial_message()) return;
   if (!partial_message_since_) partial_message_since_ = now;
   if (now - *partial_message_since_ < timeout_ / kProgressReportsPerTimeout) return;

@@ -31,7 +31,8 @@ class PeerConnection {
     ~Delegate() = default;
   };
 
-  // `queue` is null for an acceptor. `sent_hello`: the hello that this node has sent. `timeout`, `clock`: see NetworkOptions.
+  // `queue` is null for an acceptor. `sent_hello`: the hello that this node has sent. `timeout`, `clock`: see
+  // NetworkOptions.
   PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello sent_hello, Delegate& delegate,
                  SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
                  SynchronizedClock* clock);
@@ -40,7 +41,7 @@ class PeerConnection {
   static Task<> run_receive_loop(std::shared_ptr<PeerConnection> self);
   static Task<> run_send_loop(std::shared_ptr<PeerConnection> self);
 
-  void wake_sender();                         // the queue is not empty any more
+  void wake_sender();                   // the queue is not empty any more
   void send_hello(const Hello& hello);  // only if it has changed
   void ping();
   void reject(const Error& error);  // sends the reason, then closes
@@ -53,8 +54,8 @@ class PeerConnection {
   std::optional<asio::ip::address> peer_ip() { return channel_->node_socket().peer_ip(); }
   SteadyTime last_contact() const { return channel_->last_contact(); }
   bool is_closed() const { return closed_; }
-  bool was_rejected() const { return was_rejected_; }  // by either side
-  const std::string& close_reason() const { return close_reason_; }    // why it ended, as half a sentence
+  bool was_rejected() const { return was_rejected_; }                // by either side
+  const std::string& close_reason() const { return close_reason_; }  // why it ended, as half a sentence
 
  private:
   Result<> process_input();
@@ -72,12 +73,13 @@ class PeerConnection {
   const std::shared_ptr<SendQueues::SendQueue> queue_;
   const std::chrono::milliseconds timeout_;
   SynchronizedClock* const clock_;
-  asio::steady_timer send_signal_;  // cancelled when there is data to send
-  std::string control_buffer_;                   // records that are sent before the next message
-  std::string send_buffer_;                   // data being sent
-  SendQueues::Usage send_buffer_usage_;         // the messages of the queue that end in send_buffer_
-  SteadyTime last_control_sent_at_ = steady_now();            // the last record about the connection
-  std::optional<SteadyTime> partial_message_since_;   // since the incomplete message began to arrive, or was last reported
+  asio::steady_timer send_signal_;                  // cancelled when there is data to send
+  std::string control_buffer_;                      // records that are sent before the next message
+  std::string send_buffer_;                         // data being sent
+  SendQueues::Usage send_buffer_usage_;             // the messages of the queue that end in send_buffer_
+  SteadyTime last_control_sent_at_ = steady_now();  // the last record about the connection
+  std::optional<SteadyTime>
+      partial_message_since_;  // since the incomplete message began to arrive, or was last reported
   std::string close_reason_;
   bool was_idle_at_last_check_ = false;
   bool rejecting_ = false, was_rejected_ = false, closed_ = false;

@@ -22,9 +22,9 @@ constexpr std::chrono::minutes kDialWarningInterval{1};
 // DNS keeps the first answer for the name of a Service, so that should be asked only when it has the new pods.
 constexpr std::chrono::seconds kServiceSearchDelay{3};
 constexpr std::size_t kMaxCandidateIps = 4;  // each wrong one can take the whole timeout
-constexpr int kRedialTimeoutDivisor = 8;          // part of the timeout in which a running node accepts a new connection
-constexpr int kPingsPerTimeout = 4;               // within the timeout
-constexpr int kIdleTimeoutFactor = 4;             // multiple of the timeout after which a silent node is disconnected
+constexpr int kRedialTimeoutDivisor = 8;     // part of the timeout in which a running node accepts a new connection
+constexpr int kPingsPerTimeout = 4;          // within the timeout
+constexpr int kIdleTimeoutFactor = 4;        // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
   boost::system::error_code ignored;
@@ -41,13 +41,15 @@ Error cluster_mismatch_error(const NodeInfo& rejecter, const NodeInfo& rejected)
 }
 
 Error version_too_old_error(const NodeInfo& node, const StateMachine::CommandVersions& cluster_versions) {
-  return errors::NodeTooOldForCluster{.used = cluster_versions.active, .node = node.node_id.text(), .known = node.command_versions.supported};
+  return errors::NodeTooOldForCluster{
+      .used = cluster_versions.active, .node = node.node_id.text(), .known = node.command_versions.supported};
 }
 
 }  // namespace
 
 struct PeerConnectionManager::OutboundPeer {
-  OutboundPeer(asio::io_context& io, const Peer& peer, bool configured) : target(peer), is_configured(configured), redial_timer(io) {}
+  OutboundPeer(asio::io_context& io, const Peer& peer, bool configured)
+      : target(peer), is_configured(configured), redial_timer(io) {}
   NodeId node() const { return target.peer.id; }
 
   DialTarget target;
@@ -56,20 +58,22 @@ struct PeerConnectionManager::OutboundPeer {
   bool redial_immediately = false;  // dial again without a pause
   asio::steady_timer redial_timer;
   milliseconds delay = kMinRedialDelay;
-  SteadyTime started_at{};                // start of the last attempt
-  SteadyTime warned_at{};               // the last warning that it cannot be reached
-  unsigned denied_count = 0;         // number of consecutive attempts with permission_denied
-  std::optional<SteadyTime> disconnected_at;    // when the connection ended; reset by a new one, or by Receiver::on_peer_exited()
+  SteadyTime started_at{};    // start of the last attempt
+  SteadyTime warned_at{};     // the last warning that it cannot be reached
+  unsigned denied_count = 0;  // number of consecutive attempts with permission_denied
+  std::optional<SteadyTime>
+      disconnected_at;         // when the connection ended; reset by a new one, or by Receiver::on_peer_exited()
   bool redial_failed = false;  // an attempt since then has failed
   SteadyTime unconnected_since = steady_now();
-  std::optional<asio::ip::address> unreachable_source;  // the node connects from there, but does not listen: a proxy, or NAT
+  std::optional<asio::ip::address>
+      unreachable_source;  // the node connects from there, but does not listen: a proxy, or NAT
   std::shared_ptr<PeerConnection> connection;
 };
 
 PeerConnectionManager::PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
-                                 UnauthenticatedConnections& unauthenticated, NodeInfo local_info,
-                                 Network::Receiver& receiver, milliseconds timeout, SynchronizedClock* clock,
-                                 Path address_cache_file)
+                                             UnauthenticatedConnections& unauthenticated, NodeInfo local_info,
+                                             Network::Receiver& receiver, milliseconds timeout,
+                                             SynchronizedClock* clock, Path address_cache_file)
     : io_(io),
       tasks_(tasks),
       dialer_(dialer),
@@ -110,7 +114,8 @@ void PeerConnectionManager::set_local_info(NodeInfo info) {
   }
   for (const auto& [node, outbound] : outbound_peers_) {
     if (!outbound->connection) continue;
-    if (auto accepted = validate_hello(outbound->connection->peer_hello()); !accepted) outbound->connection->reject(accepted.error());
+    if (auto accepted = validate_hello(outbound->connection->peer_hello()); !accepted)
+      outbound->connection->reject(accepted.error());
   }
   broadcast_hello();
 }
@@ -150,7 +155,8 @@ void PeerConnectionManager::update_dial_back(const NodeId& node) {
   const auto outbound = outbound_peers_.find(node);
   if (outbound != outbound_peers_.end() && outbound->second->is_configured) return;
   const auto in = inbound_connections_.find(node);
-  const bool needs_dial_back = in != inbound_connections_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
+  const bool needs_dial_back =
+      in != inbound_connections_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
   const std::string address = needs_dial_back ? in->second->peer_hello().node_info.address : "";
   if (outbound != outbound_peers_.end() && outbound->second->target.peer.address != address) disconnect(node);
   if (!address.empty() && !outbound_peers_.contains(node)) dial({node, address}, false);
@@ -167,7 +173,8 @@ void PeerConnectionManager::redial_now(const NodeId& node) {
   const bool has_moved = source && *source != outbound.target.current_ip;
   if (has_moved) outbound.target.interrupted = true;
   // Two distant nodes that dial each other at the same time would otherwise cancel their handshakes again and again.
-  if (!outbound.target.in_handshake && (has_moved || steady_now() - outbound.started_at > kDialTimeout)) outbound.target.cancel_dial();
+  if (!outbound.target.in_handshake && (has_moved || steady_now() - outbound.started_at > kDialTimeout))
+    outbound.target.cancel_dial();
 }
 
 // --- identity ---
@@ -195,8 +202,10 @@ Result<> PeerConnectionManager::validate_hello(const Hello& remote) const {
     return fail(errors::NodeIdAlreadyRunning{.node = local});
   }
   if (is_cluster_mismatch(remote.node_info)) return fail(cluster_mismatch_error(local_info_, remote.node_info));
-  if (remote.node_info.command_versions.supported < local_info_.command_versions.active) return fail(version_too_old_error(remote.node_info, local_info_.command_versions));
-  if (local_info_.command_versions.supported < remote.node_info.command_versions.active) return fail(version_too_old_error(local_info_, remote.node_info.command_versions));
+  if (remote.node_info.command_versions.supported < local_info_.command_versions.active)
+    return fail(version_too_old_error(remote.node_info, local_info_.command_versions));
+  if (local_info_.command_versions.supported < remote.node_info.command_versions.active)
+    return fail(version_too_old_error(local_info_, remote.node_info.command_versions));
   return {};
 }
 
@@ -204,9 +213,11 @@ bool PeerConnectionManager::is_cluster_mismatch(const NodeInfo& remote) const {
   return !remote.cluster_id.empty() && !local_info_.cluster_id.empty() && remote.cluster_id != local_info_.cluster_id;
 }
 
-bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_view process_id, SteadyTime active_since) {
+bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_view process_id,
+                                              SteadyTime active_since) {
   const auto is_another = [&](const std::shared_ptr<PeerConnection>& connection) {
-    return connection && !connection->is_closed() && connection->peer_hello().process_id != process_id && connection->last_contact() >= active_since;
+    return connection && !connection->is_closed() && connection->peer_hello().process_id != process_id &&
+           connection->last_contact() >= active_since;
   };
   const auto in = inbound_connections_.find(node);
   const auto outbound = outbound_peers_.find(node);
@@ -232,16 +243,18 @@ Error PeerConnectionManager::node_id_taken_error(const Hello& remote) {
   const auto in = inbound_connections_.find(node);
   const auto outbound = outbound_peers_.find(node);
   const PeerConnection* const connection = in != inbound_connections_.end() ? in->second.get() : nullptr;
-  const ErrorValue address = connection != nullptr           ? ErrorValue(in->second->peer_hello().node_info.address)
-                           : outbound != outbound_peers_.end() ? ErrorValue(outbound->second->target.peer.address)
-                                                    : ErrorValue(errors::PeerAnotherAddress{});
-  return errors::NodeIdTaken{
-      .node = node.text(), .address = address, .connected_to = describe_peer({local_info_.node_id, local_info_.address})};
+  const ErrorValue address = connection != nullptr ? ErrorValue(in->second->peer_hello().node_info.address)
+                             : outbound != outbound_peers_.end() ? ErrorValue(outbound->second->target.peer.address)
+                                                                 : ErrorValue(errors::PeerAnotherAddress{});
+  return errors::NodeIdTaken{.node = node.text(),
+                             .address = address,
+                             .connected_to = describe_peer({local_info_.node_id, local_info_.address})};
 }
 
 // Either node may have the wrong settings, so both report it.
 void PeerConnectionManager::report_cluster_mismatch(const NodeInfo& remote) {
-  if (is_cluster_mismatch(remote)) receiver_.on_rejected({remote.node_id, remote.address}, cluster_mismatch_error(remote, local_info_));
+  if (is_cluster_mismatch(remote))
+    receiver_.on_rejected({remote.node_id, remote.address}, cluster_mismatch_error(remote, local_info_));
 }
 
 // --- incoming connections ---
@@ -251,7 +264,8 @@ Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> chann
   channel->node_socket().set_deadline(steady_now() + timeout_ + kMaxCloseTimeout);
   Hello self = make_hello(node);
   // This node has the former address of another one. The connection must not replace the right one.
-  const bool is_for_other = !channel->peer_hello().target_node.empty() && channel->peer_hello().target_node != local_info_.node_id;
+  const bool is_for_other =
+      !channel->peer_hello().target_node.empty() && channel->peer_hello().target_node != local_info_.node_id;
   if (auto accepted = validate_hello(channel->peer_hello()); !accepted) {
     self.rejection = std::move(accepted).error();
     report_cluster_mismatch(channel->peer_hello().node_info);
@@ -269,7 +283,8 @@ Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> chann
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_,
                                                            nullptr, timeout_, clock_);
   // Messages of the node's previous connection must not arrive after new ones.
-  if (const auto former = inbound_connections_.find(node); former != inbound_connections_.end()) former->second->close();
+  if (const auto former = inbound_connections_.find(node); former != inbound_connections_.end())
+    former->second->close();
   inbound_connections_[node] = connection;
   const auto outbound = outbound_peers_.find(node);
   if (outbound != outbound_peers_.end() && outbound->second->connection &&
@@ -283,10 +298,12 @@ Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> chann
   connection->send_hello(make_hello(node));
   tasks_.spawn("send to a connected node", PeerConnection::run_send_loop(connection));
   co_await PeerConnection::run_receive_loop(connection);
-  kLog.debug("a node's connection ended", {{"node", node.text()}, {"address", remote_address}, {"reason", connection->close_reason()}});
+  kLog.debug("a node's connection ended",
+             {{"node", node.text()}, {"address", remote_address}, {"reason", connection->close_reason()}});
   if (const auto it = inbound_connections_.find(node); it != inbound_connections_.end() && it->second == connection) {
     inbound_connections_.erase(it);
-    if (const auto remote = outbound_peers_.find(node); remote != outbound_peers_.end()) report_if_exited(*remote->second, steady_now());
+    if (const auto remote = outbound_peers_.find(node); remote != outbound_peers_.end())
+      report_if_exited(*remote->second, steady_now());
     if (!stopping_) update_dial_back(node);
   }
 }
@@ -324,7 +341,8 @@ void PeerConnectionManager::cache_address(OutboundPeer& outbound) {
   const DialTarget& target = outbound.target;
   if (!has_host_name(target.peer)) return;
   address_cache_.update(target.peer, target.current_ip);
-  if (const auto source = find_source_ip(target.peer); source && *source != target.current_ip) outbound.unreachable_source = source;
+  if (const auto source = find_source_ip(target.peer); source && *source != target.current_ip)
+    outbound.unreachable_source = source;
 }
 
 Task<> PeerConnectionManager::run_dial_loop(std::shared_ptr<OutboundPeer> outbound) {
@@ -379,8 +397,8 @@ void PeerConnectionManager::report_if_exited(OutboundPeer& outbound, SteadyTime 
 }
 
 // Runs until the connection ends. True when one side rejects the other.
-Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> outbound, std::unique_ptr<SecureChannel> channel,
-                                           Hello sent_hello) {
+Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> outbound,
+                                                 std::unique_ptr<SecureChannel> channel, Hello sent_hello) {
   const Peer& peer = outbound->target.peer;
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) {
@@ -388,8 +406,9 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
     co_return true;
   }
   if (remote.node_info.node_id != peer.id) {
-    receiver_.on_rejected(peer, errors::OtherNodeAtAddress{
-                                .address = peer.address, .found = remote.node_info.node_id.text(), .expected = peer.id.text()});
+    receiver_.on_rejected(
+        peer, errors::OtherNodeAtAddress{
+                  .address = peer.address, .found = remote.node_info.node_id.text(), .expected = peer.id.text()});
     co_return true;
   }
   auto accepted = validate_hello(remote);
@@ -397,8 +416,8 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   if (outbound->stopped || stopping_) co_return false;
 
   const auto queue = accepted ? queues_.open(peer.id) : nullptr;
-  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(sent_hello), *this, queues_,
-                                                           queue, timeout_, clock_);
+  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(sent_hello), *this,
+                                                           queues_, queue, timeout_, clock_);
   tasks_.spawn("speak to a node", PeerConnection::run_send_loop(connection));
   if (!accepted) {
     report_cluster_mismatch(remote.node_info);
@@ -428,7 +447,7 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
   const auto newer = outbound_peers_.find(peer.id);
   if (newer == outbound_peers_.end() || !newer->second->connection) {
     kLog.info("lost the connection to a node",
-             {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->close_reason()}});
+              {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->close_reason()}});
     receiver_.on_disconnected(peer.id);
   }
   if (!connection->was_rejected()) {

@@ -17,8 +17,8 @@
 
 #include "base/async/task.h"
 #include "store/consensus/transport/dialer.h"
-#include "store/consensus/transport/peer_address_cache.h"
 #include "store/consensus/transport/network.h"
+#include "store/consensus/transport/peer_address_cache.h"
 #include "store/consensus/transport/peer_connection.h"
 #include "store/consensus/transport/send_queues.h"
 #include "store/consensus/transport/unauthenticated_connections.h"
@@ -29,8 +29,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
  public:
   // All references must stay valid, and `tasks` must have ended before this is destroyed.
   PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
-                  UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
-                  std::chrono::milliseconds timeout, SynchronizedClock* clock, Path address_cache_file);
+                        UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
+                        std::chrono::milliseconds timeout, SynchronizedClock* clock, Path address_cache_file);
   ~PeerConnectionManager();
 
   void set_peers(const std::vector<Peer>& peers);
@@ -46,7 +46,7 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
 
   void send_queued();
   void tick(SteadyTime now);  // called regularly: sends pings, closes silent connections
-  void stop();           // the tasks end
+  void stop();                // the tasks end
 
  private:
   struct OutboundPeer;
@@ -63,7 +63,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   void broadcast_hello();
   void redial_now(const NodeId& node);
   Task<> run_dial_loop(std::shared_ptr<OutboundPeer> outbound);
-  Task<bool> run_connection(std::shared_ptr<OutboundPeer> outbound, std::unique_ptr<SecureChannel> channel, Hello sent_hello);
+  Task<bool> run_connection(std::shared_ptr<OutboundPeer> outbound, std::unique_ptr<SecureChannel> channel,
+                            Hello sent_hello);
   std::optional<asio::ip::address> find_source_ip(const Peer& peer) const;
   void cache_address(OutboundPeer& outbound);
   bool report_dial_failure(OutboundPeer& outbound, const Error& error);

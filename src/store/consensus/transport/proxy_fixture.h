@@ -71,7 +71,8 @@ class InterceptingProxy {
   // Called with all data in both directions, and may change it. Returns false to close the connection after this data.
   using Interceptor = std::function<bool(bool from_dialer, std::string& bytes)>;
 
-  InterceptingProxy(std::string listen_address, std::string upstream_address, Interceptor interceptor = {}) : upstream_address_(std::move(upstream_address)), interceptor_(std::move(interceptor)) {
+  InterceptingProxy(std::string listen_address, std::string upstream_address, Interceptor interceptor = {})
+      : upstream_address_(std::move(upstream_address)), interceptor_(std::move(interceptor)) {
     const auto host_port = parse_host_and_port(listen_address).value();
     const tcp::endpoint endpoint(boost::asio::ip::make_address(host_port.host), host_port.port);
     acceptor_.open(endpoint.protocol());
@@ -100,7 +101,7 @@ class InterceptingProxy {
     node.connect({boost::asio::ip::make_address(host_port.host), host_port.port}, error);
     while (!error && !stop.stop_requested()) {
       pollfd fds[2] = {{.fd = dialer.native_handle(), .events = POLLIN, .revents = 0},
-                        {.fd = node.native_handle(), .events = POLLIN, .revents = 0}};
+                       {.fd = node.native_handle(), .events = POLLIN, .revents = 0}};
       if (paused) {
         ::poll(nullptr, 0, 5);
         continue;

@@ -38,8 +38,8 @@ SecureChannel::SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::strin
 
 // --- dialer ---
 
-Task<ChannelResult> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket, std::string secret, ConnectionPurpose purpose,
-                                  Hello hello) {
+Task<ChannelResult> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket, std::string secret,
+                                        ConnectionPurpose purpose, Hello hello) {
   CO_TRYV(co_await node_socket->handshake(ConnectionSide::dialer, purpose));
   const std::string expected = node_socket->compute_auth_proof(secret, ConnectionSide::acceptor);
   std::string proof = node_socket->compute_auth_proof(secret, ConnectionSide::dialer);
@@ -56,7 +56,7 @@ Task<ChannelResult> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket,
 // --- acceptor ---
 
 Task<ChannelResult> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret,
-                                    std::string previous_secret) {
+                                          std::string previous_secret) {
   CO_TRY(const bool tls, co_await node_socket->detect_tls());
   if (!tls) co_return fail(errors::PeerIsNoNode{});
   if (auto handshake = co_await node_socket->handshake(ConnectionSide::acceptor); !handshake) {
@@ -68,7 +68,8 @@ Task<ChannelResult> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socke
   std::string proof;
   CO_TRYV(co_await node_socket->read(proof, kProofBytes));
   const auto proves = [&](const std::string& candidate) {
-    return !candidate.empty() && constant_time_equals(proof, node_socket->compute_auth_proof(candidate, ConnectionSide::dialer));
+    return !candidate.empty() &&
+           constant_time_equals(proof, node_socket->compute_auth_proof(candidate, ConnectionSide::dialer));
   };
   if (proves(previous_secret)) secret = std::move(previous_secret);  // the dialer expects a proof of its own secret
   if (!proves(secret)) co_return fail(authentication_error());
@@ -93,7 +94,8 @@ Task<Result<>> SecureChannel::read_hello() {
   if (const auto certificate = node_socket_->peer_certificate()) {
     const std::string& node = peer_hello_.node_info.node_id.text();
     if (!certificate->has_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
-    if (std::ranges::count(certificate->organizational_units, kObserverOrgUnit) > 0) peer_hello_.node_info.observer_only = true;
+    if (std::ranges::count(certificate->organizational_units, kObserverOrgUnit) > 0)
+      peer_hello_.node_info.observer_only = true;
   }
   co_return Result<>{};
 }

@@ -33,7 +33,8 @@ class SecureChannel {
   SteadyTime last_contact() const { return last_contact_; }  // when data last arrived
 
   Task<Result<Record>> read_record();
-  Task<Result<>> write_record(RecordType type, std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
+  Task<Result<>> write_record(RecordType type,
+                              std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
 
   // next() in steps, for callers that handle the records on another thread. One at a time.
   Task<Result<>> fill_read_buffer();  // waits for bytes

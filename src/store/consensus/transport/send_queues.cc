@@ -13,7 +13,9 @@ void SendQueues::Usage::add(std::size_t message_bytes) {
 }
 
 bool SendQueues::Usage::has_capacity_for(std::size_t message_bytes) const {
-  return message_count < kMaxQueuedMessages && (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes < kMaxQueuedSmallBytes : large_message_bytes < kMaxQueuedLargeBytes);
+  return message_count < kMaxQueuedMessages &&
+         (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes < kMaxQueuedSmallBytes
+                                                      : large_message_bytes < kMaxQueuedLargeBytes);
 }
 
 bool SendQueues::enqueue(const NodeId& to, std::string message) {

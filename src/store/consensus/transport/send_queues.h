@@ -17,7 +17,8 @@ class SendQueues {
   // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
   // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
   static constexpr std::size_t kLargeMessageThresholdBytes = 4u << 20;
-  static constexpr std::size_t kMaxQueuedSmallBytes = 64u << 20, kMaxQueuedLargeBytes = 128u << 20, kMaxQueuedMessages = 65536;
+  static constexpr std::size_t kMaxQueuedSmallBytes = 64u << 20, kMaxQueuedLargeBytes = 128u << 20,
+                               kMaxQueuedMessages = 65536;
 
   // Messages, as the limits count them.
   struct Usage {

@@ -117,7 +117,7 @@ Task<Result<>> send_snapshot_file(SecureChannel& channel, const Path& directory,
 }
 
 Task<Result<>> receive_snapshot_file(SecureChannel& channel, std::string_view name, const Path& destination,
-                          std::chrono::milliseconds keepalive_interval, asio::thread_pool& workers) {
+                                     std::chrono::milliseconds keepalive_interval, asio::thread_pool& workers) {
   CHECK(is_snapshot_file_name(name), name);
   CO_TRYV(co_await channel.write_record(RecordType::file_name, name));
   CO_TRY(auto file, co_await offload(workers, [&] { return FileWriter::create(destination, 0600); }));

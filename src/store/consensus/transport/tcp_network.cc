@@ -42,9 +42,10 @@ constexpr std::size_t kWorkers = 2;
 constexpr int kStallTimeoutFactor = 4;  // multiple of the timeout after which a file transfer without progress ends
 
 Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId& self) {
-  TRY(auto tls, load_tls_context(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
-                         options.previous_secret));
-  if (const auto certificate = certificate_info(tls->native_handle()); certificate && !certificate->has_name(self.text()))
+  TRY(auto tls, load_tls_context(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file,
+                                 options.secret, options.previous_secret));
+  if (const auto certificate = certificate_info(tls->native_handle());
+      certificate && !certificate->has_name(self.text()))
     return fail(errors::RaftCertificateLacksNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
   return tls;
 }
@@ -81,8 +82,10 @@ class TcpNetwork final : public Network {
   }
   void send(NodeId to, std::string message) override;
   void fetch_file(const Peer& from, std::string name, Path destination, DoneCallback callback) override {
-    inbox_.post([this, from, name = std::move(name), destination = std::move(destination), callback = std::move(callback)]() mutable {
-      tasks_.spawn("fetch a file", fetch_and_notify(from, std::move(name), std::move(destination), std::move(callback)));
+    inbox_.post([this, from, name = std::move(name), destination = std::move(destination),
+                 callback = std::move(callback)]() mutable {
+      tasks_.spawn("fetch a file",
+                   fetch_and_notify(from, std::move(name), std::move(destination), std::move(callback)));
     });
   }
   Result<> reload_tls() override {
@@ -143,8 +146,7 @@ error_code TcpNetwork::listen_on(const tcp::endpoint& endpoint) {
   error_code error;
   acceptor_.close(error);
   acceptor_.open(endpoint.protocol(), error);
-  if (is_wildcard && error == asio::error::address_family_not_supported)
-    return listen_on({tcp::v4(), endpoint.port()});
+  if (is_wildcard && error == asio::error::address_family_not_supported) return listen_on({tcp::v4(), endpoint.port()});
   if (!error) acceptor_.set_option(Acceptor::reuse_address(true), error);
   if (!error && is_wildcard) acceptor_.set_option(asio::ip::v6_only(false), error);
   if (!error) acceptor_.bind(endpoint, error);
@@ -158,7 +160,8 @@ Result<> TcpNetwork::listen() {
   tcp::endpoint endpoint(asio::ip::make_address(host_port.host, error), host_port.port);
   const bool is_name = error.failed();
   if (is_name) {
-    const auto found = tcp::resolver(io_).resolve(host_port.host, std::to_string(host_port.port), tcp::resolver::passive, error);
+    const auto found =
+        tcp::resolver(io_).resolve(host_port.host, std::to_string(host_port.port), tcp::resolver::passive, error);
     if (!error && !found.empty()) endpoint = found.begin()->endpoint();
   }
   const bool unresolved = error.failed();
@@ -250,7 +253,8 @@ Task<> TcpNetwork::accept() {
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
-    unauthenticated_.warn_throttled("any", fmt::format("connections cannot be accepted: {}", error.message()), steady_now());
+    unauthenticated_.warn_throttled("any", fmt::format("connections cannot be accepted: {}", error.message()),
+                                    steady_now());
     asio::steady_timer pause(io_, kAcceptPause);
     co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
   }
@@ -278,7 +282,8 @@ Task<> TcpNetwork::serve(Socket socket, std::string address) {
 Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
   const NodeId node = channel->peer_hello().node_info.node_id;
   Hello self = connections_.make_hello(node);
-  if (auto accepted = connections_.validate_hello(channel->peer_hello()); !accepted) self.rejection = std::move(accepted).error();
+  if (auto accepted = connections_.validate_hello(channel->peer_hello()); !accepted)
+    self.rejection = std::move(accepted).error();
   const bool rejected = self.rejection.has_value();
   if (!co_await channel->send_hello(self)) co_return;
   if (rejected) {
@@ -295,7 +300,8 @@ Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
 
 Task<> TcpNetwork::fetch_and_notify(Peer from, std::string name, Path destination, DoneCallback callback) {
   auto result = co_await fetch_from(from, name, std::move(destination));
-  if (!result) result = fail(std::move(result).error().with_context(errors::PeerFetchFile{.name = escape_unprintable(name, 40)}));
+  if (!result)
+    result = fail(std::move(result).error().with_context(errors::PeerFetchFile{.name = escape_unprintable(name, 40)}));
   callback(std::move(result));
 }
 
@@ -318,7 +324,8 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
 
 }  // namespace
 
-Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info, Network::Receiver& receiver) {
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info,
+                                                  Network::Receiver& receiver) {
   if (options.secret.empty()) {
     return fail(errors::RaftSecretNeeded{});
   }

@@ -127,7 +127,7 @@ int choose_purpose(SSL*, const unsigned char** out, unsigned char* size, const u
 }  // namespace
 
 Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
-                               std::string_view secret, std::string_view previous_secret) {
+                                       std::string_view secret, std::string_view previous_secret) {
   auto context = std::make_shared<TlsContext>(TlsContext::tls);
   SSL_CTX* const native = context->native_handle();
   SSL_CTX_set_min_proto_version(native, TLS1_3_VERSION);

@@ -24,7 +24,7 @@ using TlsContextPtr = std::shared_ptr<TlsContext>;
 // A context for both sides of connections. invalid_argument if a file is invalid or missing. Dialers use
 // `secret`; acceptors also accept `previous_secret`.
 Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
-                               std::string_view secret, std::string_view previous_secret = {});
+                                       std::string_view secret, std::string_view previous_secret = {});
 bool has_certificate(const TlsContext& context);
 
 // The dialer states the purpose of the connection and the version of the protocol by ALPN (RFC 7301). The handshake

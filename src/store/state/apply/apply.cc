@@ -156,9 +156,11 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
   google::protobuf::Arena arena(memory.data(), memory.size());
   log::Command& encoded_command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
+  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
-  if (encoded_command.operation_case() == log::Command::OPERATION_NOT_SET || declared_version(encoded_command) > options.supported_command_version) {
+  if (encoded_command.operation_case() == log::Command::OPERATION_NOT_SET ||
+      declared_version(encoded_command) > options.supported_command_version) {
     return fail(errors::CommandUnknown{});
   }
 
@@ -185,7 +187,8 @@ Result<std::string> apply_command(Database& database, ApplyState& apply_state, c
   context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
   apply_state.audit_quotas.enforce_limits(context, audited_before);
-  if (!id_used_before && !context.is_outdated) apply_state.idempotency_store.insert(database, options, encoded_command, outcome);
+  if (!id_used_before && !context.is_outdated)
+    apply_state.idempotency_store.insert(database, options, encoded_command, outcome);
   return outcome;
 }
 

@@ -11,7 +11,7 @@
 
 namespace cc::state {
 
-// Returns the encoded outcome. An Error is not a refusal: the command is damaged, or from a newer version.
+// Returns the encoded outcome. An Error is not a refusal: the command is corrupt, or from a newer version.
 Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
                                   std::string_view encoded_command);
 

@@ -12,7 +12,7 @@ namespace {
 // The number of the last record that the state has from this journal.
 std::uint64_t journal_position(ApplyContext& context, const std::string& journal) {
   RowCursor rows = context.db.query("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
-                               context.command.proposer(), journal);
+                                    context.command.proposer(), journal);
   return rows.next() ? rows.get_uint(0) : 0;
 }
 
@@ -31,7 +31,8 @@ void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& r
        .after_json = record.release_number() == 0 ? "" : to_json_string({{"version", record.release_number()}}),
        .attempt_count = std::max<std::uint64_t>(record.count(), 1),
        .node = format_audit_node(context.command, record.forwarded_by())},
-      is_retained ? std::string(kRetainedAuditBucket) : select_attempt_audit_bucket(record.owner().empty() ? record.actor() : record.owner()));
+      is_retained ? std::string(kRetainedAuditBucket)
+                  : select_attempt_audit_bucket(record.owner().empty() ? record.actor() : record.owner()));
   if (is_done && record.action() == AuditAction::login)
     context.apply_state.pending_changes.logins.push_back({.user = record.actor(), .client_ip = record.client_ip()});
 }
@@ -47,7 +48,8 @@ void store_audit_records(ApplyContext& context, const log::RecordAudit& op) {
     store_audit_record(context, record);
   }
   if (is_numbered)
-    context.db.execute("REPLACE INTO journal_position VALUES (?, ?, ?)", context.command.proposer(), op.journal(), position);
+    context.db.execute("REPLACE INTO journal_position VALUES (?, ?, ?)", context.command.proposer(), op.journal(),
+                       position);
 }
 
 }  // namespace cc::state

@@ -6,18 +6,18 @@
 #include <vector>
 
 #include "base/crypto/crypto.h"
-#include "model/errors.h"
 #include "model/encrypted_content.h"
+#include "model/errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
-#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/imported_history.h"
 #include "store/state/apply/pipeline_marks.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/errors.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -33,7 +33,8 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::Item&
   auto draft = find_draft(context.db, address);
   if (!draft) return fail(errors::NoDraftToPublish{.key = address});
   if (item.has_expected_draft()) TRYV(check_draft_precondition(context, &item.expected_draft(), false, address, draft));
-  if (item.require_current_base() && !item.has_expected()) TRYV(check_draft_base_unchanged(context, *draft, planned.before));
+  if (item.require_current_base() && !item.has_expected())
+    TRYV(check_draft_base_unchanged(context, *draft, planned.before));
   // Both must be equal: the same bytes may be valid YAML and invalid JSON.
   if (item.md5() != draft->md5 || item.format() != to_string(draft->format)) {
     return fail(errors::DraftSavedMeanwhile{.key = address});
@@ -62,9 +63,10 @@ void make_tombstone(const LatestRelease& current, Release& release) {
   release.secret = current.secret;
 }
 
-// Whether the same content is already published. `same_content_revision`: the revision of a secret release that has the same content.
-// After a change of the encryption key, its encrypted bytes are others.
-bool is_already_published(const std::optional<LatestRelease>& current, const Release& release, Revision same_content_revision = 0) {
+// Whether the same content is already published. `same_content_revision`: the revision of a secret release that has the
+// same content. After a change of the encryption key, its encrypted bytes are others.
+bool is_already_published(const std::optional<LatestRelease>& current, const Release& release,
+                          Revision same_content_revision = 0) {
   return is_published(current) &&
          (current->sha256 == release.sha256 || (release.secret && current->revision == same_content_revision)) &&
          current->format == to_string(release.format) && current->secret == release.secret;
@@ -72,7 +74,7 @@ bool is_already_published(const std::optional<LatestRelease>& current, const Rel
 
 // Sets the declared type and the data key, as PublishConfigs.One describes it. requires: `release` has all else
 Result<> plan_declared_type(ApplyContext& context, const log::PublishConfigs::Item& item,
-                       const std::optional<LatestRelease>& before, Release& release) {
+                            const std::optional<LatestRelease>& before, Release& release) {
   release.declared_type = item.declared_type();
   release.encrypted_data_key = item.encrypted_data_key();
   if (!before || !release.encrypted_data_key.empty()) return {};
@@ -99,7 +101,7 @@ bool has_same_declared_type(const std::optional<LatestRelease>& before, const Re
 
 // `planned.release` has the key.
 Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, const log::PublishConfigs::Item& item,
-              PlannedRelease& planned) {
+                      PlannedRelease& planned) {
   Release& release = planned.release;
   release.comment = op.comment();
   const std::string& address = release.address_text;
@@ -136,8 +138,10 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
                        ? item.secret()
                        : (planned.before && planned.before->secret) || (planned.draft && planned.draft->secret);
   TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.secret));
-  if (release.secret && !(planned.before && planned.before->secret)) TRYV(check_gray_releases_are_secret(context, address));
-  if (item.has_compared_revision()) TRYV(check_no_newer_encrypted_values(context, address, planned.before, item.compared_revision()));
+  if (release.secret && !(planned.before && planned.before->secret))
+    TRYV(check_gray_releases_are_secret(context, address));
+  if (item.has_compared_revision())
+    TRYV(check_no_newer_encrypted_values(context, address, planned.before, item.compared_revision()));
   TRYV(plan_imported_history(context, item, planned));
   if (item.has_flags()) planned.flags = item.flags();
   release.warnings_json = item.warnings();
@@ -244,7 +248,8 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
     planned.release = make_empty_release(item.address());
     const std::string& address = planned.release.address_text;
     context.set_audit_action(action, address);
-    if (op.configs_size() > 1 && !addresses.insert(address).second) return fail(errors::ConfigGivenTwice{.key = address});
+    if (op.configs_size() > 1 && !addresses.insert(address).second)
+      return fail(errors::ConfigGivenTwice{.key = address});
     TRYV(plan_release(context, op, item, planned));
   }
 
@@ -296,14 +301,15 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
       release.md5 = op.archived().md5();
       release.sha256 = op.archived().sha256();
     } else {
-      return fail(errors::RollbackVersionNotFound{.key = address, .version = op.target_release(), .newest = before->number});
+      return fail(
+          errors::RollbackVersionNotFound{.key = address, .version = op.target_release(), .newest = before->number});
     }
   }
   // A rollback neither publishes a secret content nor makes a secret config public.
   release.secret = release.secret || before->secret;
   // An old version may be unencrypted here, from before the config was secret.
-  if (context.apply_state.keyring_generation != 0 && release.secret && !is_encrypted(release.content.unchecked_bytes()) &&
-      is_encrypted(op.archived().content())) {
+  if (context.apply_state.keyring_generation != 0 && release.secret &&
+      !is_encrypted(release.content.unchecked_bytes()) && is_encrypted(op.archived().content())) {
     release.content = op.archived().content();
     release.md5 = op.archived().md5();
     release.sha256 = op.archived().sha256();
@@ -313,7 +319,8 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   release.comment = op.comment();
   release.rolled_back_from = op.target_release();
   TRYV(plan_declared_type(context, op.archived(), before, release));
-  const bool unchanged = op.skip_unchanged() && is_already_published(before, release) && has_same_declared_type(before, release);
+  const bool unchanged =
+      op.skip_unchanged() && is_already_published(before, release) && has_same_declared_type(before, release);
   if (!unchanged) TRYV(check_schemas_unchanged(context, address, op.archived().schema_revision()));
   PlannedRelease planned{.before = before, .release = std::move(release), .unchanged = unchanged};
   return commit_planned(context, {&planned, 1}, {.is_rollback = true});

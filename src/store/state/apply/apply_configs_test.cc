@@ -179,7 +179,8 @@ TEST_F(Configs, SecretContentIsUnchangedAlsoIfItsEncryptedBytesDiffer) {
   };
   EXPECT_TRUE(publish_again(true).unchanged());
   EXPECT_EQ(publish_again(false).release_number(), 2);
-  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "encrypted with the second key") << "the release can be read";
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "encrypted with the second key")
+      << "the release can be read";
 }
 
 TEST_F(Configs, PublishKeepsAConfigSecretUntilStatedOtherwise) {

@@ -63,7 +63,8 @@ void add_touched(ChangedResourceSet& touched, std::string_view action, std::stri
 
 }  // namespace
 
-ApplyContext::ApplyContext(Database& database, ApplyState& apply_cursor, const StateOptions& state_options, const log::Command& log_command)
+ApplyContext::ApplyContext(Database& database, ApplyState& apply_cursor, const StateOptions& state_options,
+                           const log::Command& log_command)
     : db(database), apply_state(apply_cursor), options(state_options), command(log_command) {}
 
 Revision ApplyContext::ensure_revision() {
@@ -103,10 +104,11 @@ void ApplyContext::audit_change(const std::string& before_json, const std::strin
 void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                                 const std::string& after_json) {
   std::string extra_members;
-  if (review) extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->number);
+  if (review)
+    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->number);
   if (!command.emergency_reason().empty()) {
     extra_members += fmt::format(R"({}"emergency":true,"reason":{})", extra_members.empty() ? "" : ",",
-                       boost::json::serialize(boost::json::string(command.emergency_reason())));
+                                 boost::json::serialize(boost::json::string(command.emergency_reason())));
   }
   AuditRecord raw = make_audit_record();
   raw.action = to_string(action);
@@ -116,8 +118,8 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
   const std::string_view values = extra_members.empty() ? after_json : extended;
   const std::string quota_bucket = select_change_audit_bucket(quota_owner(), action, target, before_json, values);
   db.defer_insert("audit", {++apply_state.last_audit_id, to_unix_ms(change.time), change.actor, change.client_ip,
-                            change.request_id, change.action, change.target, change.outcome, change.message, before_json,
-                            values, ensure_revision(), change.node, quota_bucket});
+                            change.request_id, change.action, change.target, change.outcome, change.message,
+                            before_json, values, ensure_revision(), change.node, quota_bucket});
   charge_audit_quota(quota_bucket);
   add_touched(apply_state.pending_changes.changed_resources, change.action, target);
 }

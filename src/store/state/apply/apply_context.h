@@ -21,8 +21,8 @@ namespace cc::state {
 // The change request by which configs are published.
 struct ChangeRequestReview {
   std::uint64_t number = 0;
-  Revision content_revision = 0;                         // StoredChangeRequest::ensure_revision
-  bool has_hidden_content = false;                           // some contents are hidden from users without the permission reveal
+  Revision content_revision = 0;    // StoredChangeRequest::ensure_revision
+  bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
   std::map<std::string, std::string> author_by_address;    // authors of the contents, by key
   std::map<std::string, std::string> source_by_address{};  // ReleaseInfo::source of the contents, by key
   // The users whose approvals count, by key.
@@ -42,7 +42,8 @@ struct ChangeLogEntry {
 
 class ApplyContext {
  public:
-  ApplyContext(Database& database, ApplyState& apply_state, const StateOptions& options, const log::Command& log_command);
+  ApplyContext(Database& database, ApplyState& apply_state, const StateOptions& options,
+               const log::Command& log_command);
 
   Database& db;
   ApplyState& apply_state;
@@ -56,15 +57,18 @@ class ApplyContext {
   [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
   std::optional<ChangeRequestReview> review;
   std::vector<ChangeLogEntry> change_log_entries;  // change_log.h
-  std::string on_behalf_of;                // the user whose change the leader completes
+  std::string on_behalf_of;                        // the user whose change the leader completes
 
   // Who the history names for the releases of this command.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
   // Whose quotas and shares the command uses.
-  const std::string& quota_owner() const { return command.quota_owner().empty() ? command.actor() : command.quota_owner(); }
+  const std::string& quota_owner() const {
+    return command.quota_owner().empty() ? command.actor() : command.quota_owner();
+  }
   // ReleaseInfo::source for a content of this command.
   const std::string& release_source(const std::string& address) const {
-    return review && review->source_by_address.contains(address) ? review->source_by_address.at(address) : command.source();
+    return review && review->source_by_address.contains(address) ? review->source_by_address.at(address)
+                                                                 : command.source();
   }
 
   Timestamp now() const { return from_unix_ms(command.time_ms()); }
@@ -80,10 +84,12 @@ class ApplyContext {
   AuditAction audit_action() const { return action_; }
   const std::string& audit_target() const { return target_; }
 
-  // Write audit records. `before_json` and `after_json` are JSON objects without secrets and contents, or "". `after_json` also shows
-  // whether the change belongs to an emergency or a change request, and who has approved it.
-  void audit_change(const std::string& before_json, const std::string& after_json);  // with the action and target of set_audit_action()
-  void audit_change(AuditAction action, const std::string& target, const std::string& before_json, const std::string& after_json);
+  // Write audit records. `before_json` and `after_json` are JSON objects without secrets and contents, or "".
+  // `after_json` also shows whether the change belongs to an emergency or a change request, and who has approved it.
+  void audit_change(const std::string& before_json,
+                    const std::string& after_json);  // with the action and target of set_audit_action()
+  void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
+                    const std::string& after_json);
   void audit_no_op();  // the command was successful, but changed nothing
   void audit_rejection(const Error& error);
   // Of something that changed nothing; assigns its id. `quota_bucket`: see audit_quotas.h.
@@ -167,14 +173,15 @@ void record_encryption_key_use(ApplyContext& context);
 Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view credential);
 // If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
 // creates a new command with the current setting of the config.
-Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted);
+Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content,
+                                  bool expect_encrypted);
 
 // Ends the subscriptions of a deleted environment or application after their last message. "": any. Must be called
 // after the audit record of the deletion was written.
 void end_subscriptions(ApplyContext& context, const std::string& environment, const std::string& application);
 
-// conflict if there is a schema for the config that is newer than `checked_revision`, which is the newest schema when the
-// content was checked. The proposer then checks the content again.
+// conflict if there is a schema for the config that is newer than `checked_revision`, which is the latest schema when
+// the content was checked. The proposer then checks the content again.
 Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision);
 ConfigAddress to_config_address(const log::ConfigAddress& address);
 

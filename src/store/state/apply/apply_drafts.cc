@@ -4,10 +4,10 @@
 #include "model/errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
-#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/errors.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -58,7 +58,8 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op,
   TRYV(require_environment(context, planned.address.environment));
   TRY(draft.format, parse_format(op.format()));
   const std::optional<Draft>& before = planned.previous_draft = find_draft(context.db, draft.address);
-  TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), draft.address, before));
+  TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(),
+                                draft.address, before));
 
   const auto current = find_latest_release(context, draft.address);
   const ReleaseNumber latest = is_published(current) ? current->number : 0;
@@ -108,7 +109,8 @@ Result<> apply(ApplyContext& context, const log::DiscardDraft& op) {
   context.set_audit_action(AuditAction::draft_discard, address);
   auto before = find_draft(context.db, address);
   if (!before) return fail(errors::DraftNotFound{.key = address});
-  TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), address, before));
+  TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), address,
+                                before));
   discard_draft(context, *before);
   before->revision = context.ensure_revision();
   fill_publish_result(*context.outcome.add_published(), *before);

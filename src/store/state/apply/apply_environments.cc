@@ -12,17 +12,17 @@
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/dependents.h"
-#include "store/state/tables/draft_rows.h"
-#include "store/state/commands/environment_change.h"
-#include "store/state/tables/environment_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/commands/freeze_codec.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/rule_columns.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/commands/environment_change.h"
+#include "store/state/commands/freeze_codec.h"
 #include "store/state/errors.h"
 #include "store/state/outcome_error.h"
 #include "store/state/sqlite/table_statements.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/environment_rows.h"
+#include "store/state/tables/rule_columns.h"
 
 namespace cc::state {
 namespace {
@@ -36,7 +36,9 @@ struct NameLinesCodec {
     }
     return names;
   }
-  static void read(const RowCursor& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_string_view(index)); }
+  static void read(const RowCursor& rows, int index, std::vector<std::string>& value) {
+    value = parse(rows.get_string_view(index));
+  }
   static std::string write(const std::vector<std::string>& value) { return fmt::format("{}", fmt::join(value, "\n")); }
 };
 
@@ -45,8 +47,9 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column("revision", &Environment::revision), column("created", &Environment::created_at),
     column("ordinal", &Environment::sort_order), column("color", &Environment::color),
     column("production", &Environment::production),
-    column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
-    column<FreezesCodec>("freezes", &Environment::freezes), column<RequiredStepsCodec>("steps", &Environment::steps),
+    column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings),
+    column("approvals", &Environment::approvals), column<FreezesCodec>("freezes", &Environment::freezes),
+    column<RequiredStepsCodec>("steps", &Environment::steps),
     column<NameLinesCodec>("exempt", &Environment::exempt_applications));
 
 struct ConfigTeamsCodec {
@@ -139,7 +142,7 @@ std::string describe(const Environment& environment, const std::vector<std::stri
 }
 
 std::vector<std::string> find_rules_weakened_by_team_changes(const ApplyContext& context, const Application& before,
-                                                     const Application& after) {
+                                                             const Application& after) {
   std::set<std::string> names;
   const auto compare = [&](const std::string& from, const std::string& to) {
     if (from == to) return;
@@ -220,7 +223,7 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
 
 // Removes past freeze times when the others are changed.
 Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
-                                            std::vector<FreezeWindow> freezes) {
+                                                std::vector<FreezeWindow> freezes) {
   if (op.has_freezes()) freezes.clear();
   for (const log::Freeze& entry : op.freezes().items())
     freezes.push_back(from_proto(entry));
@@ -327,7 +330,8 @@ std::optional<Application> find_application(Database& db, const std::string& nam
   return find_row<kApplicationTable, "WHERE name = ?">(db, name);
 }
 
-void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor) {
+void for_each_application(Database& db, const std::string& after_name,
+                          const std::function<bool(Application)>& visitor) {
   for (RowCursor rows = select_rows<kApplicationTable, "WHERE name > ? ORDER BY name">(db, after_name); rows.next();) {
     if (!visitor(kApplicationTable.read(rows))) return;
   }
@@ -338,9 +342,9 @@ std::vector<Cluster> load_clusters(Database& db, const std::string& environment,
   // One range of the primary key for each environment: there are few.
   for (const std::string& entry : environment.empty() ? list_environment_names(db) : std::vector{environment}) {
     RowCursor rows = application.empty()
-                    ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, entry)
-                    : select_rows<kClusterTable, "WHERE environment = ? AND application = ? ORDER BY name">(
-                          db, entry, application);
+                         ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, entry)
+                         : select_rows<kClusterTable, "WHERE environment = ? AND application = ? ORDER BY name">(
+                               db, entry, application);
     while (rows.next())
       found.push_back(kClusterTable.read(rows));
   }
@@ -409,8 +413,8 @@ Environment merge_environment_change(const log::PutEnvironment& op, Environment 
 
 Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
   const auto before = find_environment(context.db, op.name());
-  context.set_audit_action(before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
-                     op.name());
+  context.set_audit_action(
+      before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create, op.name());
   if (before && op.create_only()) return fail(errors::EnvironmentExists{.name = op.name()});
   context.outcome.set_created(!before);
   Environment after = merge_environment_change(op, before.value_or(new_record<Environment>(context, op.name())));
@@ -426,7 +430,8 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
     context.apply_state.pending_changes.identity_changed = true;
-  context.audit_change(before ? describe(*before) : "", describe(after, find_weakened_rules(earlier, after, context.now())));
+  context.audit_change(before ? describe(*before) : "",
+                       describe(after, find_weakened_rules(earlier, after, context.now())));
   return {};
 }
 
@@ -479,14 +484,15 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
     context.apply_state.pending_changes.identity_changed = true;
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
-                 context.ensure_revision(), op.name());
+                     context.ensure_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE environment = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE environment = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
-                     context.ensure_revision(), op.name());
-  context.apply_state.pending_changes.identity_changed = context.apply_state.pending_changes.identity_changed || teams + grants + keys != 0 ||
-                                    !before->refuse_warnings.empty() || before->steps;
+                         context.ensure_revision(), op.name());
+  context.apply_state.pending_changes.identity_changed = context.apply_state.pending_changes.identity_changed ||
+                                                         teams + grants + keys != 0 ||
+                                                         !before->refuse_warnings.empty() || before->steps;
   context.audit_change(describe(*before), describe_revocations(grants, keys));
   end_subscriptions(context, op.name(), "");
   return {};
@@ -494,8 +500,8 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
 
 Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   const auto before = find_application(context.db, op.name());
-  context.set_audit_action(before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create,
-                     op.name());
+  context.set_audit_action(
+      before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create, op.name());
   if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
   if (!op.team().empty()) TRYV(require_team(context, op.team()));
   for (const log::PutApplication::ConfigTeam& entry : op.config_teams()) {
@@ -524,9 +530,10 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   const std::vector<std::string> weakened =
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
-  context.apply_state.pending_changes.identity_changed = true;      // permissions can depend on its team
-  if (before && before->team != after.team) {  // can pause or resume them
-    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.ensure_revision(), op.name());
+  context.apply_state.pending_changes.identity_changed = true;  // permissions can depend on its team
+  if (before && before->team != after.team) {                   // can pause or resume them
+    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.ensure_revision(),
+                       op.name());
   }
   context.audit_change(before ? describe(*before) : "", describe(after, weakened));
   return {};
@@ -547,14 +554,14 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
-                 context.ensure_revision(), op.name());
+                     context.ensure_revision(), op.name());
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
-                 context.ensure_revision(), op.name());
+                     context.ensure_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE application = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE application = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
-                     context.ensure_revision(), op.name());
+                         context.ensure_revision(), op.name());
   // A key for several applications keeps the others. Its list cannot become empty: such a key was just revoked.
   context.db.execute(
       "UPDATE access_key SET revision = ?1, applications = trim(replace(char(10) || applications || char(10), char(10) "
@@ -570,7 +577,7 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
 Result<> apply(ApplyContext& context, const log::PutCluster& op) {
   const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
   context.set_audit_action(before && !op.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
-                     fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
+                           fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
   if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
   TRYV(require_environment(context, op.environment()));
   context.outcome.set_created(!before);
@@ -595,7 +602,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
   TRYV(require_empty(count_with_prefix(context.db, scope + "/"), errors::NamedCluster{.name = scope}));
   TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
   context.db.execute("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", op.environment(),
-                 op.application(), op.name());
+                     op.application(), op.name());
   context.audit_change(describe(*before), "");
   return {};
 }

@@ -152,7 +152,8 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
   const Application shop = queries.get_application("shop").value();
   EXPECT_EQ(shop.team, "sales");
   EXPECT_EQ(shop.description, "sells");
-  EXPECT_EQ(audit_records({.action = "application.update"}).at(0).after_json, R"({"description":"sells","team":"sales"})");
+  EXPECT_EQ(audit_records({.action = "application.update"}).at(0).after_json,
+            R"({"description":"sells","team":"sales"})");
 
   const auto was = revision();
   change = commands.make_command();
@@ -236,7 +237,8 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirApplication) {
   EXPECT_EQ(identity.users.at(1).revision, outcome.revision());
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
   EXPECT_FALSE(identity.access_keys.at(1).revoked);
-  EXPECT_EQ(audit_records({.action = "application.delete"}).at(0).after_json, R"({"removed_grants":2,"revoked_keys":1})");
+  EXPECT_EQ(audit_records({.action = "application.delete"}).at(0).after_json,
+            R"({"removed_grants":2,"revoked_keys":1})");
 }
 
 TEST_F(ApplyEnvironments, TakeADeletedApplicationFromItsKeysAndRevokeThemWithTheLast) {
@@ -270,7 +272,8 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirEnvironment) {
   EXPECT_THAT(identity.users.at(1).grants, ElementsAre(Grant{Role::publisher, {}}));
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
   EXPECT_FALSE(identity.access_keys.at(1).revoked);
-  EXPECT_EQ(audit_records({.action = "environment.delete"}).at(0).after_json, R"({"removed_grants":2,"revoked_keys":1})");
+  EXPECT_EQ(audit_records({.action = "environment.delete"}).at(0).after_json,
+            R"({"removed_grants":2,"revoked_keys":1})");
 
   apply(delete_environment("dev"));
   EXPECT_FALSE(commit().identity_changed) << "nothing was granted there";

@@ -4,9 +4,9 @@
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/purge_watermark.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -21,7 +21,7 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   Database& db = context.db;
   std::string address;
   PurgeWatermark deletion{.release_id = tombstone};
-  // The newest release stays, so that its id is not used again.
+  // The latest release stays, so that its id is not used again.
   if (RowCursor rows = db.query(
           "SELECT c.key, r.revision, r.time FROM release r CROSS JOIN config c ON c.number = r.config "
           "WHERE r.id = ?1 AND c.release = ?1 AND r.id < (SELECT max(id) FROM release) AND " CC_CAN_PURGE_CONFIG
@@ -45,14 +45,15 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   advance_purge_watermark(db, deletion);
   context.apply_state.latest_releases.erase(address);
   context.apply_state.gray_addresses.erase(address);
-  context.apply_state.pending_changes.purged_configs.push_back({.address = std::move(address), .revision = deletion.revision});
+  context.apply_state.pending_changes.purged_configs.push_back(
+      {.address = std::move(address), .revision = deletion.revision});
 }
 
 }  // namespace
 
 void advance_purge_watermark(Database& database, const PurgeWatermark& watermark) {
   database.execute("UPDATE forgotten SET release = max(release, ?), revision = max(revision, ?), time = max(time, ?)",
-               watermark.release_id, watermark.revision, to_unix_ms(watermark.deleted_at));
+                   watermark.release_id, watermark.revision, to_unix_ms(watermark.deleted_at));
 }
 
 PurgeWatermark read_purge_watermark(Database& database) {
@@ -64,7 +65,8 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
   // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
   // them from the archive.
   const std::uint64_t max_release_id = context.apply_state.archive_progress.max_purgeable_release_id();
-  const std::uint64_t max_audit_id = std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), op.max_audit_id());
+  const std::uint64_t max_audit_id =
+      std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), op.max_audit_id());
   for (const std::uint64_t id : op.releases()) {
     if (id <= max_release_id) delete_old_release(context.db, id);
   }
@@ -75,7 +77,7 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
   }
   if (op.has_outcome_ttl_ms()) {
     context.apply_state.idempotency_store.purge_older_than(context.db, context.options,
-                                                      std::chrono::milliseconds(op.outcome_ttl_ms()));
+                                                           std::chrono::milliseconds(op.outcome_ttl_ms()));
   }
   context.apply_state.audit_quotas.delete_records_up_to(context.db, max_audit_id);
   purge_orphaned_gray_changes(context.db);
@@ -91,10 +93,11 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
                                        .last_audit_id = context.apply_state.last_audit_id});
   }
 
-  context.apply_state.archive_progress =
-      ArchiveProgress{.enabled = op.archive_enabled(), .last_release_id = op.archived_release(), .last_audit_id = op.archived_audit()};
-  context.db.execute("UPDATE archived SET used = ?, release = ?, audit = ?", context.apply_state.archive_progress.enabled,
-                 context.apply_state.archive_progress.last_release_id, context.apply_state.archive_progress.last_audit_id);
+  context.apply_state.archive_progress = ArchiveProgress{
+      .enabled = op.archive_enabled(), .last_release_id = op.archived_release(), .last_audit_id = op.archived_audit()};
+  context.db.execute("UPDATE archived SET used = ?, release = ?, audit = ?",
+                     context.apply_state.archive_progress.enabled, context.apply_state.archive_progress.last_release_id,
+                     context.apply_state.archive_progress.last_audit_id);
   return {};
 }
 

@@ -19,7 +19,11 @@ class HistoryAge : public StateTest {
       run_ok(tick);
     }
     now_ += time;
-    const auto old = queries.find_purge_candidates({.max_releases_per_config = 100, .audit_ttl = 100 * kAge, .history_ttl = kAge}, Timestamp{}, 100).value();
+    const auto old =
+        queries
+            .find_purge_candidates({.max_releases_per_config = 100, .audit_ttl = 100 * kAge, .history_ttl = kAge},
+                                   Timestamp{}, 100)
+            .value();
     log::Command purge = commands.make_command();
     purge.mutable_purge_history()->mutable_releases()->Assign(old.release_ids.begin(), old.release_ids.end());
     purge.mutable_purge_history()->mutable_tombstones()->Assign(old.tombstone_ids.begin(), old.tombstone_ids.end());
@@ -53,7 +57,8 @@ TEST_F(HistoryAge, KeepsEachReleaseThatWasPublishedWithinIt) {
 TEST_F(HistoryAge, ForgetsADeletedConfigWhoseKeyThenBeginsAnew) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   const Revision deleted = run_ok(commands.delete_config(kAddress)).revision();
-  EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty()) << "the id of the newest release must not be used again";
+  EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty())
+      << "the id of the newest release must not be used again";
   run_ok(commands.publish(kOtherAddress, "a: 1\n"));
   EXPECT_EQ(pass(kAge).purged_configs.at(0).address, kAddress);
   EXPECT_FALSE(find_release(kAddress));

@@ -46,8 +46,10 @@ class HistoryRetention : public StateTest {
     return found;
   }
   Queries::PurgeCandidates forgettable(std::uint64_t versions, std::chrono::milliseconds audit = 100h,
-                                   std::size_t limit = 1000) {
-    return Queries(file).find_purge_candidates({.max_releases_per_config = versions, .audit_ttl = audit}, Timestamp(), limit).value();
+                                       std::size_t limit = 1000) {
+    return Queries(file)
+        .find_purge_candidates({.max_releases_per_config = versions, .audit_ttl = audit}, Timestamp(), limit)
+        .value();
   }
   log::Command at(std::chrono::milliseconds elapsed) {
     log::Command command = purge({});
@@ -60,7 +62,8 @@ TEST_F(HistoryRetention, ReturnsVersionsBeyondTheLimitOfEachConfig) {
   EXPECT_THAT(forgettable(2).release_ids, ElementsAre(1, 2));
   EXPECT_THAT(forgettable(2, 100h, 1).release_ids, SizeIs(1));
   EXPECT_THAT(forgettable(4).release_ids, IsEmpty());
-  EXPECT_THAT(forgettable(1).release_ids, ElementsAre(1, 2, 3)) << "the tombstone ends version 1 of the other, the newest";
+  EXPECT_THAT(forgettable(1).release_ids, ElementsAre(1, 2, 3))
+      << "the tombstone ends version 1 of the other, the newest";
 }
 
 TEST_F(HistoryRetention, DeletesOldVersionsButNeverTheLatest) {

@@ -9,9 +9,9 @@
 #include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
-#include "store/state/commands/grant_change.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 #include "store/state/tables/record_table.h"
 
@@ -64,8 +64,9 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.ensure_revision();
-  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name, Blob{password_hash},
-                 disabled, context.command.time_ms(), token_epoch, context.ensure_revision(), account);
+  context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name,
+                     Blob{password_hash}, disabled, context.command.time_ms(), token_epoch, context.ensure_revision(),
+                     account);
   context.apply_state.pending_changes.identity_changed = true;
 }
 
@@ -78,7 +79,7 @@ void revoke_all_tokens(ApplyContext& context, const std::string& user) {
 // Expired tokens are rejected anyway, and are not counted.
 std::uint64_t count_revoked_tokens(ApplyContext& context, const std::string& user) {
   RowCursor rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
-                               context.command.time_ms());
+                                    context.command.time_ms());
   return rows.next() ? rows.get_uint(0) : 0;
 }
 
@@ -136,11 +137,11 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   if (!op.keyring().empty()) put_keyring(context, op.keyring());
   for (const std::string& name : op.environments()) {
     context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
-                   name, context.ensure_revision(), context.command.time_ms());
+                       name, context.ensure_revision(), context.command.time_ms());
   }
   for (const log::PutEnvironment& item : op.environment_details()) {
     context.db.execute("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", item.order(),
-                   item.color(), item.production(), item.name());
+                       item.color(), item.production(), item.name());
   }
   TRYV(apply(context, op.token_keys()));
   for (const log::PutMapping& mapping : op.mappings())
@@ -150,13 +151,14 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   context.outcome.set_created(true);
   context.audit_change(
       "", to_json_string({{"administrator", op.admin_name()},
-                     {"environments", boost::json::array(op.environments().begin(), op.environments().end())}}));
+                          {"environments", boost::json::array(op.environments().begin(), op.environments().end())}}));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const auto before = find_user(context.db, op.name());
-  context.set_audit_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create, op.name());
+  context.set_audit_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create,
+                           op.name());
   TRYV(check_credential_is_encrypted(context, op.password_hash()));
   if (!op.expected_account().empty() &&
       (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
@@ -196,11 +198,12 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
       display_name, disabled, by_directory, context.ensure_revision(), op.name());
   if (new_password)
     context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
-                   op.name());
+                       op.name());
   if (groups != before->groups) store_groups(context, op.name(), groups);
   // Old tokens of a user must not become valid again when the user is enabled.
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, op.name());
-  if (new_password || (!disabled && before->disabled)) context.apply_state.pending_changes.unlocked_users.push_back(op.name());
+  if (new_password || (!disabled && before->disabled))
+    context.apply_state.pending_changes.unlocked_users.push_back(op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(
       describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
@@ -240,8 +243,8 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::ResetUserDisabled{.user = op.name()});
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
-                 Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.ensure_revision(),
-                 op.name());
+                     Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.ensure_revision(),
+                     op.name());
   revoke_all_tokens(context, op.name());
   context.apply_state.pending_changes.unlocked_users.push_back(op.name());
   context.audit_change("", to_json_string({{"password", "changed"}}));
@@ -253,13 +256,12 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
   TRYV(require_user(context, op.user()));
   TRY(const Role role, parse_role(op.role()));
   const Grant grant{role, scope_from_proto(op.scope())};
-  const bool exists =
-      context.db
-          .query(
-              "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
-              "application = ? AND team = ?",
-              op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
-          .next();
+  const bool exists = context.db
+                          .query(
+                              "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
+                              "application = ? AND team = ?",
+                              op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
+                          .next();
   if (op.revoke()) {
     if (!exists) {
       return fail(errors::GrantNotFound{.user = op.user(), .role = op.role(), .scope = localize_scope(grant.scope)});
@@ -276,7 +278,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
       return {};
     }
     context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
-                   grant.scope.application, grant.scope.team);
+                       grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.ensure_revision(), op.user());
@@ -297,19 +299,19 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
   context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
-                 op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
-                 join_lines(op.addresses()), expires, context.command.actor(), context.command.time_ms(),
-                 context.ensure_revision(), Blob{op.encrypted_text()}, op.role().empty() ? std::string("viewer") : op.role(),
-                 secrets, op.delegated(), op.name());
+                     op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
+                     join_lines(op.addresses()), expires, context.command.actor(), context.command.time_ms(),
+                     context.ensure_revision(), Blob{op.encrypted_text()},
+                     op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
   boost::json::object details{{"applications", boost::json::array(op.applications().begin(), op.applications().end())},
-                           {"secrets", secrets},
-                           {"environment", op.environment()},
-                           {"description", op.description()},
-                           {"addresses", boost::json::array(op.addresses().begin(), op.addresses().end())},
-                           {"expires_ms", op.expires_ms()}};
+                              {"secrets", secrets},
+                              {"environment", op.environment()},
+                              {"description", op.description()},
+                              {"addresses", boost::json::array(op.addresses().begin(), op.addresses().end())},
+                              {"expires_ms", op.expires_ms()}};
   if (!op.name().empty()) details["name"] = op.name();
   if (!op.role().empty()) details["role"] = op.role();
   if (op.delegated()) details["delegated"] = true;
@@ -329,7 +331,8 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
     }
   }
   report_access_key_dependents(context, op.id());
-  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(), op.id());
+  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(),
+                     op.id());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
   deactivate_access_key_dependents(context, op.id());
@@ -339,13 +342,14 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
 Result<> apply(ApplyContext& context, const log::RevokeToken& op) {
   context.set_audit_action(AuditAction::token_revoke, op.user());
   context.db.execute("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", op.token_id(), op.user(),
-                 op.expires_ms(), context.ensure_revision());
+                     op.expires_ms(), context.ensure_revision());
   boost::json::object after{{"token_id", op.token_id()}};
   if (count_revoked_tokens(context, op.user()) > context.options.max_revoked_tokens_per_user) {
     revoke_all_tokens(context, op.user());
     after["all_tokens"] = "ended";
   } else {
-    context.apply_state.pending_changes.revoked_tokens.push_back({.id = op.token_id(), .expires_at = from_unix_ms(op.expires_ms())});
+    context.apply_state.pending_changes.revoked_tokens.push_back(
+        {.id = op.token_id(), .expires_at = from_unix_ms(op.expires_ms())});
   }
   context.audit_change("", to_json_string(after));
   return {};
@@ -366,7 +370,7 @@ Result<> apply(ApplyContext& context, const log::RaiseVersion& op) {
 
 Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
   context.set_audit_action(op.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
-                     op.unlocked_user());
+                           op.unlocked_user());
   if (!op.unlocked_user().empty()) {
     TRYV(require_user(context, op.unlocked_user()));
     context.audit_attempt(context.make_audit_record(), std::string(kRetainedAuditBucket));

@@ -293,7 +293,9 @@ TEST_F(Keys, DeleteTheOldestExpiredOnes) {
   for (const char* id : {"ck_4", "ck_1", "ck_2"})
     run_ok(revoke(id));
   const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
-  const auto forgettable = [&] { return Queries(file).find_purge_candidates({.max_inactive_access_keys = 2}, year_ahead, 100).value().access_key_ids; };
+  const auto forgettable = [&] {
+    return Queries(file).find_purge_candidates({.max_inactive_access_keys = 2}, year_ahead, 100).value().access_key_ids;
+  };
   EXPECT_THAT(forgettable(), ElementsAre("ck_4")) << "the others expire by a clock that may be wrong";
   for (const std::uint64_t elapsed : {1u, 2'000'000u}) {
     run_ok(commands.publish(kAddress, std::to_string(elapsed), "text"));
@@ -338,7 +340,9 @@ TEST_F(Tokens, RemainRevokedUntilTheyExpire) {
 TEST_F(Tokens, RemainRevokedDespiteAClockThatIsAhead) {
   run_ok(revoke("t1", kStartTimeMs + 1'000'000));
   const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
-  const auto forgettable = [&] { return Queries(file).find_purge_candidates({}, year_ahead, 100).value().revoked_token_ids; };
+  const auto forgettable = [&] {
+    return Queries(file).find_purge_candidates({}, year_ahead, 100).value().revoked_token_ids;
+  };
   const auto elapsed = [&](std::chrono::hours hours) {
     auto command = commands.make_command();
     command.mutable_purge_history()->set_elapsed_ms(

@@ -2,15 +2,16 @@
 
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/tables/encrypted_items.h"
 #include "store/state/apply/errors.h"
+#include "store/state/tables/encrypted_items.h"
 
 namespace cc::state {
 
 void put_keyring(ApplyContext& context, const std::string& wrapped_keyring) {
   // A stolen encryption key would open a copy of the previous keyring in a free page.
   context.db.execute_script("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
-  context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.apply_state.keyring_generation, Blob{wrapped_keyring});
+  context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.apply_state.keyring_generation,
+                     Blob{wrapped_keyring});
   context.apply_state.keyring_key_ids = keyring_key_ids(wrapped_keyring);
   context.apply_state.pending_changes.keyring_changed = true;
 }
@@ -24,7 +25,8 @@ Result<> check_encryption_key_active(ApplyContext& context) {
 
 void record_encryption_key_use(ApplyContext& context) {
   const log::Command& command = context.command;
-  if (command.encryption_key_id().empty() || command.has_put_keyring() || context.apply_state.keyring_key_ids.ends_with(command.encryption_key_id()))
+  if (command.encryption_key_id().empty() || command.has_put_keyring() ||
+      context.apply_state.keyring_key_ids.ends_with(command.encryption_key_id()))
     return;
   context.db.execute("UPDATE keyring SET number = ?", ++context.apply_state.keyring_generation);
 }
@@ -35,7 +37,8 @@ Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view c
   return fail(errors::CredentialNotEncrypted{});
 }
 
-Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted) {
+Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content,
+                                  bool expect_encrypted) {
   if (context.apply_state.keyring_generation == 0 || is_encrypted(content) == expect_encrypted) return {};
   if (expect_encrypted) return context.reject_as_outdated(errors::ConfigBecameSecret{.key = address});
   return context.reject_as_outdated(errors::ConfigBecamePlain{.key = address});
@@ -44,7 +47,8 @@ Result<> check_content_encryption(ApplyContext& context, const std::string& addr
 Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
   context.set_audit_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
   if (op.expected_generation() != context.apply_state.keyring_generation) {
-    context.is_outdated = context.audit_action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
+    context.is_outdated =
+        context.audit_action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
     return fail(errors::KeyringChangedMeanwhile{});
   }
   put_keyring(context, op.wrapped_keyring());

@@ -11,7 +11,8 @@ class Rotation : public StateTest {
   // `ids`: four letters for each key.
   log::Command keyring_with(const std::string& ids, std::uint64_t after) {
     log::Command command = commands.make_command();
-    command.mutable_put_keyring()->set_wrapped_keyring(std::string(kKeyringMagic) + static_cast<char>(ids.size() / 4) + ids);
+    command.mutable_put_keyring()->set_wrapped_keyring(std::string(kKeyringMagic) + static_cast<char>(ids.size() / 4) +
+                                                       ids);
     command.mutable_put_keyring()->set_expected_generation(after);
     return command;
   }

@@ -27,15 +27,15 @@ std::string describe_mapping(const std::optional<std::string>& target) {
 }
 
 void record_mapping_change(ApplyContext& context, const std::string& kind, const std::string& name,
-                         const std::string& old_target) {
+                           const std::string& old_target) {
   context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.ensure_revision(),
-                 to_unix_ms(context.now()), kind, name, old_target);
+                     to_unix_ms(context.now()), kind, name, old_target);
   context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxMappings);
 }
 
 // Whether a name with this target leads clients to a published config of the application in the environment.
-bool resolves_to_published_config(Database& database, MappingKind kind, const std::string& target, const std::string& environment,
-                      const std::string& application) {
+bool resolves_to_published_config(Database& database, MappingKind kind, const std::string& target,
+                                  const std::string& environment, const std::string& application) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
   if (kind == MappingKind::nacos_namespace && target != environment) return false;
   if (kind == MappingKind::spring_label && is_default_git_branch(target) &&
@@ -76,12 +76,14 @@ class GroupPartChange {
     };
     const std::string first = fmt::format("{}/{}/default/{}", environment, application, part_.prefix());
     const std::string last = first + "\U0010FFFF";
-    for (RowCursor rows = database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
+    for (RowCursor rows =
+             database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
          rows.next();) {
       if (is_moved(split_config_address(rows.get_string_view(0)).name)) return true;
     }
     return std::ranges::any_of(renamed_, [&](const Mapping& mapping) {
-      return is_moved(mapping.name) && resolves_to_published_config(database_, mapping.kind, mapping.target, environment, application);
+      return is_moved(mapping.name) &&
+             resolves_to_published_config(database_, mapping.kind, mapping.target, environment, application);
     });
   }
 
@@ -111,8 +113,8 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping
     auto allowed = check_change_allowed(context, ConfigAddress{environment, application, {}, {}});
     if (allowed || !affects(environment, application)) continue;
     // A change request cannot contain a mapping, so the usual advice does not apply.
-    return fail(errors::MappingNeedsEmergency{.environment = describe_rules_scope(
-                                                  get_change_rules(context, ConfigAddress{environment, application, {}, {}}))},
+    return fail(errors::MappingNeedsEmergency{.environment = describe_rules_scope(get_change_rules(
+                                                  context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details_json);
   }
   return {};
@@ -131,7 +133,7 @@ NameMappings load_mappings(Database& database) {
 
 void store_mapping(ApplyContext& context, const log::PutMapping& op) {
   context.db.execute("INSERT OR REPLACE INTO name_mapping VALUES (?, ?, ?, ?)", op.kind(), op.name(), op.target(),
-                 context.ensure_revision());
+                     context.ensure_revision());
   context.apply_state.pending_changes.mappings_changed = true;
 }
 

@@ -7,10 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
+#include "store/state/tables/draft_rows.h"
 
 namespace cc::state {
 namespace {
@@ -25,7 +25,8 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
   std::string text = new_draft_to_audit_json(context, planned);
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
-                            boost::json::serialize(boost::json::string(item.source_environment())), item.source_release());
+                            boost::json::serialize(boost::json::string(item.source_environment())),
+                            item.source_release());
 }
 
 }  // namespace
@@ -36,7 +37,8 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
       !context.db.query("SELECT 1 FROM application WHERE name = ?", op.application()).next())
     return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
-  if (RowCursor rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
+  if (RowCursor rows =
+          context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
       rows.next())
     before = rows.get_string(0);
   const std::string after = fmt::format("{}", fmt::join(op.patterns(), "\n"));
@@ -48,7 +50,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
     context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());
   } else {
     context.db.execute("INSERT OR REPLACE INTO environment_keys VALUES (?, ?, ?)", op.application(), after,
-                   context.ensure_revision());
+                       context.ensure_revision());
   }
   context.audit_change(before ? describe_keys(*before) : "", op.reset() ? "" : describe_keys(after));
   return {};

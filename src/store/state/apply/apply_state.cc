@@ -3,14 +3,15 @@
 #include <algorithm>
 
 #include "model/encrypted_content.h"
-#include "store/state/schemas/schema_rows.h"
 #include "store/state/restore/timeline.h"
+#include "store/state/schemas/schema_rows.h"
 
 namespace cc::state {
 
 AppliedPosition read_position(Database& database) {
   AppliedPosition position;
-  RowCursor rows = database.query("SELECT applied, applied_crc, revision, cluster_id, version, running_hash FROM position");
+  RowCursor rows =
+      database.query("SELECT applied, applied_crc, revision, cluster_id, version, running_hash FROM position");
   if (rows.next()) {
     position.applied_index = rows.get_uint(0);
     position.last_command_crc = static_cast<std::uint32_t>(rows.get_uint(1));
@@ -25,8 +26,8 @@ AppliedPosition read_position(Database& database) {
 void write_position(Database& database, const AppliedPosition& position) {
   database.execute(
       "UPDATE position SET applied = ?, applied_crc = ?, revision = ?, cluster_id = ?, version = ?, running_hash = ?",
-      position.applied_index, position.last_command_crc, position.revision, position.cluster_id, position.command_version,
-      position.running_hash);
+      position.applied_index, position.last_command_crc, position.revision, position.cluster_id,
+      position.command_version, position.running_hash);
 }
 
 ArchiveProgress read_archive_progress(Database& database) {
@@ -49,7 +50,8 @@ ApplyState read_dry_run_apply_state(Database& database) {
   }
   apply_state.schema_revision = read_latest_schema_revision(database);
   if (RowCursor rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
-    apply_state.sequence_floors = {.release_number = rows.get_uint(0), .change_request_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
+    apply_state.sequence_floors = {
+        .release_number = rows.get_uint(0), .change_request_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
   for (RowCursor rows = database.query("SELECT key FROM gray_history"); rows.next();)
     apply_state.gray_addresses.insert(rows.get_string(0));
   return apply_state;
@@ -59,7 +61,8 @@ ApplyState read_apply_state(Database& database) {
   ApplyState apply_state = read_dry_run_apply_state(database);
   apply_state.timeline_id = read_timeline(database).id;
   apply_state.archive_progress = read_archive_progress(database);
-  apply_state.last_release_id = std::max(database.query_uint("SELECT max(id) FROM release"), apply_state.sequence_floors.release_id);
+  apply_state.last_release_id =
+      std::max(database.query_uint("SELECT max(id) FROM release"), apply_state.sequence_floors.release_id);
   apply_state.last_audit_id =
       std::max(database.query_uint("SELECT max(id) FROM audit"), database.query_uint("SELECT max(id) FROM attempt"));
   apply_state.audit_quotas.load(database);

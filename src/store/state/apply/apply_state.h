@@ -26,10 +26,10 @@ struct SequenceFloors {
 
 struct ApplyState {
   AppliedPosition position;
-  std::string timeline_id;       // Timeline::id
+  std::string timeline_id;               // Timeline::id
   std::uint64_t keyring_generation = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
-  std::string keyring_key_ids;        // keyring_key_ids() of the keyring
-  Revision schema_revision = 0;       // revision of the newest schema; 0: there is none
+  std::string keyring_key_ids;           // keyring_key_ids() of the keyring
+  Revision schema_revision = 0;          // revision of the latest schema; 0: there is none
   ArchiveProgress archive_progress;
   SequenceFloors sequence_floors;
   std::uint64_t last_release_id = 0;  // ids

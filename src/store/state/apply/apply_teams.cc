@@ -7,11 +7,11 @@
 #include "model/team.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/dependents.h"
-#include "store/state/tables/environment_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/commands/grant_change.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/tables/team_rows.h"
 
 namespace cc::state {
@@ -72,14 +72,15 @@ void touch_team(ApplyContext& context, const std::string& name) {
 
 Result<> apply(ApplyContext& context, const log::PutTeam& op) {
   const std::optional<Team> before = find_team(context.db, op.name());
-  context.set_audit_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create, op.name());
+  context.set_audit_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create,
+                           op.name());
   if (before && op.create_only()) return fail(errors::TeamExists{.name = op.name()});
   if (before && (!op.has_description() || op.description() == before->description)) {
     context.audit_no_op();
     return {};
   }
   context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.ensure_revision(),
-                 to_unix_ms(before ? before->created_at : context.now()));
+                     to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(before ? to_json_string({{"description", before->description}}) : "",
@@ -103,9 +104,9 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   touch_member_subscriptions(context, name);
   // Grants for its applications would apply to a new team with the same name.
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",
-                 context.ensure_revision(), name);
+                     context.ensure_revision(), name);
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE team = ?)",
-                 context.ensure_revision(), name);
+                     context.ensure_revision(), name);
   int grants = context.db.execute("DELETE FROM role_grant WHERE team = ?", name);
   grants += context.db.execute("DELETE FROM team_grant WHERE holder = ?1 OR team = ?1", name);
   context.db.execute("DELETE FROM team_member WHERE team = ?", name);
@@ -131,7 +132,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
     report_team_dependents(context, team, changed);
     touch_member_subscriptions(context, team.name);
     context.db.execute("DELETE FROM team_member WHERE team = ? AND is_group = ? AND name = ?", team.name, op.group(),
-                   op.name());
+                       op.name());
   } else {
     TRYV(check_new_team_member(context, team, op, before.has_value()));
     if (before == after) {
@@ -176,7 +177,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
     if (team.grants.size() >= kMaxGrantsPerTeam)
       return fail(errors::TooManyGrantsOfTeam{.name = team.name, .limit = kMaxGrantsPerTeam});
     context.db.execute("INSERT INTO team_grant VALUES (?, ?, ?, ?, ?)", team.name, op.role(), scope.environment,
-                   scope.application, scope.team);
+                       scope.application, scope.team);
   }
   if (role_allows(role, Permission::manage_applications)) touch_member_subscriptions(context, team.name);
   touch_team(context, team.name);

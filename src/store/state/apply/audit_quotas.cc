@@ -29,7 +29,7 @@ bool is_ordinary_change(AuditAction action) {
 }  // namespace
 
 std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction action, std::string_view target,
-                            std::string_view before_json, std::string_view after_json) {
+                                       std::string_view before_json, std::string_view after_json) {
   // Quotes in the texts of users are escaped, so they cannot look like these members.
   constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
   if (!is_ordinary_change(action) || before_json.contains(kSecret) || after_json.contains(kSecret) ||
@@ -88,13 +88,15 @@ void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t previous_a
   enforce_group_limit(context, attempts_, context.options.max_attempt_audit_records, previous_audit_id);
 }
 
-void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records, std::uint64_t previous_audit_id) {
+void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records,
+                                      std::uint64_t previous_audit_id) {
   if (group.record_count <= max_records) return;
   // In steps, because each removal has a lasting record.
   const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
   if (context.apply_state.last_audit_id / step == previous_audit_id / step) return;
   // After an outage of the archive the excess is large. One command must not take long for it.
-  std::uint64_t excess = std::min(group.record_count - max_records, context.apply_state.last_audit_id - previous_audit_id + 10 * step);
+  std::uint64_t excess =
+      std::min(group.record_count - max_records, context.apply_state.last_audit_id - previous_audit_id + 10 * step);
   while (excess > 0) {
     const auto [name, largest] =
         *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.record_count; });
@@ -109,24 +111,27 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
   Database& db = context.db;
   const bool is_change_bucket = bucket.starts_with(kChangeBucketPrefix);
   std::uint64_t& oldest = bucket_group(bucket).buckets[bucket].oldest_id;
-  const std::uint64_t max_id = std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), context.apply_state.last_audit_id);
+  const std::uint64_t max_id =
+      std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), context.apply_state.last_audit_id);
   std::vector<std::uint64_t> ids, gray_revisions;
   {
-    RowCursor rows = is_change_bucket ? db.query(
-                                 "SELECT id, iif(action GLOB 'gray.*', revision, 0) FROM audit "
-                                 "WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
-                                 oldest, max_id, bucket, count)
-                           : db.query(
-                                 "SELECT id, 0 FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id "
-                                 "LIMIT ?",
-                                 oldest, max_id, bucket, count);
+    RowCursor rows = is_change_bucket
+                         ? db.query(
+                               "SELECT id, iif(action GLOB 'gray.*', revision, 0) FROM audit "
+                               "WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                               oldest, max_id, bucket, count)
+                         : db.query(
+                               "SELECT id, 0 FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id "
+                               "LIMIT ?",
+                               oldest, max_id, bucket, count);
     while (rows.next()) {
       ids.push_back(rows.get_uint(0));
       if (rows.get_bool(1)) gray_revisions.push_back(rows.get_uint(1));
     }
   }
   for (const std::uint64_t id : ids)
-    is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id) : db.execute("DELETE FROM attempt WHERE id = ?", id);
+    is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id)
+                     : db.execute("DELETE FROM attempt WHERE id = ?", id);
   for (const Revision revision : gray_revisions)
     purge_gray_from_change_log(db, revision);
   oldest = ids.size() == count ? ids.back() + 1 : std::max(oldest, max_id + 1);
@@ -151,8 +156,10 @@ void AuditQuotas::delete_records_up_to(Database& database, std::uint64_t audit_i
     while (rows.next())
       ++deleted[rows.get_string(0)];
   };
-  count(database.query("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit) RETURNING share", audit_id));
-  count(database.query("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt) RETURNING share", audit_id));
+  count(
+      database.query("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit) RETURNING share", audit_id));
+  count(database.query("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt) RETURNING share",
+                       audit_id));
   for (const auto& [bucket, record_count] : deleted)
     subtract_records(database, bucket, record_count);
 }

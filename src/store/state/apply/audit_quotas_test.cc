@@ -54,7 +54,8 @@ TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
   for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_request_approve})
     EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kRetainedAuditBucket) << to_string(action);
-  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"), kRetainedAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"),
+            kRetainedAuditBucket);
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kRetainedAuditBucket);
   EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kRetainedAuditBucket);
 }
@@ -63,7 +64,8 @@ TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {
   const std::string address = "dev/shop/default/a.txt";
   run_ok(commands.publish(address, "first", "text"));  // creates the application
   EXPECT_EQ(run_ok(commands.publish(address, "SEALED(x)", "text")).retained_audit_records(), 0u);
-  EXPECT_EQ(run_ok(commands.publish(address, "SEALED(" + std::string(80, 'x') + ")", "text")).retained_audit_records(), 1u);
+  EXPECT_EQ(run_ok(commands.publish(address, "SEALED(" + std::string(80, 'x') + ")", "text")).retained_audit_records(),
+            1u);
 }
 
 TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironment) {
@@ -90,7 +92,8 @@ TEST_F(FullAuditLog, HasARecordOfEachRemoval) {
   const auto records = audit_records();
   EXPECT_EQ(records.at(0).action, "audit.remove");
   EXPECT_EQ(records.at(0).target, "attempts of li");
-  EXPECT_EQ(records.at(0).after_json, fmt::format(R"({{"records":1,"first_id":{0},"last_id":{0}}})", records.at(0).id - 5));
+  EXPECT_EQ(records.at(0).after_json,
+            fmt::format(R"({{"records":1,"first_id":{0},"last_id":{0}}})", records.at(0).id - 5));
   EXPECT_THAT(targets({.actor = "li"}), testing::ElementsAre("5", "4", "3", "2"));
 }
 

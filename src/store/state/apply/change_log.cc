@@ -11,13 +11,14 @@ namespace {
 AuditAction logged_action(AuditAction command_action, const Release& release) {
   if (command_action == AuditAction::cluster_restore) return AuditAction::config_restore;
   if (release.rolled_back_from) return AuditAction::config_rollback;
-  for (const AuditAction preserved : {AuditAction::config_rollback, AuditAction::config_import, AuditAction::gray_promote}) {
+  for (const AuditAction preserved :
+       {AuditAction::config_rollback, AuditAction::config_import, AuditAction::gray_promote}) {
     if (command_action == preserved) return preserved;
   }
   return release.deleted ? AuditAction::config_delete : AuditAction::config_publish;
 }
 
-// Deletes the newest row of the gray release, and those of its group, if it is that of an automatic step.
+// Deletes the latest row of the gray release, and those of its group, if it is that of an automatic step.
 void delete_automatic_step(Database& db, const log::ConfigAddress& address, const std::string& name) {
   Revision step = 0;
   if (RowCursor rows =
@@ -53,20 +54,21 @@ void add_release_to_change_log(ApplyContext& context, const Release& release, st
                    .first_release_id = release_id});
 }
 
-void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray, std::string_view comment) {
+void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
+                            std::string_view comment) {
   std::string failure;
   if (action == AuditAction::gray_abandon) failure = context.command.end_gray_release().reason();
   if (context.command.has_step_gray_release() && gray.paused) failure = gray.problem;
   const ConfigAddressParts parts = split_config_address(gray.address);
   context.change_log_entries.push_back({.environment = std::string(parts.environment),
-                                   .application = std::string(parts.application),
-                                   .action = action,
-                                   .comment = std::string(comment),
-                                   .change_request_number = gray.change_request,
-                                   .gray_address = gray.address,
-                                   .gray_name = gray.name,
-                                   .gray_share = gray.rule.slot_count(),
-                                   .failure_reason = std::move(failure)});
+                                        .application = std::string(parts.application),
+                                        .action = action,
+                                        .comment = std::string(comment),
+                                        .change_request_number = gray.change_request,
+                                        .gray_address = gray.address,
+                                        .gray_name = gray.name,
+                                        .gray_share = gray.rule.slot_count(),
+                                        .failure_reason = std::move(failure)});
 }
 
 void write_change_log(ApplyContext& context) {
@@ -79,10 +81,10 @@ void write_change_log(ApplyContext& context) {
   for (std::uint64_t number = 0; const ChangeLogEntry& part : context.change_log_entries) {
     const std::string_view failed_address = part.failure_reason.empty() ? std::string_view("") : part.gray_address;
     context.db.defer_insert(
-        "change_log",
-        {context.ensure_revision(), ++number, part.environment, part.application, command.time_ms(), context.author(),
-         to_string(part.action), command.emergency_reason(), part.change_request_number, part.first_release_id, part.config_count, part.gray_address,
-         part.gray_name, part.gray_share, part.comment, failed_address, part.failure_reason, false});
+        "change_log", {context.ensure_revision(), ++number, part.environment, part.application, command.time_ms(),
+                       context.author(), to_string(part.action), command.emergency_reason(), part.change_request_number,
+                       part.first_release_id, part.config_count, part.gray_address, part.gray_name, part.gray_share,
+                       part.comment, failed_address, part.failure_reason, false});
   }
 }
 
@@ -95,7 +97,8 @@ Result<> apply(ApplyContext& context, const log::RecordFailure& op) {
   const auto marked = context.db.execute(
       "UPDATE change_log SET failed_key = ?1, failure = ?2, inconclusive = ?3 WHERE environment = ?4 "
       "AND application = ?5 AND revision = ?6 AND (failed_key = '' OR inconclusive > ?3)",
-      context.audit_target(), op.reason(), op.inconclusive(), address.environment(), address.application(), op.revision());
+      context.audit_target(), op.reason(), op.inconclusive(), address.environment(), address.application(),
+      op.revision());
   if (marked == 0) return {};
   boost::json::object after{{"version", current->number}, {"revision", op.revision()}, {"reason", op.reason()}};
   if (op.inconclusive()) after["inconclusive"] = true;

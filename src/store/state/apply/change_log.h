@@ -1,6 +1,6 @@
 // Writes the table change_log, from which the recent changes are read (store/state/queries/recent_changes.h). A row
 // stays as long as a release of its revision; that of a gray release as long as its audit record. Of the automatic
-// steps of a gray release only the newest has a row, until the promotion; the audit log has them all.
+// steps of a gray release only the latest has a row, until the promotion; the audit log has them all.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,8 @@ namespace cc::state {
 
 // These two add to ApplyContext::change_log_entries. `release_id`: release.id.
 void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t release_id);
-void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray, std::string_view comment);
+void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray,
+                            std::string_view comment);
 // At the end of a command.
 void write_change_log(ApplyContext& context);
 

@@ -8,9 +8,9 @@
 #include "model/team.h"
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/tables/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/tables/team_rows.h"
 
 namespace cc::state {
@@ -19,12 +19,14 @@ namespace {
 std::unexpected<Error> frozen_error(const ChangeRules& rules, const ActiveFreeze& freeze) {
   const std::string until = format_timestamp(freeze.ends_at);
   ErrorValue end = until;
-  if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = escape_unprintable(freeze.reason)};
+  if (!freeze.reason.empty())
+    end = errors::FreezeEndWithReason{.time = until, .reason = escape_unprintable(freeze.reason)};
   return fail(errors::EnvironmentFrozen{.environment = describe_rules_scope(rules), .until = end},
               to_json_string({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
 }
 
-std::unexpected<Error> missing_approvals_error(const ApplyContext& context, const ChangeRules& rules, std::uint32_t approvals) {
+std::unexpected<Error> missing_approvals_error(const ApplyContext& context, const ChangeRules& rules,
+                                               std::uint32_t approvals) {
   const std::uint32_t needed = rules.approvals;
   const std::string details = to_json_string({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
   if (!context.review)
@@ -49,7 +51,8 @@ const ChangeRules& ChangeRulesCache::get_for_config(Database& database, const Co
   const std::string owner_team(find_governing_team(owners, address.name));
   if (base_rules.name.empty() || (address.name.empty() ? owners.empty() : owner_team.empty())) return base_rules;
 
-  const std::tuple<std::string, std::string, std::string> cache_key(address.environment, address.application, owner_team);
+  const std::tuple<std::string, std::string, std::string> cache_key(address.environment, address.application,
+                                                                    owner_team);
   if (const auto it = shared_config_rules_.find(cache_key); it != shared_config_rules_.end()) return it->second;
   ChangeRules rules = base_rules;
   std::set<std::string> done{known->second.team};
@@ -66,7 +69,7 @@ const ChangeRules& ChangeRulesCache::get_for_config(Database& database, const Co
 }
 
 const ChangeRules& ChangeRulesCache::get_for_team(Database& database, const std::string& environment,
-                                             const std::string& team) {
+                                                  const std::string& team) {
   static const ChangeRules kNoRules{};
   if (const auto by_team = rules_.find(environment); by_team != rules_.end()) {
     if (const auto known = by_team->second.find(team); known != by_team->second.end()) return known->second;
@@ -97,10 +100,12 @@ std::uint32_t count_approvals(const ApplyContext& context, const std::string& ad
   return found == context.review->approvers_by_address.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
 }
 
-Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address, std::optional<Timestamp> time) {
+Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
+                              std::optional<Timestamp> time) {
   if (!context.command.emergency_reason().empty()) return {};
   const ChangeRules& rules = get_change_rules(context, address);
-  if (const auto freeze = find_active_freeze(rules.freezes, time.value_or(context.now()))) return frozen_error(rules, *freeze);
+  if (const auto freeze = find_active_freeze(rules.freezes, time.value_or(context.now())))
+    return frozen_error(rules, *freeze);
   if (rules.approvals == 0) return {};
   const std::uint32_t approvals = count_approvals(context, address.to_string());
   if (approvals < rules.approvals) return missing_approvals_error(context, rules, approvals);
@@ -108,12 +113,13 @@ Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& 
 }
 
 std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
-                                                const std::string& to_team) {
+                                                         const std::string& to_team) {
   ChangeRulesCache& cache = context.apply_state.change_rules;
   std::set<std::string> names;
   for (const Environment& entry : load_environments(context.db)) {
-    const std::vector<std::string> weakened = find_weakened_rules(cache.get_for_team(context.db, entry.name, from_team),
-                                                         cache.get_for_team(context.db, entry.name, to_team), context.now());
+    const std::vector<std::string> weakened =
+        find_weakened_rules(cache.get_for_team(context.db, entry.name, from_team),
+                            cache.get_for_team(context.db, entry.name, to_team), context.now());
     names.insert(weakened.begin(), weakened.end());
   }
   return std::vector<std::string>(names.begin(), names.end());

@@ -47,11 +47,12 @@ std::uint32_t count_approvals(const ApplyContext& context, const std::string& ad
 // instances. permission_denied, with a solution, in a freeze time, or if the config has too few approvals. Emergencies
 // are allowed. A key without a name stands for a change that no change request can contain. `time`: checks another time
 // than that of the command.
-Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address, std::optional<Timestamp> time = {});
+Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address,
+                              std::optional<Timestamp> time = {});
 
 // The rules that permit more in some environment for an application that moves between these teams, as
 // find_weakened_rules() names them.
 std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
-                                                const std::string& to_team);
+                                                         const std::string& to_team);
 
 }  // namespace cc::state

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
 
-// The newest release or deletion of a config, as a sentence and as members of the details.
+// The latest release or deletion of a config, as a sentence and as members of the details.
 struct LatestChange {
   LocalizedMessage message;  // "alice published version 3 at 2026-12-21T08:00:00.000Z (hotfix)"
   boost::json::object members;
@@ -24,11 +24,13 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
       "ON r.id = c.release WHERE c.key = ?",
       address);
   if (!rows.next()) return {.message = errors::ChangeNone{}, .members = {{"address", address}, {"revision", 0}}};
-  const std::string author = rows.get_string(3), comment = rows.get_string(4), time = format_timestamp(rows.get_timestamp(5));
+  const std::string author = rows.get_string(3), comment = rows.get_string(4),
+                    time = format_timestamp(rows.get_timestamp(5));
   LocalizedMessage change = errors::ChangeDeleted{.author = author, .time = time};
   if (!rows.get_bool(2)) change = errors::ChangePublished{.author = author, .version = rows.get_uint(0), .time = time};
   if (!comment.empty())
-    change = errors::ChangeWithComment{.change = change, .comment = escape_unprintable(comment, kMaxQuotedCommentBytes)};
+    change =
+        errors::ChangeWithComment{.change = change, .comment = escape_unprintable(comment, kMaxQuotedCommentBytes)};
   return {.message = std::move(change),
           .members = {{"address", address},
                       {"revision", rows.get_bool(2) ? 0 : rows.get_uint(1)},
@@ -42,16 +44,18 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
 }  // namespace
 
 Result<> check_config_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
-                        const std::optional<LatestRelease>& current) {
+                                   const std::optional<LatestRelease>& current) {
   const Revision revision = is_published(current) ? current->revision : 0;
   if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
   auto [change, details] = describe_latest_change(context, address);
-  if (expected.must_exist()) return fail(errors::ExpectedConfigMissing{.key = address, .change = change}, to_json_string(details));
+  if (expected.must_exist())
+    return fail(errors::ExpectedConfigMissing{.key = address, .change = change}, to_json_string(details));
   details["expected"] = expected.revision();
   if (expected.revision() == 0) {
     return fail(errors::ConfigExists{.key = address, .revision = revision, .change = change}, to_json_string(details));
   }
-  return fail(errors::ConfigChanged{.key = address, .expected = expected.revision(), .change = change}, to_json_string(details));
+  return fail(errors::ConfigChanged{.key = address, .expected = expected.revision(), .change = change},
+              to_json_string(details));
 }
 
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition) {
@@ -75,12 +79,12 @@ Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::
   return {};
 }
 
-Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft, const std::string& address,
-                     const std::optional<Draft>& draft) {
+Result<> check_draft_precondition(ApplyContext& context, const log::Precondition* expected, bool require_own_draft,
+                                  const std::string& address, const std::optional<Draft>& draft) {
   const Revision revision = draft ? draft->revision : 0;
   const bool satisfied = expected == nullptr ? !require_own_draft || !draft || draft->author == context.command.actor()
-                        : expected->must_exist()   ? revision != 0
-                                            : expected->revision() == revision;
+                         : expected->must_exist() ? revision != 0
+                                                  : expected->revision() == revision;
   if (satisfied) return {};
   boost::json::object details{{"address", address}, {"revision", revision}};
   if (expected != nullptr && !expected->must_exist()) details["expected"] = expected->revision();
@@ -92,17 +96,18 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
               to_json_string(details));
 }
 
-Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
+Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft,
+                                    const std::optional<LatestRelease>& current) {
   if (draft.base_release == (is_published(current) ? current->number : 0)) return {};
   auto [change, details] = describe_latest_change(context, draft.address);
   details["base_release"] = draft.base_release;
   const LocalizedMessage base = draft.base_release == 0 ? LocalizedMessage(errors::DraftBaseNone{})
-                                              : errors::DraftBaseVersion{.version = draft.base_release};
+                                                        : errors::DraftBaseVersion{.version = draft.base_release};
   return fail(errors::DraftBaseChanged{.key = draft.address, .base = base, .change = change}, to_json_string(details));
 }
 
-Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address, const std::optional<LatestRelease>& current,
-                        Revision compared_revision) {
+Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address,
+                                         const std::optional<LatestRelease>& current, Revision compared_revision) {
   if (!is_published(current) || current->revision == compared_revision) return {};
   const bool has_values = context.db
                               .query(

@@ -19,7 +19,8 @@ class Conflicts : public StateTest {
   log::Command save(const std::string& actor, const std::string& content, std::optional<ReleaseNumber> base = {}) {
     log::Command command = by(commands.save_draft(kAddress, content), actor);
     command.mutable_save_draft()->set_require_own_draft(true);
-    command.mutable_save_draft()->set_base_release(base.value_or(find_release(kAddress) ? find_release(kAddress)->number : 0));
+    command.mutable_save_draft()->set_base_release(
+        base.value_or(find_release(kAddress) ? find_release(kAddress)->number : 0));
     return command;
   }
   log::Command publish_draft(const std::string& content) {
@@ -95,7 +96,8 @@ TEST_F(Conflicts, KeepTheDraftOfAnotherUser) {
   EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().content, "a: theirs\n");
 
   auto after_looking = save("wang", "a: both\n");
-  after_looking.mutable_save_draft()->mutable_expected()->set_revision(queries.get_draft(make_address(kAddress))->revision);
+  after_looking.mutable_save_draft()->mutable_expected()->set_revision(
+      queries.get_draft(make_address(kAddress))->revision);
   run_ok(after_looking);
   run_ok(save("wang", "a: mine now\n"));
 }

@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 
 #include "store/state/change_requests/change_request_rows.h"
-#include "store/state/tables/grant_rows.h"
-#include "store/state/tables/team_rows.h"
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/subscriptions/subscription_rows.h"
+#include "store/state/tables/grant_rows.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {
@@ -29,7 +29,7 @@ struct PermissionLoss {
 };
 
 void report_dependent(ApplyContext& context, std::string_view kind, const std::string& name, const std::string& scope,
-                    std::string_view effect) {
+                      std::string_view effect) {
   log::Dependent& dependent = *context.outcome.add_dependents();
   dependent.set_kind(std::string(kind));
   dependent.set_name(name);
@@ -58,7 +58,8 @@ bool affects_request(const PermissionLoss& loss, const StoredChangeRequest& requ
 void report_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
   for (const StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
     if (affects_request(loss, request))
-      report_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
+      report_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment,
+                       loss.schedules);
   }
   // The leader checks the permissions of this actor before each step.
   RowCursor rows = context.db.query(
@@ -94,7 +95,8 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
     return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !is_missing_key_creation_permission(key, is_lost) || is_missing_key_creation_permission(key, loss.was_missing);
+    return !is_missing_key_creation_permission(key, is_lost) ||
+           is_missing_key_creation_permission(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
@@ -110,12 +112,13 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
 
 void report_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   RowCursor rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
-                               " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
-                               user);
+                                    " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
+                                    user);
   while (rows.next()) {
     if (!loss.includes(Permission::manage_applications, rows.get_string_view(1), rows.get_string_view(2), {})) continue;
-    report_dependent(context, "subscription", rows.get_string(0), dependent_scope(rows.get_string_view(1), rows.get_string_view(2)),
-                   rows.get_bool(3) ? "paused" : "kept");
+    report_dependent(context, "subscription", rows.get_string(0),
+                     dependent_scope(rows.get_string_view(1), rows.get_string_view(2)),
+                     rows.get_bool(3) ? "paused" : "kept");
   }
 }
 
@@ -127,7 +130,8 @@ void report_dependents(ApplyContext& context, const std::string& user, const Per
     // The approval of a hidden content also needs the permission to see it.
     const auto loses_reveal = [&](const log::ChangeItem& item) {
       const log::ConfigAddress& address = item.address();
-      return item.hidden() && loss.includes(Permission::reveal, address.environment(), address.application(), address.name());
+      return item.hidden() &&
+             loss.includes(Permission::reveal, address.environment(), address.application(), address.name());
     };
     if (affects_request(loss, request) || std::ranges::any_of(request.body.items(), loses_reveal))
       report_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
@@ -174,7 +178,8 @@ void report_direct_team_roles(ApplyContext& context, const User& user, const std
         !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
       continue;
     report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
-                   dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team), "kept");
+                     dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team),
+                     "kept");
   }
 }
 
@@ -209,9 +214,11 @@ void report_team_dependents(ApplyContext& context, const Team& before, const Tea
   for (const std::string& name : find_users_with_dependents(context.db)) {
     const std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
-    const std::vector<MembershipIndex::Membership> had = earlier.find_memberships(*user), has = later.find_memberships(*user);
-    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::is_admin) &&
-                                                              std::ranges::none_of(has, &MembershipIndex::Membership::is_admin));
+    const std::vector<MembershipIndex::Membership> had = earlier.find_memberships(*user),
+                                                   has = later.find_memberships(*user);
+    const bool is_demoted =
+        (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::is_admin) &&
+                                          std::ranges::none_of(has, &MembershipIndex::Membership::is_admin));
     if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
     std::vector<Team> teams = load_user_teams(context.db, *user);
     std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
@@ -273,7 +280,8 @@ void deactivate_user_dependents(ApplyContext& context, const std::string& user, 
   for (const AccessKey& key : find_keys_created_by(context, user)) {
     if (!key.depends_on_creator()) continue;
     if (is_deleted) {
-      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(), key.id);
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(),
+                         key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
     cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");

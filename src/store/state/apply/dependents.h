@@ -33,7 +33,7 @@ void report_grant_dependents(ApplyContext& context, const std::string& user, con
 // For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
 // own roles for its applications.
 void report_team_dependents(ApplyContext& context, const Team& before, const Team& after);
-// Returns the revision of the newest change of those that end with the application.
+// Returns the revision of the latest change of those that end with the application.
 Revision report_application_dependents(ApplyContext& context, const std::string& application);
 
 // Call these after the audit record of the change was written.

@@ -10,8 +10,8 @@
 namespace cc::state {
 namespace {
 
-// Expired rows are ignored, and removed after kPurgeIntervalRows new rows. After a burst there are many to remove: at most
-// kMaxPurgedRows at once, which is faster than new rows can be added.
+// Expired rows are ignored, and removed after kPurgeIntervalRows new rows. After a burst there are many to remove: at
+// most kMaxPurgedRows at once, which is faster than new rows can be added.
 constexpr std::uint64_t kPurgeIntervalRows = 64;
 constexpr std::uint64_t kMaxPurgedRows = 1024;
 constexpr std::chrono::milliseconds kMaxClockStep{1000};
@@ -68,9 +68,10 @@ void IdempotencyStore::load_for_command(Database& database, const log::Command& 
 }
 
 Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, const StateOptions& options,
-                                                          const log::Command& command) const {
+                                                           const log::Command& command) const {
   if (effective_idempotency_key(command).empty()) return std::nullopt;
-  const auto found = sequence_by_key_hash_.find(hash_idempotency_key(effective_idempotency_key(command), command.actor()));
+  const auto found =
+      sequence_by_key_hash_.find(hash_idempotency_key(effective_idempotency_key(command), command.actor()));
   if (found == sequence_by_key_hash_.end()) return std::nullopt;
   RowCursor rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
@@ -88,12 +89,13 @@ Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, c
 }
 
 void IdempotencyStore::insert(Database& database, const StateOptions& options, const log::Command& command,
-                               std::string_view encoded_outcome) {
+                              std::string_view encoded_outcome) {
   if (effective_idempotency_key(command).empty()) return;
   last_logical_time_ = logical_time(command);
   last_command_time_ = from_unix_ms(command.time_ms());
-  database.defer_insert("answered", {++last_sequence_, command.actor(), effective_idempotency_key(command), stored_fingerprint(command),
-                                     command.time_ms(), Blob{encoded_outcome}, last_logical_time_.count()});
+  database.defer_insert(
+      "answered", {++last_sequence_, command.actor(), effective_idempotency_key(command), stored_fingerprint(command),
+                   command.time_ms(), Blob{encoded_outcome}, last_logical_time_.count()});
   sequence_by_key_hash_[hash_idempotency_key(effective_idempotency_key(command), command.actor())] = last_sequence_;
   if (last_sequence_ % kPurgeIntervalRows != 0) return;
 
@@ -106,12 +108,14 @@ void IdempotencyStore::insert(Database& database, const StateOptions& options, c
   purge_before(database, keep);
 }
 
-void IdempotencyStore::purge_older_than(Database& database, const StateOptions& options, std::chrono::milliseconds age) {
-  // The newest row always stays: it has the clock.
+void IdempotencyStore::purge_older_than(Database& database, const StateOptions& options,
+                                        std::chrono::milliseconds age) {
+  // The latest row always stays: it has the clock.
   const LogicalTime cutoff = last_logical_time_ - std::max(age, options.min_idempotency_ttl);
   std::uint64_t keep = first_sequence_;
   {
-    RowCursor rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", 10 * kMaxPurgedRows);
+    RowCursor rows =
+        database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", 10 * kMaxPurgedRows);
     while (rows.next() && LogicalTime(rows.get_uint(1)) < cutoff)
       keep = rows.get_uint(0) + 1;
   }
@@ -128,10 +132,12 @@ void IdempotencyStore::load_latest(Database& database) {
 
 IdempotencyStore::LogicalTime IdempotencyStore::logical_time(const log::Command& command) const {
   if (last_sequence_ < first_sequence_) return last_logical_time_;
-  return last_logical_time_ + std::clamp(from_unix_ms(command.time_ms()) - last_command_time_, LogicalTime(0), kMaxClockStep);
+  return last_logical_time_ +
+         std::clamp(from_unix_ms(command.time_ms()) - last_command_time_, LogicalTime(0), kMaxClockStep);
 }
 
-bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const StateOptions& options) const {
+bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now,
+                                  const StateOptions& options) const {
   if (stored_at + options.idempotency_ttl < now) return true;
   const bool too_many = sequence + options.max_idempotency_keys <= last_sequence_;
   return too_many && stored_at + options.min_idempotency_ttl < now;
@@ -140,10 +146,11 @@ bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at,
 void IdempotencyStore::purge_before(Database& database, std::uint64_t sequence) {
   if (sequence <= first_sequence_) return;
   {
-    RowCursor rows = database.query("SELECT sequence, request_id, actor FROM answered WHERE sequence < ? ORDER BY sequence",
-                               sequence);
+    RowCursor rows = database.query(
+        "SELECT sequence, request_id, actor FROM answered WHERE sequence < ? ORDER BY sequence", sequence);
     while (rows.next()) {
-      const auto known = sequence_by_key_hash_.find(hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2)));
+      const auto known =
+          sequence_by_key_hash_.find(hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2)));
       if (known != sequence_by_key_hash_.end() && known->second == rows.get_uint(0)) sequence_by_key_hash_.erase(known);
     }
   }

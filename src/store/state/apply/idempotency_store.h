@@ -43,7 +43,8 @@ class IdempotencyStore {
   Result<std::optional<log::Outcome>> find(Database& database, const StateOptions& options,
                                            const log::Command& command) const;
   // `encoded_outcome`: an encoded log::Outcome. requires: find() has found nothing
-  void insert(Database& database, const StateOptions& options, const log::Command& command, std::string_view encoded_outcome);
+  void insert(Database& database, const StateOptions& options, const log::Command& command,
+              std::string_view encoded_outcome);
   // Forgets outcomes that are older than `age`, and than StateOptions::min_idempotency_ttl; a limited number at once.
   void purge_older_than(Database& database, const StateOptions& options, std::chrono::milliseconds age);
 
@@ -55,10 +56,11 @@ class IdempotencyStore {
   bool is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const StateOptions& options) const;
   void purge_before(Database& database, std::uint64_t sequence);
 
-  boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher> sequence_by_key_hash_;  // by the hash of key and actor
+  boost::unordered_flat_map<Hash128, std::uint64_t, Hash128::Hasher>
+      sequence_by_key_hash_;                              // by the hash of key and actor
   std::uint64_t first_sequence_ = 1, last_sequence_ = 0;  // sequence numbers in the table; first > last if it is empty
-  Timestamp last_command_time_{};                    // time of the newest command in the table
-  LogicalTime last_logical_time_{0};                 // clock at that time
+  Timestamp last_command_time_{};                         // time of the latest command in the table
+  LogicalTime last_logical_time_{0};                      // clock at that time
 };
 
 }  // namespace cc::state

@@ -157,8 +157,7 @@ class LimitedIdempotencyTest : public IdempotencyTest {
   static constexpr std::int64_t kShort = 600;  // ms; younger outcomes are always kept
 
   LimitedIdempotencyTest()
-      : IdempotencyTest(
-            {.max_idempotency_keys = 3, .min_idempotency_ttl = std::chrono::milliseconds(kShort)}) {}
+      : IdempotencyTest({.max_idempotency_keys = 3, .min_idempotency_ttl = std::chrono::milliseconds(kShort)}) {}
 
   log::Command publish(std::int64_t after_ms) {
     log::Command command = commands.publish(kAddress, "a: 1\n");

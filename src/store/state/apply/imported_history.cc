@@ -6,9 +6,9 @@
 
 #include "model/migration.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -34,7 +34,8 @@ void store_history_release(ApplyContext& context, const Release& current, const 
   release.sha256 = item.sha256();
   release.encrypted_data_key = item.encrypted_data_key();
   release.comment = item.origin().comment();
-  write_release_rows(context, find_latest_release(context, release.address_text), release, {}, {item.origin().author(), time});
+  write_release_rows(context, find_latest_release(context, release.address_text), release, {},
+                     {item.origin().author(), time});
   context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
 }
 
@@ -50,7 +51,8 @@ Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs:
 
 void store_imported_history(ApplyContext& context, PlannedRelease& planned) {
   // A rollback needs no steps. So a content that would need them must not enter the history.
-  if (planned.imported == nullptr || planned.unchanged || planned.rolls_out || planned.immediate_reason == "same_content")
+  if (planned.imported == nullptr || planned.unchanged || planned.rolls_out ||
+      planned.immediate_reason == "same_content")
     return;
   const Timestamp known = latest_release_time(context.db, planned.before);
   Timestamp time = known;
@@ -102,7 +104,7 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
 }
 
 Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
-                                                       const VisibilityFilter& visibility_filter) const {
+                                                            const VisibilityFilter& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kMigrationCursor));
   return query([&](Database& db) -> Result<Page<MigratedConfig>> {
     Page<MigratedConfig> found;
@@ -111,10 +113,15 @@ Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& a
         "i.key CROSS JOIN release r ON r.id = c.release WHERE i.key > ? ORDER BY i.key",
         std::max(address_prefix, after));
     while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
-      if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))))) continue;
-      MigratedConfig item{
-          .address = rows.get_string(0), .source = rows.get_string(1), .modified_locally = rows.get_bool(2), .deleted = rows.get_bool(3)};
-      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.address; }))
+      if (visibility_filter &&
+          !visibility_filter(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0)))))
+        continue;
+      MigratedConfig item{.address = rows.get_string(0),
+                          .source = rows.get_string(1),
+                          .modified_locally = rows.get_bool(2),
+                          .deleted = rows.get_bool(3)};
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item),
+                           [](const auto& last) { return last.address; }))
         break;
     }
     return found;
@@ -126,10 +133,11 @@ Result<Page<ImportMark>> Queries::list_import_marks(const std::string& address_p
   return query([&](Database& db) -> Result<Page<ImportMark>> {
     Page<ImportMark> found;
     RowCursor rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
-                         std::max(address_prefix, after), after);
+                              std::max(address_prefix, after), after);
     while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
       ImportMark item{.name = rows.get_string(0), .value = rows.get_string(1)};
-      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.name; }))
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item),
+                           [](const auto& last) { return last.name; }))
         break;
     }
     return found;

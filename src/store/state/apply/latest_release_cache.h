@@ -12,10 +12,10 @@
 
 namespace cc::state {
 
-// The newest release of a config, or its tombstone, without content.
+// The latest release of a config, or its tombstone, without content.
 struct LatestRelease {
-  std::uint64_t config_id = 0;  // config.number
-  std::uint64_t release_id = 0;      // release.id
+  std::uint64_t config_id = 0;   // config.number
+  std::uint64_t release_id = 0;  // release.id
   ReleaseNumber number = 0;
   Revision revision = 0, created_revision = 0;
   bool deleted = false, secret = false;

@@ -21,10 +21,11 @@ Revision find_pipeline_mark(Database& db, const std::string& address) {
 Revision last_manual_revision(Database& db, const std::string& address) {
   const Revision release =
       read_first_revision(db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
-                                 "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
-                                 address));
-  const Revision abandoned = read_first_revision(db.query(
-      "SELECT ended FROM gray_period WHERE key = ? AND ended_how = 'gray.abandon' ORDER BY ended DESC LIMIT 1", address));
+                                   "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
+                                   address));
+  const Revision abandoned = read_first_revision(
+      db.query("SELECT ended FROM gray_period WHERE key = ? AND ended_how = 'gray.abandon' ORDER BY ended DESC LIMIT 1",
+               address));
   return std::max(release, abandoned);
 }
 
@@ -32,14 +33,17 @@ Revision last_manual_revision(Database& db, const std::string& address) {
 
 Result<> check_pipeline_is_current(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
-  if (!command.has_pipeline_checked_revision() || last_manual_revision(context.db, address) <= command.pipeline_checked_revision()) return {};
+  if (!command.has_pipeline_checked_revision() ||
+      last_manual_revision(context.db, address) <= command.pipeline_checked_revision())
+    return {};
   return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }
 
 void mark_pipeline_in_sync(ApplyContext& context, const std::string& address) {
   if (!context.command.has_pipeline_checked_revision() || context.command.source().empty()) return;
   const Revision last = last_manual_revision(context.db, address);
-  if (last > find_pipeline_mark(context.db, address)) context.db.execute("REPLACE INTO pipeline_mark VALUES (?, ?)", address, last);
+  if (last > find_pipeline_mark(context.db, address))
+    context.db.execute("REPLACE INTO pipeline_mark VALUES (?, ?)", address, last);
 }
 
 Result<Revision> Queries::get_pipeline_synced_revision(const std::string& address) const {

@@ -24,7 +24,7 @@ class StoredRejections : public StateTest {
   static void store_outcome(const Path& state_file, const log::Outcome& outcome) {
     Database(state_file, Database::OpenMode::write)
         .execute("UPDATE answered SET outcome = ? WHERE sequence = (SELECT max(sequence) FROM answered)",
-             Blob{outcome.SerializeAsString()});
+                 Blob{outcome.SerializeAsString()});
   }
   // The state of a node that has applied the same log, but has another message for the latest refusal.
   std::unique_ptr<State> state_with_other_words(log::Outcome latest) {

@@ -12,10 +12,8 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
-#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/pipeline_marks.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/change_requests/comment_threads.h"
@@ -24,12 +22,14 @@
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
 
-constexpr std::uint64_t kMaxClosedRequests = 10'000;  // the newest closed change requests
-constexpr int kMaxComments = 1000;               // for each change request; a comment has up to 4 KiB
+constexpr std::uint64_t kMaxClosedRequests = 10'000;  // the latest closed change requests
+constexpr int kMaxComments = 1000;                    // for each change request; a comment has up to 4 KiB
 // For the change requests of one owner that are not closed.
 constexpr std::uint64_t kMaxOpenRequests = 200, kMaxOpenBytes = 128u << 20;
 
@@ -124,7 +124,8 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
 bool is_same(const ApplyContext& context, const log::ChangeItem& a, const log::ChangeItem& b) {
   const ConfigAddress address = to_config_address(a.address());
   const bool equal = a.remove() == b.remove() && a.format() == b.format() && a.md5() == b.md5() &&
-                     a.has_secret() == b.has_secret() && a.secret() == b.secret() && address == to_config_address(b.address());
+                     a.has_secret() == b.has_secret() && a.secret() == b.secret() &&
+                     address == to_config_address(b.address());
   return equal && ((!a.hidden() && !b.hidden()) || can_compare_secrets(context, address, a.author(), b.author()));
 }
 
@@ -148,7 +149,7 @@ Result<log::ChangeItem> copy_existing_item(const StoredChangeRequest& request, c
 
 // Refuses `items` as the contents of the change request if its owner would have too much open.
 Result<> check_owner_quota(ApplyContext& context, const StoredChangeRequest& request,
-                             const std::vector<log::ChangeItem>& items) {
+                           const std::vector<log::ChangeItem>& items) {
   RowCursor others = context.db.query(
       "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
       "LEFT JOIN change_content c ON c.request = r.number "
@@ -160,8 +161,9 @@ Result<> check_owner_quota(ApplyContext& context, const StoredChangeRequest& req
   }
   std::uint64_t bytes = others.get_uint(1);
   for (const log::ChangeItem& item : items) {
-    bytes +=
-        item.keep() ? read_proposed_content_size(context.db, request.number, to_config_address(item.address()).to_string()) : item.content().size();
+    bytes += item.keep()
+                 ? read_proposed_content_size(context.db, request.number, to_config_address(item.address()).to_string())
+                 : item.content().size();
   }
   if (bytes <= kMaxOpenBytes) return {};
   return fail(errors::OpenChangeRequestsTooLarge{.author = request.owner, .limit = format_size(kMaxOpenBytes)},
@@ -181,15 +183,16 @@ void store_proposed_contents(ApplyContext& context, const StoredChangeRequest& b
   }
   for (const log::ChangeItem& item : items) {
     if (item.keep() || item.remove()) continue;
-    context.db.execute("INSERT INTO change_content VALUES (?, ?, ?)", request.number, to_config_address(item.address()).to_string(),
-                   Blob{item.content()});
+    context.db.execute("INSERT INTO change_content VALUES (?, ?, ?)", request.number,
+                       to_config_address(item.address()).to_string(), Blob{item.content()});
   }
 }
 
 // The same contents can come from newer drafts. These are removed when the change request is published.
 void put_drafts(StoredChangeRequest& request, const std::vector<log::ChangeItem>& items) {
   for (int i = 0; const log::ChangeItem& item : items) {
-    if (!item.keep() && item.draft_revision() != 0) request.body.mutable_items(i)->set_draft_revision(item.draft_revision());
+    if (!item.keep() && item.draft_revision() != 0)
+      request.body.mutable_items(i)->set_draft_revision(item.draft_revision());
     ++i;
   }
 }
@@ -275,9 +278,8 @@ Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const 
 }
 
 // Writes the new contents. Their drafts and comments follow them. requires: plan_items()
-void replace_contents(ApplyContext& context, const log::PutChangeRequest& op,
-                      const std::vector<log::ChangeItem>& items, const StoredChangeRequest& before,
-                      StoredChangeRequest& request) {
+void replace_contents(ApplyContext& context, const log::PutChangeRequest& op, const std::vector<log::ChangeItem>& items,
+                      const StoredChangeRequest& before, StoredChangeRequest& request) {
   store_proposed_contents(context, before, request, items);
   const auto old_items = items_by_address(before.body);
   std::set<std::string> replaced;
@@ -300,7 +302,7 @@ void replace_contents(ApplyContext& context, const log::PutChangeRequest& op,
 void purge_old_requests(ApplyContext& context, std::uint64_t latest) {
   if (latest <= context.apply_state.sequence_floors.change_request_number + kMaxClosedRequests) return;
   context.db.execute("DELETE FROM change_request WHERE number <= ? AND status IN ('published', 'withdrawn')",
-                 latest - kMaxClosedRequests);
+                     latest - kMaxClosedRequests);
   context.db.execute(
       "DELETE FROM change_event WHERE request <= ? AND NOT EXISTS "
       "(SELECT 1 FROM change_request WHERE number = change_event.request)",
@@ -327,7 +329,7 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
   fill_review(context.db, context.apply_state.change_rules, request.body, reviewed);
   if (reviewed.approvals_needed == 0) return details;
   return append_json_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})", reviewed.approval_count(),
-                                           reviewed.approvals_needed));
+                                                  reviewed.approvals_needed));
 }
 
 void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
@@ -338,7 +340,7 @@ void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
 
 // Writes the change request, and an audit record.
 void save_and_audit(ApplyContext& context, StoredChangeRequest& request, AuditAction action, const std::string& before,
-            const std::string& after) {
+                    const std::string& after) {
   context.audit_change(action, request.audit_target(), before, with_approvals(context, request, after));
   write_change_request(context.db, request);
   context.outcome.set_id(std::to_string(request.number));
@@ -348,7 +350,7 @@ void save_and_audit(ApplyContext& context, StoredChangeRequest& request, AuditAc
 
 // What the actor approves; an error if that is nothing.
 Result<ReviewerPermissions> check_approval(ApplyContext& context, const StoredChangeRequest& request,
-                                const log::ReviewChangeRequest& op) {
+                                           const log::ReviewChangeRequest& op) {
   const std::string& user = context.command.actor();
   if (!context.db.query("SELECT 1 FROM user WHERE name = ?", user).next())
     return fail(errors::AccessKeyCannotApprove{});
@@ -358,7 +360,8 @@ Result<ReviewerPermissions> check_approval(ApplyContext& context, const StoredCh
   }
   ReviewerPermissions reviewer = get_reviewer_permissions(context.db, user, request.body);
   if (!reviewer.can_approve_any()) {
-    if (reviewer.hidden_address.empty()) return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
+    if (reviewer.hidden_address.empty())
+      return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
     return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden_address, .number = request.number});
   }
   if (!op.has_reviewed_configs()) return reviewer;
@@ -388,8 +391,8 @@ Result<> plan_reviewers(ApplyContext& context, const log::PutChangeRequest& op, 
 // The events of a command that opens or updates a change request.
 void add_update_events(ApplyContext& context, const log::PutChangeRequest& op, const StoredChangeRequest& before,
                        StoredChangeRequest& request) {
-  const bool only_reviewers = op.has_reviewers() && !op.has_title() && !op.has_description() &&
-                              op.items().empty() && before.status == kOpen;
+  const bool only_reviewers =
+      op.has_reviewers() && !op.has_title() && !op.has_description() && op.items().empty() && before.status == kOpen;
   if (!only_reviewers) add_event(context, request, op.number() == 0 ? "open" : "update");
   if (op.has_reviewers() && !std::ranges::equal(request.body.reviewers(), before.body.reviewers()))
     add_event(context, request, "reviewers", fmt::format("{}", fmt::join(request.body.reviewers(), ", ")));
@@ -411,15 +414,17 @@ Result<> publish_as_gray(ApplyContext& context, StoredChangeRequest& request, co
   TRY(const std::vector<PlannedGrayRelease> all, start_gray_releases(context, request, op));
   const std::string percent = format_slot_percent(all.front().release.rule.slot_count());
   add_event(context, request, "gray", fmt::format("{}, {} %", gray.name(), percent));
-  save_and_audit(context, request, AuditAction::change_request_gray, "",
-         format_event_details(request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
+  save_and_audit(
+      context, request, AuditAction::change_request_gray, "",
+      format_event_details(request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
   return {};
 }
 
 // Marks the item as published, and removes its draft.
 void mark_item_published(ApplyContext& context, log::ChangeItem& item, ReleaseNumber release_number) {
   if (item.draft_revision() != 0) {
-    context.db.execute("DELETE FROM draft WHERE key = ? AND revision = ?", to_config_address(item.address()).to_string(), item.draft_revision());
+    context.db.execute("DELETE FROM draft WHERE key = ? AND revision = ?",
+                       to_config_address(item.address()).to_string(), item.draft_revision());
   }
   item.set_release_number(release_number);
 }
@@ -439,12 +444,12 @@ void record_rollout_start(ApplyContext& context, StoredChangeRequest& request) {
   const std::string name = make_rollout_name(rollout.start_revision());
   add_event(context, request, "gray", name);
   save_and_audit(context, request, AuditAction::change_request_gray, "",
-         format_event_details(request, {{"title", request.body.title()}, {"gray", name}}));
+                 format_event_details(request, {{"title", request.body.title()}, {"gray", name}}));
 }
 
 // `addresses`: the configs whose gray releases had contents of the change request with this revision.
 void record_promoted_configs(ApplyContext& context, std::uint64_t number, Revision revision,
-                           const std::set<std::string>& addresses) {
+                             const std::set<std::string>& addresses) {
   auto request = find_change_request_body(context.db, number);
   if (!request || request->is_closed() || request->revision != revision) return;
   context.review = build_review(context, *request);
@@ -513,8 +518,9 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
   TRYV(plan_reviewers(context, op, request.body));
 
   if (is_new) {
-    request.number =
-        std::max(context.db.query_uint("SELECT max(number) FROM change_request"), context.apply_state.sequence_floors.change_request_number) + 1;
+    request.number = std::max(context.db.query_uint("SELECT max(number) FROM change_request"),
+                              context.apply_state.sequence_floors.change_request_number) +
+                     1;
     purge_old_requests(context, request.number);
     context.outcome.set_created(true);
   }
@@ -528,7 +534,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
   request.status = stays_sent_back(context, before, items) ? kSentBack : kOpen;
   add_update_events(context, op, before, request);
   save_and_audit(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
-         is_new ? "" : describe(before), describe(request, &before));
+                 is_new ? "" : describe(before), describe(request, &before));
   if (replaces) abandon_request_rollout(context, before, "its change request has got other contents");
   return {};
 }
@@ -571,8 +577,9 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op) {
   if (!event.address().empty()) review["key"] = event.address();
   if (event.line() != 0) review["line"] = event.line();
   if (event.thread() != 0) review["thread"] = event.thread();
-  save_and_audit(context, request, *action, "",
-         verdict == "comment" ? format_comment_details(request, review) : format_event_details(request, review));
+  save_and_audit(
+      context, request, *action, "",
+      verdict == "comment" ? format_comment_details(request, review) : format_event_details(request, review));
   if (verdict == "send_back") abandon_request_rollout(context, request, "its change request was sent back");
   if (verdict == "withdraw") abandon_request_rollout(context, request, "its change request was withdrawn");
   return {};
@@ -599,14 +606,16 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op) {
   if (op.has_gray()) return publish_as_gray(context, request, op);
   TRYV(apply(context, op.configs()));
   if (context.outcome.has_rollout()) {
-    if (context.has_changes() || request.due_ms != 0) record_rollout_start(context, request);  // not if it was already running
+    if (context.has_changes() || request.due_ms != 0)
+      record_rollout_start(context, request);  // not if it was already running
     return {};
   }
 
   for (log::ChangeItem& item : *request.body.mutable_items()) {
     const std::string address = to_config_address(item.address()).to_string();
     const auto& all = context.outcome.published();
-    const auto release = std::ranges::find(all, address, [](const log::PublishResult& result) { return result.address(); });
+    const auto release =
+        std::ranges::find(all, address, [](const log::PublishResult& result) { return result.address(); });
     mark_item_published(context, item, release != all.end() ? release->release_number() : item.release_number());
     end_request_gray_releases(context, address, request.number);
   }
@@ -619,7 +628,7 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op) {
 Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op) {
   const AuditAction action = !op.failure().empty() ? AuditAction::change_request_fail
                              : op.at_ms() == 0     ? AuditAction::change_request_unschedule
-                                                     : AuditAction::change_request_schedule;
+                                                   : AuditAction::change_request_schedule;
   context.set_audit_action(action, std::to_string(op.number()));
   TRY(StoredChangeRequest request, require_request(context, op.number()));
   context.set_audit_action(action, request.audit_target());

@@ -28,7 +28,8 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
   open_for_two_configs();
   const ChangeRequest item =
-      queries.get_change_request(1, [](const ConfigAddress& entry) { return entry.to_string() == kOtherAddress; }).value();
+      queries.get_change_request(1, [](const ConfigAddress& entry) { return entry.to_string() == kOtherAddress; })
+          .value();
   EXPECT_EQ(item.configs.at(0).content, "");
   EXPECT_EQ(item.configs.at(0).size, 5u);
   EXPECT_EQ(item.configs.at(1).content, "a: 2\n");

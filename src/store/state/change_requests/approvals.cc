@@ -10,8 +10,8 @@
 #include "store/state/apply/change_rules.h"
 #include "store/state/tables/environment_rows.h"
 #include "store/state/tables/grant_rows.h"
-#include "store/state/tables/team_rows.h"
 #include "store/state/tables/record_table.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {
@@ -38,13 +38,16 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
            applications.contains(scope.application) && owners.contains(scope.team);
   };
   std::set<std::string> users;
-  for (RowCursor rows = database.query("SELECT user, role, environment, application, team FROM role_grant"); rows.next();) {
-    const Grant grant{.role = parse_role(rows.get_string_view(1)).value_or(Role::viewer),
-                      .scope = {.environment = rows.get_string(2), .application = rows.get_string(3), .team = rows.get_string(4)}};
+  for (RowCursor rows = database.query("SELECT user, role, environment, application, team FROM role_grant");
+       rows.next();) {
+    const Grant grant{
+        .role = parse_role(rows.get_string_view(1)).value_or(Role::viewer),
+        .scope = {.environment = rows.get_string(2), .application = rows.get_string(3), .team = rows.get_string(4)}};
     if (can_help(grant)) users.insert(rows.get_string(0));
   }
   std::vector<Team> teams = load_teams(database);
-  std::erase_if(teams, [&](const Team& team) { return std::ranges::none_of(team_member_grants(team, true), can_help); });
+  std::erase_if(teams,
+                [&](const Team& team) { return std::ranges::none_of(team_member_grants(team, true), can_help); });
   if (teams.empty()) return users;
   const MembershipIndex memberships(teams);
   for (RowCursor rows = database.query("SELECT name, group_names FROM user"); rows.next();) {
@@ -58,7 +61,8 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
 
 }  // namespace
 
-ReviewerPermissions get_reviewer_permissions(Database& database, const std::string& user, const log::ChangeRequest& request) {
+ReviewerPermissions get_reviewer_permissions(Database& database, const std::string& user,
+                                             const log::ChangeRequest& request) {
   struct Rights {
     bool publish = false, reveal = false;
   };
@@ -80,7 +84,8 @@ ReviewerPermissions get_reviewer_permissions(Database& database, const std::stri
     }
     const bool sees = !item.hidden() || known->second.reveal;
     reviewer.can_approve_item.push_back(known->second.publish && sees);
-    if (known->second.publish && !sees && reviewer.hidden_address.empty()) reviewer.hidden_address = to_config_address(address).to_string();
+    if (known->second.publish && !sees && reviewer.hidden_address.empty())
+      reviewer.hidden_address = to_config_address(address).to_string();
   }
   return reviewer;
 }
@@ -90,7 +95,7 @@ bool can_approve(Database& database, const std::string& user, const log::ChangeR
 }
 
 EligibleApprovers collect_eligible_approvers(Database& database, const StoredChangeRequest& request,
-                                          const VisibilityFilter& visibility_filter, std::size_t limit) {
+                                             const VisibilityFilter& visibility_filter, std::size_t limit) {
   struct Part {
     std::size_t item = 0;
     ConfigAddress address;
@@ -100,7 +105,8 @@ EligibleApprovers collect_eligible_approvers(Database& database, const StoredCha
   std::vector<Part> parts;
   for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
     const ConfigAddress address = to_config_address(item.address());
-    if (!visibility_filter || visibility_filter(address)) parts.push_back({i, address, rules.get_for_config(database, address).approvals});
+    if (!visibility_filter || visibility_filter(address))
+      parts.push_back({i, address, rules.get_for_config(database, address).approvals});
     ++i;
   }
   const auto wants_more = [](const Part& part) { return part.missing != 0; };
@@ -123,7 +129,7 @@ EligibleApprovers collect_eligible_approvers(Database& database, const StoredCha
 }
 
 bool is_waiting_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
-                    const std::string& user) {
+                         const std::string& user) {
   if (request.status == "sent_back") return contains_user(request.authors, user);
   if (request.is_closed()) return false;
   const ReviewerPermissions permissions = get_reviewer_permissions(database, user, body);
@@ -135,8 +141,9 @@ bool is_waiting_for_user(Database& database, const ChangeRequest& request, const
     const ProposedConfig& config = request.configs[i];
     if (!permissions.can_approve_item[i] || contains_user(config.approvals, user)) continue;
     if (named.contains(user)) return true;
-    const bool waits_for_named = std::ranges::any_of(
-        named, [&](const auto& entry) { return entry.second.can_approve_item[i] && !contains_user(config.approvals, entry.first); });
+    const bool waits_for_named = std::ranges::any_of(named, [&](const auto& entry) {
+      return entry.second.can_approve_item[i] && !contains_user(config.approvals, entry.first);
+    });
     if (!waits_for_named && config.approvals.size() < std::max<std::size_t>(config.approvals_needed, 1)) return true;
   }
   return false;
@@ -189,7 +196,7 @@ std::vector<std::vector<std::string>> valid_approvals(Database& database, const 
 }
 
 bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& address, const std::string& author,
-                 const std::string& other_author) {
+                         const std::string& other_author) {
   if (!author.empty() && author == other_author) return true;
   const auto& revealed = context.command.revealed_configs();
   return std::binary_search(revealed.begin(), revealed.end(), address.to_string());
@@ -203,7 +210,10 @@ std::string content_author(const ApplyContext& context, const Release& release) 
 
 ChangeRequestReview build_review(ApplyContext& context, const StoredChangeRequest& request) {
   auto approvals = valid_approvals(context.db, request.body);
-  ChangeRequestReview reviewed{.number = request.number, .content_revision = request.revision, .has_hidden_content = false, .author_by_address = {}};
+  ChangeRequestReview reviewed{.number = request.number,
+                               .content_revision = request.revision,
+                               .has_hidden_content = false,
+                               .author_by_address = {}};
   for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
     reviewed.has_hidden_content = reviewed.has_hidden_content || item.hidden();
     const std::string address = to_config_address(item.address()).to_string();

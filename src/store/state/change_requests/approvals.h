@@ -23,18 +23,19 @@ struct ReviewerPermissions {
 
   bool can_approve_any() const { return std::ranges::find(can_approve_item, true) != can_approve_item.end(); }
 };
-ReviewerPermissions get_reviewer_permissions(Database& database, const std::string& user, const log::ChangeRequest& request);
+ReviewerPermissions get_reviewer_permissions(Database& database, const std::string& user,
+                                             const log::ChangeRequest& request);
 
 // Whether the user can approve a config of the request.
 bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
 // Who can approve the configs that are visible.
 EligibleApprovers collect_eligible_approvers(Database& database, const StoredChangeRequest& request,
-                                          const VisibilityFilter& visibility_filter, std::size_t limit);
+                                             const VisibilityFilter& visibility_filter, std::size_t limit);
 // Whether it is the user's turn. A request that was sent back waits for its authors. A config of an open one waits for
 // the named reviewers who can approve it, until they have. Without such reviewers, it waits for all who can, until it
 // has the approvals that it needs, and at least one. requires: `request` comes from fill_review(), with all its configs
 bool is_waiting_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
-                    const std::string& user);
+                         const std::string& user);
 
 // Adds the user's approval for the items that `reviewer` approves. Returns false if it had all of them.
 bool add_approval(log::ChangeRequest& request, const std::string& user, const ReviewerPermissions& reviewer);
@@ -48,7 +49,7 @@ std::vector<std::vector<std::string>> valid_approvals(Database& database, const 
 // its request has opened them, which leaves a record. Otherwise, the user could find out a secret by guessing. An
 // access key opens none. An empty author is unknown.
 bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& address, const std::string& author,
-                 const std::string& other_author);
+                         const std::string& other_author);
 // Who has written the content that the command publishes. Empty if its user need not know the content: for a
 // rollback, and for other protocols, since Apollo's Open API can release the published content again.
 std::string content_author(const ApplyContext& context, const Release& release);

@@ -1,6 +1,6 @@
 // li may publish, but cannot see secret contents. Results must not tell whether li has guessed one.
-#include "model/gray.h"
 #include "model/encrypted_content.h"
+#include "model/gray.h"
 #include "store/state/change_requests/change_request_fixture.h"
 
 namespace cc::state {
@@ -34,7 +34,8 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfADraft) {
   run_ok(save);
   const auto put_draft = [&](std::uint64_t number) {
     log::Command command = put("li", "pin: 4711\n", number);
-    command.mutable_put_change_request()->mutable_items(0)->set_draft_revision(queries.get_draft(make_address(kAddress)).value().revision);
+    command.mutable_put_change_request()->mutable_items(0)->set_draft_revision(
+        queries.get_draft(make_address(kAddress)).value().revision);
     return command;
   };
   run_ok(put_draft(0));

@@ -6,8 +6,8 @@
 #include <sqlite3.h>
 
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -21,18 +21,19 @@ void parse_body(std::string_view bytes, Message& out) {
 }
 
 ProposedConfig to_proposed_config(const log::ChangeItem& item) {
-  ProposedConfig config{.address = to_config_address(item.address()),
-                        .remove = item.remove(),
-                        .format = parse_format(item.format()).value_or(Format::text),
-                        .author = item.author(),
-                        .base_release = item.base_release(),
-                        .base_revision = item.base_revision(),
-                        .release_number = item.release_number(),
-                        .masked = item.hidden(),
-                        .draft_revision = item.draft_revision(),
-                        .rolled_back_from = item.rolled_back_from(),
-                        .source = item.source(),
-                        .gray_releases_to_abandon = {item.abandoned_gray_names().begin(), item.abandoned_gray_names().end()}};
+  ProposedConfig config{
+      .address = to_config_address(item.address()),
+      .remove = item.remove(),
+      .format = parse_format(item.format()).value_or(Format::text),
+      .author = item.author(),
+      .base_release = item.base_release(),
+      .base_revision = item.base_revision(),
+      .release_number = item.release_number(),
+      .masked = item.hidden(),
+      .draft_revision = item.draft_revision(),
+      .rolled_back_from = item.rolled_back_from(),
+      .source = item.source(),
+      .gray_releases_to_abandon = {item.abandoned_gray_names().begin(), item.abandoned_gray_names().end()}};
   if (item.has_secret()) config.secret = item.secret();
   return config;
 }
@@ -74,8 +75,8 @@ void store_new_events(Database& database, StoredChangeRequest& request) {
 void write_without_contents(Database& database, StoredChangeRequest& request) {
   store_new_events(database, request);
   database.execute("UPDATE change_request SET author = ?, owner = ?, updated = ?, due = ?, body = ? WHERE number = ?",
-               request.author, request.owner, request.updated_ms, request.due_ms, Blob{request.body.SerializeAsString()},
-               request.number);
+                   request.author, request.owner, request.updated_ms, request.due_ms,
+                   Blob{request.body.SerializeAsString()}, request.number);
 }
 
 // Stands before the name of a deleted user. Names of users cannot contain '/'.
@@ -107,7 +108,7 @@ bool replace_user_name(StoredChangeRequest& request, const std::string& user, co
 
 // The names in a comment decide who may read it.
 void replace_user_name_in_comments(Database& database, std::uint64_t number, const std::string& user,
-                              const std::string& released) {
+                                   const std::string& released) {
   for (auto& [id, event] : find_stored_events(database, number)) {
     if (event.address().empty() || (event.user() != user && event.content_author() != user)) continue;
     if (event.user() == user) event.set_user(released);
@@ -127,8 +128,8 @@ std::optional<StoredChangeRequest> find_change_request_body(Database& database, 
 void write_change_request(Database& database, StoredChangeRequest& request) {
   store_new_events(database, request);
   database.execute("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
-               request.environment, request.status, request.author, request.created_ms, request.updated_ms, request.revision,
-               request.due_ms, Blob{request.body.SerializeAsString()}, request.owner);
+                   request.environment, request.status, request.author, request.created_ms, request.updated_ms,
+                   request.revision, request.due_ms, Blob{request.body.SerializeAsString()}, request.owner);
   // The releases have them.
   if (request.status == "published") database.execute("DELETE FROM change_content WHERE request = ?", request.number);
   if (request.status != "withdrawn") return;
@@ -143,13 +144,15 @@ void write_change_request(Database& database, StoredChangeRequest& request) {
 
 std::uint64_t read_proposed_content_size(Database& database, std::uint64_t number, const std::string& address) {
   // length() does not read the content.
-  RowCursor rows = database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, address);
+  RowCursor rows =
+      database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, address);
   return rows.next() ? rows.get_uint(0) : 0;
 }
 
 std::map<std::uint32_t, log::ChangeRequest::Event> find_stored_events(Database& database, std::uint64_t number) {
   std::map<std::uint32_t, log::ChangeRequest::Event> events;
-  for (RowCursor rows = database.query("SELECT sequence, event FROM change_event WHERE request = ?", number); rows.next();)
+  for (RowCursor rows = database.query("SELECT sequence, event FROM change_event WHERE request = ?", number);
+       rows.next();)
     parse_body(rows.get_string_view(1), events[static_cast<std::uint32_t>(rows.get_uint(0))]);
   return events;
 }
@@ -165,12 +168,12 @@ std::optional<log::ChangeRequest::Event> find_stored_event(Database& database, s
 
 void update_stored_event(Database& database, std::uint64_t number, std::uint32_t id,
                          const log::ChangeRequest::Event& event) {
-  database.execute("UPDATE change_event SET event = ? WHERE request = ? AND sequence = ?", Blob{event.SerializeAsString()},
-               number, std::uint64_t{id});
+  database.execute("UPDATE change_event SET event = ? WHERE request = ? AND sequence = ?",
+                   Blob{event.SerializeAsString()}, number, std::uint64_t{id});
 }
 
 log::ChangeRequest::Event make_event(const ApplyContext& context, const StoredChangeRequest& request,
-                                    std::string_view kind, const std::string& text) {
+                                     std::string_view kind, const std::string& text) {
   log::ChangeRequest::Event event;
   event.set_time_ms(context.command.time_ms());
   event.set_user(context.command.actor());
@@ -187,7 +190,7 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
 }
 
 std::string format_event_details(const StoredChangeRequest& request, boost::json::object details,
-                          const StoredChangeRequest* before) {
+                                 const StoredChangeRequest* before) {
   std::set<std::string> names;
   for (const StoredChangeRequest* const entry : {&request, before}) {
     if (entry == nullptr) continue;
@@ -258,7 +261,7 @@ void detach_deleted_user(ApplyContext& context, const std::string& user) {
 std::vector<StoredChangeRequest> find_open_requests(Database& database) {
   std::vector<StoredChangeRequest> open;
   RowCursor rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
-                             " FROM change_request WHERE status IN ('open', 'sent_back') ORDER BY number");
+                                  " FROM change_request WHERE status IN ('open', 'sent_back') ORDER BY number");
   while (rows.next())
     open.push_back(read_stored(rows));
   return open;
@@ -316,7 +319,8 @@ void cancel_scheduled_publishes(ApplyContext& context, const std::string& reason
       configs.emplace_back(to_config_address(item.address()).to_string());
     context.audit_change(
         AuditAction::change_request_unschedule, request.audit_target(), "",
-        format_event_details(request, {{"title", request.body.title()}, {"configs", std::move(configs)}, {"why", reason}}));
+        format_event_details(request,
+                             {{"title", request.body.title()}, {"configs", std::move(configs)}, {"why", reason}}));
     write_without_contents(context.db, request);
   }
 }
@@ -386,21 +390,21 @@ void fill_events(Database& database, ChangeRequest& out) {
     addresses.insert(config.address.to_string());
   for (const auto& [id, event] : find_stored_events(database, out.number)) {
     out.events.push_back({.time = from_unix_ms(event.time_ms()),
-                           .user = event.user(),
-                           .action = event.kind(),
-                           .text = event.text(),
-                           .address = event.address(),
-                           .line = event.line(),
-                           .revision = event.revision(),
-                           .id = id,
-                           .thread = event.thread(),
-                           .current_line = event.current_line(),
-                           .outdated = event.thread() == 0 && (!addresses.contains(event.address()) ||
-                                                               (event.line() != 0 && event.current_line() == 0)),
-                           .quote = event.quote(),
-                           .resolved_by = event.resolved_by(),
-                           .masked = event.secret(),
-                           .content_author = event.content_author()});
+                          .user = event.user(),
+                          .action = event.kind(),
+                          .text = event.text(),
+                          .address = event.address(),
+                          .line = event.line(),
+                          .revision = event.revision(),
+                          .id = id,
+                          .thread = event.thread(),
+                          .current_line = event.current_line(),
+                          .outdated = event.thread() == 0 && (!addresses.contains(event.address()) ||
+                                                              (event.line() != 0 && event.current_line() == 0)),
+                          .quote = event.quote(),
+                          .resolved_by = event.resolved_by(),
+                          .masked = event.secret(),
+                          .content_author = event.content_author()});
   }
 }
 
@@ -431,7 +435,8 @@ void fill_contents(Database& database, const std::function<bool(const ConfigAddr
     const std::string address = config.address.to_string();
     config.size = read_proposed_content_size(database, out.number, address);
     if (config.size == 0 || (filter && !filter(config.address))) continue;
-    RowCursor rows = database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", out.number, address);
+    RowCursor rows =
+        database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", out.number, address);
     if (rows.next()) config.content = rows.get_string(0);
   }
 }

@@ -49,7 +49,7 @@ void update_stored_event(Database& database, std::uint64_t number, std::uint32_t
 
 // An event with the actor and the time of the command.
 log::ChangeRequest::Event make_event(const ApplyContext& context, const StoredChangeRequest& request,
-                                    std::string_view kind, const std::string& text);
+                                     std::string_view kind, const std::string& text);
 // Adds one.
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view kind,
                const std::string& text = {});
@@ -57,7 +57,7 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
 // `details` for the audit record of an event, with the applications of the configs. `before`: the request before an
 // update, whose applications count, too.
 std::string format_event_details(const StoredChangeRequest& request, boost::json::object details,
-                          const StoredChangeRequest* before = nullptr);
+                                 const StoredChangeRequest* before = nullptr);
 // The same for a comment. One on the config details["key"] concerns only the application of that.
 std::string format_comment_details(const StoredChangeRequest& request, boost::json::object details);
 
@@ -87,7 +87,7 @@ void relink_sso_author(Database& database, const std::string& user, const std::s
 // For a restore. `reason`: for the events of the change requests and their audit records.
 void cancel_scheduled_publishes(ApplyContext& context, const std::string& reason);
 
-// For a restore, which publishes releases again under new versions. Proposed contents that are based on the newest
+// For a restore, which publishes releases again under new versions. Proposed contents that are based on the latest
 // release of their config stay based on it.
 using ChangeItemRefs = std::set<std::pair<std::uint64_t, std::string>>;  // number of the change request, and key
 ChangeItemRefs find_up_to_date_items(ApplyContext& context);

@@ -1,4 +1,4 @@
-// Queries for change requests, newest first.
+// Queries for change requests, latest first.
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -6,33 +6,38 @@
 
 #include <fmt/format.h>
 
-#include "store/state/tables/environment_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/environment_rows.h"
 
 namespace cc::state {
 namespace {
 
 constexpr char kChangeRequestCursor = 'c';
 
-bool matches_filter(const ChangeRequestFilter& filter, const VisibilityFilter& visibility_filter, const ChangeRequest& request) {
-  const auto is = [](const std::string& expected, const std::string& actual) { return expected.empty() || expected == actual; };
+bool matches_filter(const ChangeRequestFilter& filter, const VisibilityFilter& visibility_filter,
+                    const ChangeRequest& request) {
+  const auto is = [](const std::string& expected, const std::string& actual) {
+    return expected.empty() || expected == actual;
+  };
   const bool has_status = filter.status == "all" || filter.status == request.status ||
                           filter.status == (request.is_closed() ? "closed" : "");
   return has_status && is(filter.environment, request.environment) && is(filter.author, request.author) &&
          std::ranges::any_of(request.configs, [&](const ProposedConfig& config) {
-           return is(filter.application, config.address.application) && (!visibility_filter || visibility_filter(config.address));
+           return is(filter.application, config.address.application) &&
+                  (!visibility_filter || visibility_filter(config.address));
          });
 }
 
 }  // namespace
 
 Result<Page<ChangeRequest>> Queries::list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                                     const VisibilityFilter& visibility_filter) const {
-  TRY(const std::uint64_t before, decode_numeric_cursor(page, kChangeRequestCursor, std::numeric_limits<std::int64_t>::max()));
+                                                          const VisibilityFilter& visibility_filter) const {
+  TRY(const std::uint64_t before,
+      decode_numeric_cursor(page, kChangeRequestCursor, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ChangeRequest>> {
     Page<ChangeRequest> found;
     ChangeRulesCache rules;
@@ -73,8 +78,9 @@ Result<ChangeRequest> Queries::get_change_request(std::uint64_t number, const Vi
   });
 }
 
-Result<EligibleApprovers> Queries::find_eligible_approvers(std::uint64_t change_request_number, const VisibilityFilter& visibility_filter,
-                                                      std::size_t limit) const {
+Result<EligibleApprovers> Queries::find_eligible_approvers(std::uint64_t change_request_number,
+                                                           const VisibilityFilter& visibility_filter,
+                                                           std::size_t limit) const {
   return query([&](Database& db) -> Result<EligibleApprovers> {
     const auto request = find_change_request_body(db, change_request_number);
     if (!request || request->is_closed()) return EligibleApprovers();
@@ -90,21 +96,25 @@ Result<std::vector<TeamRulesInfo>> Queries::list_team_rules(const VisibilityFilt
          rows.next();)
       applications[rows.get_string(0)].push_back(rows.get_string(1));
     std::multimap<std::string, std::pair<std::string, std::string>> owned;  // by team: application and config
-    for (RowCursor rows = db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name"); rows.next();) {
+    for (RowCursor rows = db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name");
+         rows.next();) {
       const Application shared = find_application(db, rows.get_string(0)).value_or(Application{});
       for (const auto& [config, owner] : shared.config_teams)
         owned.emplace(owner, std::pair(shared.name, config));
     }
     ChangeRulesCache rules;
     std::vector<TeamRulesInfo> all;
-    for (RowCursor rows = db.query("SELECT environment, team FROM team_rule ORDER BY environment, team"); rows.next();) {
+    for (RowCursor rows = db.query("SELECT environment, team FROM team_rule ORDER BY environment, team");
+         rows.next();) {
       const std::string environment = rows.get_string(0), team = rows.get_string(1);
       std::vector<std::string> names = applications[team];
-      std::erase_if(names, [&](const std::string& name) { return !visibility_filter(ConfigAddress{environment, name, {}, {}}); });
+      std::erase_if(
+          names, [&](const std::string& name) { return !visibility_filter(ConfigAddress{environment, name, {}, {}}); });
       std::vector<std::string> configs;
       for (auto [at, end] = owned.equal_range(team); at != end; ++at) {
         const auto& [shared, config] = at->second;
-        if (visibility_filter(ConfigAddress{environment, shared, {}, {}})) configs.push_back(fmt::format("{}/{}", shared, config));
+        if (visibility_filter(ConfigAddress{environment, shared, {}, {}}))
+          configs.push_back(fmt::format("{}/{}", shared, config));
       }
       if (!names.empty() || !configs.empty())
         all.push_back({rules.get_for_team(db, environment, team), std::move(names), std::move(configs)});
@@ -117,7 +127,7 @@ Result<std::vector<DueChangeRequest>> Queries::list_due_change_requests(Timestam
   return query_committed([&](Database& db) -> Result<std::vector<DueChangeRequest>> {
     std::vector<DueChangeRequest> due;
     RowCursor rows = db.query("SELECT number, due FROM change_request WHERE due <> 0 AND due <= ? ORDER BY due, number",
-                         to_unix_ms(now));
+                              to_unix_ms(now));
     while (rows.next())
       due.push_back({.number = rows.get_uint(0), .due_at = rows.get_timestamp(1)});
     return due;

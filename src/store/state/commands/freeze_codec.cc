@@ -6,14 +6,16 @@
 namespace cc::state {
 
 FreezeWindow from_proto(const log::Freeze& proto) {
-  FreezeWindow freeze{.starts_at = from_unix_ms(proto.start_ms()), .ends_at = from_unix_ms(proto.end_ms()), .reason = proto.reason()};
+  FreezeWindow freeze{
+      .starts_at = from_unix_ms(proto.start_ms()), .ends_at = from_unix_ms(proto.end_ms()), .reason = proto.reason()};
   if (!proto.has_weekly()) return freeze;
   WeeklyRange& weekly = freeze.weekly.emplace();
   weekly.start = std::chrono::minutes(proto.weekly().start_minute());
   weekly.end = std::chrono::minutes(proto.weekly().end_minute());
   weekly.time_zone = proto.weekly().zone();
   for (const auto& offset : proto.weekly().offsets())
-    weekly.utc_offsets.push_back({.starts_at = from_unix_ms(offset.start_ms()), .offset = std::chrono::seconds(offset.seconds())});
+    weekly.utc_offsets.push_back(
+        {.starts_at = from_unix_ms(offset.start_ms()), .offset = std::chrono::seconds(offset.seconds())});
   return freeze;
 }
 

@@ -74,7 +74,8 @@ Result<std::string> sanitize_observer_command(std::string_view command, std::str
     record.set_number(std::min<std::uint64_t>(record.number(), kMax));
     record.set_release_number(std::min<std::uint64_t>(record.release_number(), kMax));
     // It must not push out the records that other nodes have made of this owner.
-    record.set_owner(fmt::format("{} at {}", name(record.owner().empty() ? record.actor() : record.owner()), observer_id));
+    record.set_owner(
+        fmt::format("{} at {}", name(record.owner().empty() ? record.actor() : record.owner()), observer_id));
     if (!can_happen_at_observer(record)) mark_unconfirmed(record, observer_id);
   }
   return accepted.SerializeAsString();

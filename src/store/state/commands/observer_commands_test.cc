@@ -11,7 +11,8 @@ const Timestamp kLeaderTime = Timestamp(std::chrono::seconds(5));
 
 log::Command accepted_from_observer(const log::Command& sent) {
   log::Command accepted;
-  EXPECT_TRUE(accepted.ParseFromString(sanitize_observer_command(sent.SerializeAsString(), "far", kLeaderTime).value()));
+  EXPECT_TRUE(
+      accepted.ParseFromString(sanitize_observer_command(sent.SerializeAsString(), "far", kLeaderTime).value()));
   return accepted;
 }
 

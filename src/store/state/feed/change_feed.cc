@@ -7,26 +7,28 @@
 
 #include "model/migration.h"
 #include "store/state/apply/apply_state.h"
+#include "store/state/gray/gray_periods.h"
+#include "store/state/purge_watermark.h"
+#include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/audit_columns.h"
 #include "store/state/tables/environment_rows.h"
 #include "store/state/tables/release_rows.h"
-#include "store/state/purge_watermark.h"
-#include "store/state/gray/gray_periods.h"
-#include "store/state/tables/audit_columns.h"
-#include "store/state/sqlite/reader_pool.h"
 
 namespace cc::state {
 namespace {
 
 FeedPosition read_head_position(Database& db) {
-  return {.release_id = db.query_uint("SELECT max(id) FROM release"),
-          .audit_id = std::max(db.query_uint("SELECT max(id) FROM audit"), db.query_uint("SELECT max(id) FROM attempt"))};
+  return {
+      .release_id = db.query_uint("SELECT max(id) FROM release"),
+      .audit_id = std::max(db.query_uint("SELECT max(id) FROM audit"), db.query_uint("SELECT max(id) FROM attempt"))};
 }
 
 FeedRelease make_feed_release(Database& db, std::uint64_t id, const ReleasePtr& release) {
   FeedRelease item{.id = id, .release = release, .committed_at = release->published_at};
   if (!is_imported_author(release->author)) return item;
   item.history_only = is_history_only_release(db, id);
-  if (RowCursor rows = db.query("SELECT time FROM change_log WHERE revision = ? LIMIT 1", release->revision); rows.next())
+  if (RowCursor rows = db.query("SELECT time FROM change_log WHERE revision = ? LIMIT 1", release->revision);
+      rows.next())
     item.committed_at = rows.get_timestamp(0);
   return item;
 }
@@ -79,7 +81,7 @@ ConfigHierarchy read_hierarchy(Database& db) {
           .clusters = load_clusters(db, "", "")};
 }
 
-// The newest revision that is complete with this batch: a revision may have several releases and records.
+// The latest revision that is complete with this batch: a revision may have several releases and records.
 Revision complete_revision(const FeedBatch& batch, Revision latest) {
   Revision complete = latest;
   if (batch.end_position.release_id < batch.head_position.release_id && !batch.releases.empty())
@@ -102,7 +104,8 @@ struct ChangeFeed::Impl {
 ChangeFeed::ChangeFeed(Path state_file) : impl_(std::make_unique<Impl>(std::move(state_file))) {}
 ChangeFeed::~ChangeFeed() = default;
 
-Result<FeedBatch> ChangeFeed::read_batch(const FeedPosition& after, const FeedReadOptions& options, const Deadline& deadline) const {
+Result<FeedBatch> ChangeFeed::read_batch(const FeedPosition& after, const FeedReadOptions& options,
+                                         const Deadline& deadline) const {
   return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedBatch> {
     const auto db = impl_->connections.acquire(deadline);
     const AppliedPosition position = read_position(*db);
@@ -124,20 +127,21 @@ Result<FeedHead> ChangeFeed::read_head(const Deadline& deadline) const {
     AppliedPosition position = read_position(*db);
     const ArchiveProgress archived = read_archive_progress(*db);
     return FeedHead{.position = read_head_position(*db),
-                      .cluster_id = std::move(position.cluster_id),
-                      .revision = position.revision,
-                      .archive_position = {.release_id = archived.last_release_id, .audit_id = archived.last_audit_id}};
+                    .cluster_id = std::move(position.cluster_id),
+                    .revision = position.revision,
+                    .archive_position = {.release_id = archived.last_release_id, .audit_id = archived.last_audit_id}};
   });
 }
 
 Result<FeedPosition> ChangeFeed::for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor,
-                                           const Deadline& deadline) const {
+                                                           const Deadline& deadline) const {
   return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedPosition> {
     const auto db = impl_->connections.acquire(deadline);
     RowCursor rows = select_releases<
         ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(*db);
     while (rows.next())
-      TRYV(visitor({.id = rows.get_uint(kReleaseIdColumn), .release = read_release(*db, rows, rows.get_string(kReleaseColumnCount))}));
+      TRYV(visitor({.id = rows.get_uint(kReleaseIdColumn),
+                    .release = read_release(*db, rows, rows.get_string(kReleaseColumnCount))}));
     return read_head_position(*db);
   });
 }

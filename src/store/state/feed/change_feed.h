@@ -16,7 +16,7 @@
 
 namespace cc::state {
 
-// The newest release and audit record that were read.
+// The latest release and audit record that were read.
 struct FeedPosition {
   std::uint64_t release_id = 0, audit_id = 0;
   bool operator==(const FeedPosition&) const = default;
@@ -49,7 +49,7 @@ struct ConfigHierarchy {
 struct FeedReadOptions {
   std::size_t max_releases = 2000, max_audit_records = 4000;
   std::uint64_t max_bytes = 8 << 20;  // size of the contents; at least one release is read, whatever its size
-  bool include_hierarchy = false;         // also returns the hierarchy if it has not changed
+  bool include_hierarchy = false;     // also returns the hierarchy if it has not changed
   bool include_gray_contents = false;
 };
 
@@ -60,16 +60,19 @@ struct FeedBatch {
   // If the limits ask for them: those that have begun or ended with `audit_records`, each once.
   std::vector<FeedGrayContent> gray_contents{};
   std::optional<ConfigHierarchy> hierarchy;  // complete; set if the batch may have changed it
-  FeedPosition end_position;                        // the last position in this batch
-  FeedPosition head_position;                       // `after` may be greater: other history, or this node is behind
+  FeedPosition end_position;                 // the last position in this batch
+  FeedPosition head_position;                // `after` may be greater: other history, or this node is behind
   std::string cluster_id;
-  Revision revision = 0;        // all changes up to this revision have been read
-  FeedPosition archive_position;        // the position of the archive; this node has deleted no later rows
-  std::uint64_t last_purged_release_id = 0;  // tombstones up to this release may be missing: store/state/purge_watermark.h
-  bool is_caught_up() const { return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id; }
+  Revision revision = 0;          // all changes up to this revision have been read
+  FeedPosition archive_position;  // the position of the archive; this node has deleted no later rows
+  std::uint64_t last_purged_release_id =
+      0;  // tombstones up to this release may be missing: store/state/purge_watermark.h
+  bool is_caught_up() const {
+    return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id;
+  }
 };
 
-// The newest positions, from one committed state.
+// The latest positions, from one committed state.
 struct FeedHead {
   FeedPosition position;
   std::string cluster_id;  // empty until the cluster is initialised
@@ -83,13 +86,15 @@ class ChangeFeed {
   ~ChangeFeed();
 
   // The next batch after `after`. Does not wait for new commits. `timeout` at the deadline. One thread at a time.
-  Result<FeedBatch> read_batch(const FeedPosition& after, const FeedReadOptions& options, const Deadline& deadline) const;
+  Result<FeedBatch> read_batch(const FeedPosition& after, const FeedReadOptions& options,
+                               const Deadline& deadline) const;
 
   Result<FeedHead> read_head(const Deadline& deadline) const;
 
-  // Calls `visitor` for every published config, and returns the position of that state. One committed state is held during
-  // the call; an error of `visitor` ends it.
-  Result<FeedPosition> for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor, const Deadline& deadline) const;
+  // Calls `visitor` for every published config, and returns the position of that state. One committed state is held
+  // during the call; an error of `visitor` ends it.
+  Result<FeedPosition> for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor,
+                                                 const Deadline& deadline) const;
 
  private:
   struct Impl;

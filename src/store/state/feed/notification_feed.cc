@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
-#include "store/state/tables/audit_columns.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/subscriptions/subscription_rows.h"
+#include "store/state/tables/audit_columns.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 
@@ -29,7 +29,8 @@ NotificationFeed::NotificationFeed(Path state_file, std::size_t max_connections)
     : impl_(std::make_unique<Impl>(std::move(state_file), max_connections)) {}
 NotificationFeed::~NotificationFeed() = default;
 
-Result<NotificationFeed::SubscriptionsGeneration> NotificationFeed::read_subscriptions_generation(const Deadline& deadline) const {
+Result<NotificationFeed::SubscriptionsGeneration> NotificationFeed::read_subscriptions_generation(
+    const Deadline& deadline) const {
   return impl_->query(deadline, [](Database& db) -> Result<SubscriptionsGeneration> {
     RowCursor rows = db.query("SELECT count(*), ifnull(max(revision), 0) FROM subscription");
     if (!rows.next()) return SubscriptionsGeneration{};
@@ -47,12 +48,13 @@ Result<std::vector<Subscription>> NotificationFeed::list_subscriptions(const Dea
   });
 }
 
-Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliveries(const std::string& subscription_name, const Deadline& deadline) const {
+Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliveries(
+    const std::string& subscription_name, const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::vector<NotificationDelivery>> {
     std::vector<NotificationDelivery> found;
     RowCursor rows = db.query("SELECT " CC_DELIVERY_COLUMNS
-                         " FROM delivery WHERE subscription = ? AND state = 'waiting' ORDER BY first",
-                         subscription_name);
+                              " FROM delivery WHERE subscription = ? AND state = 'waiting' ORDER BY first",
+                              subscription_name);
     while (rows.next())
       found.push_back(read_delivery(rows));
     return found;
@@ -60,10 +62,11 @@ Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliver
 }
 
 Result<NotificationFeed::AuditBatch> NotificationFeed::read_audit_batch(std::uint64_t after_id, std::size_t limit,
-                                                            const Deadline& deadline) const {
+                                                                        const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<AuditBatch> {
     AuditBatch changes{.last_id = after_id};
-    RowCursor rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after_id, limit);
+    RowCursor rows =
+        db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after_id, limit);
     while (rows.next())
       changes.records.push_back(kAuditTable.read(rows));
     if (!changes.records.empty()) changes.last_id = changes.records.back().id;
@@ -77,13 +80,16 @@ Result<std::uint64_t> NotificationFeed::read_latest_audit_id(const Deadline& dea
                       [](Database& db) -> Result<std::uint64_t> { return db.query_uint("SELECT max(id) FROM audit"); });
 }
 
-Result<std::uint64_t> NotificationFeed::last_audit_id_older_than(std::chrono::milliseconds age, const Deadline& deadline) const {
-  return impl_->query(
-      deadline, [&](Database& db) -> Result<std::uint64_t> { return read_cluster_clock(db).last_audit_id_older_than(age); });
+Result<std::uint64_t> NotificationFeed::last_audit_id_older_than(std::chrono::milliseconds age,
+                                                                 const Deadline& deadline) const {
+  return impl_->query(deadline, [&](Database& db) -> Result<std::uint64_t> {
+    return read_cluster_clock(db).last_audit_id_older_than(age);
+  });
 }
 
-Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const std::string& address, Revision revision,
-                                                                       const Deadline& deadline) const {
+Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const std::string& address,
+                                                                           Revision revision,
+                                                                           const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<ConfigChange> {
     ConfigChange change;
     RowCursor rows = select_releases<
@@ -104,7 +110,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
 }
 
 Result<std::optional<ChangeRequest>> NotificationFeed::find_change_request(std::uint64_t number,
-                                                                      const Deadline& deadline) const {
+                                                                           const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::optional<ChangeRequest>> {
     RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return std::nullopt;
@@ -113,7 +119,7 @@ Result<std::optional<ChangeRequest>> NotificationFeed::find_change_request(std::
 }
 
 Result<std::string> NotificationFeed::get_proposed_content(const ChangeRequest& request, const std::string& address,
-                                                       std::size_t max_bytes, const Deadline& deadline) const {
+                                                           std::size_t max_bytes, const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::string> {
     RowCursor rows = db.query(
         "SELECT c.content FROM change_content c JOIN change_request r ON r.number = c.request "

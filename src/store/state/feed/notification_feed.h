@@ -35,12 +35,13 @@ class NotificationFeed {
   Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
   // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
   // does not accept at the moment. In the order of the changes.
-  Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name, const Deadline& deadline) const;
+  Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name,
+                                                                    const Deadline& deadline) const;
 
   struct AuditBatch {
     std::vector<AuditRecord> records{};
     std::uint64_t last_id = 0;  // all records up to this id have been read
-    bool caught_up = true;          // there are no further records
+    bool caught_up = true;      // there are no further records
   };
   Result<AuditBatch> read_audit_batch(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
   Result<std::uint64_t> read_latest_audit_id(const Deadline& deadline) const;  // id of an audit record
@@ -59,9 +60,10 @@ class NotificationFeed {
 
   // Without contents and events; nothing if the node no longer has it.
   Result<std::optional<ChangeRequest>> find_change_request(std::uint64_t number, const Deadline& deadline) const;
-  // As it is stored. Empty if it has more than `max_bytes` bytes, or the request is closed or has other contents by now.
-  Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address, std::size_t max_bytes,
-                                       const Deadline& deadline) const;
+  // As it is stored. Empty if it has more than `max_bytes` bytes, or the request is closed or has other contents by
+  // now.
+  Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address,
+                                           std::size_t max_bytes, const Deadline& deadline) const;
 
  private:
   struct Impl;

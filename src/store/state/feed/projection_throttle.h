@@ -16,10 +16,12 @@ class ProjectionThrottle {
   static constexpr std::chrono::milliseconds kThrottledInterval{2000};
   static constexpr std::uint64_t kMaxReleasesPerSecond = 6000;  // releases a second
 
-  // `normal_interval`: the normal interval between batches. The batch size must allow more than kMaxReleasesPerSecond releases a second.
+  // `normal_interval`: the normal interval between batches. The batch size must allow more than kMaxReleasesPerSecond
+  // releases a second.
   explicit ProjectionThrottle(std::chrono::milliseconds normal_interval) : normal_interval_(normal_interval) {}
 
-  // When the next batch may begin. `started_at`: the start of the current batch; `latest_release_id`: the newest release at that time.
+  // When the next batch may begin. `started_at`: the start of the current batch; `latest_release_id`: the latest
+  // release at that time.
   SteadyTime schedule_next_batch(SteadyTime started_at, std::uint64_t latest_release_id) {
     if (!last_sample_ || latest_release_id < last_sample_->latest_release_id) {
       last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
@@ -27,7 +29,8 @@ class ProjectionThrottle {
     }
     // Shorter measurements would be inaccurate: commits come in groups.
     if (const std::chrono::duration<double> elapsed = started_at - last_sample_->time; elapsed >= kSampleWindow) {
-      throttled_ = static_cast<double>(latest_release_id - last_sample_->latest_release_id) > kMaxReleasesPerSecond * elapsed.count();
+      throttled_ = static_cast<double>(latest_release_id - last_sample_->latest_release_id) >
+                   kMaxReleasesPerSecond * elapsed.count();
       last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
     }
     return started_at + (throttled_ ? kThrottledInterval : normal_interval_);

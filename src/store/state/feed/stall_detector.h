@@ -15,8 +15,8 @@ inline constexpr std::string_view kProjectionStalledMessage =
 
 class StallDetector {
  public:
-  // Call it after each check. `is_lagging`: whether the state has changes after `position`. A projection that is catching up is
-  // not stalled, however old the missing changes are.
+  // Call it after each check. `is_lagging`: whether the state has changes after `position`. A projection that is
+  // catching up is not stalled, however old the missing changes are.
   bool check_stalled(const FeedPosition& position, bool is_lagging, SteadyTime now) {
     if (!is_lagging || position != position_) behind_since_.reset();
     if (is_lagging && !behind_since_) behind_since_ = now;

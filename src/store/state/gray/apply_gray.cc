@@ -29,7 +29,8 @@ bool is_missing_approvals(const ApplyContext& context, const ConfigAddress& addr
 
 Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& op, const ConfigAddress& address) {
   if (op.steps().empty() || !is_missing_approvals(context, address)) return {};
-  return fail(errors::GrayStepsWithoutApprovals{.environment = describe_rules_scope(get_change_rules(context, address))});
+  return fail(
+      errors::GrayStepsWithoutApprovals{.environment = describe_rules_scope(get_change_rules(context, address))});
 }
 
 // Whether the command only pauses the steps, which is always allowed.
@@ -43,7 +44,7 @@ void write(ApplyContext& context, const GrayRelease& gray, const std::string& co
 
 // The number of slots of the gray release. `before`: the number that it has, unless it starts.
 Result<std::uint32_t> compute_share(const log::PutGrayRelease& op, const GraySteps& steps,
-                               std::optional<std::uint32_t> before) {
+                                    std::optional<std::uint32_t> before) {
   const bool has_steps = !steps.shares.empty();
   if (op.has_share()) {
     if (steps.instances != 0) return fail(errors::GrayFirstStepGivenTwice{});
@@ -58,14 +59,15 @@ Result<std::uint32_t> compute_share(const log::PutGrayRelease& op, const GraySte
 }
 
 Result<> assign_content(ApplyContext& context, const log::PublishConfigs::Item& item, const ConfigWithGray& gray_config,
-                      GrayRelease& gray) {
+                        GrayRelease& gray) {
   TRY(gray.format, parse_format(item.format()));
   TRYV(check_pipeline_is_current(context, gray_config.address));
   gray.secret = gray_config.current.secret;
   if (gray.secret && context.apply_state.keyring_generation == 0) return fail(errors::NoKeyringYet{});
   TRYV(check_content_encryption(context, gray_config.address, item.content(), gray.secret));
   TRYV(check_schemas_unchanged(context, gray_config.address, item.schema_revision()));
-  if (item.has_compared_revision()) TRYV(check_no_newer_encrypted_values(context, gray_config.address, gray_config.current, item.compared_revision()));
+  if (item.has_compared_revision())
+    TRYV(check_no_newer_encrypted_values(context, gray_config.address, gray_config.current, item.compared_revision()));
   gray.md5 = item.md5();
   gray.sha256 = item.sha256();
   gray.size = item.content().size();
@@ -143,13 +145,15 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   if (!only_pauses(op, content)) TRYV(check_change_allowed(context, address));
   TRYV(check_steps_allowed(context, op, address));
   if (op.has_expected()) TRYV(check_gray_precondition(op.expected(), gray_config, op.name()));
-  if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = gray_config.address, .name = op.name()});
+  if (starts && content == nullptr)
+    return fail(errors::GrayReleaseNeedsContent{.key = gray_config.address, .name = op.name()});
   if (starts && gray_config.gray_releases.size() >= kMaxGrayReleases) {
     return fail(errors::TooManyGrayReleases{.key = gray_config.address, .limit = gray_config.gray_releases.size()});
   }
-  PlannedGrayRelease planned{.before = gray_config.selected,
-                             .release = gray_config.selected.value_or(GrayRelease{.address = gray_config.address, .name = op.name()}),
-                             .content = content};
+  PlannedGrayRelease planned{
+      .before = gray_config.selected,
+      .release = gray_config.selected.value_or(GrayRelease{.address = gray_config.address, .name = op.name()}),
+      .content = content};
   GrayRelease& gray = planned.release;
   if (group.prototype) tie_shared_fields(gray) = tie_shared_fields(*group.prototype);
   gray.rule.group = group.number;
@@ -163,7 +167,8 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
     gray.rule.ip_ranges.assign(op.rule().addresses().begin(), op.rule().addresses().end());
     gray.rule.members.assign(op.rule().members().begin(), op.rule().members().end());
   }
-  if (starts || op.has_rule() || op.has_share() || group.prototype) TRYV(allocate_slots(gray.rule, share, group.other_rules));
+  if (starts || op.has_rule() || op.has_share() || group.prototype)
+    TRYV(allocate_slots(gray.rule, share, group.other_rules));
   if (content != nullptr) {
     TRYV(assign_content(context, *content, gray_config, gray));
     gray.author = context.command.actor();
@@ -204,7 +209,8 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,
-                       starts ? "" : to_audit_json(*planned.before), add_encrypted_values_flag(to_audit_json(gray), content));
+                       starts ? "" : to_audit_json(*planned.before),
+                       add_encrypted_values_flag(to_audit_json(gray), content));
 }
 
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& op) {

@@ -11,7 +11,6 @@
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/imported_history.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
@@ -19,6 +18,7 @@
 #include "store/state/gray/gray_periods.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -30,8 +30,7 @@ struct PlannedPromotion {
   Release release;
 };
 
-Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGrayRelease& op,
-                                        const GrayRelease& gray) {
+Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGrayRelease& op, const GrayRelease& gray) {
   context.set_audit_action(AuditAction::gray_promote, gray.address);
   TRY(ConfigWithGray gray_config, find_config_with_gray(context, gray.address, gray.name));
   if (op.reason().empty()) TRYV(check_manual_promotion(context, gray));
@@ -49,7 +48,8 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   release.md5 = gray.md5;
   release.sha256 = gray.sha256;
   release.source_json = gray.source;
-  if (RowCursor rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
+  if (RowCursor rows =
+          context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
       rows.next())
     release.content = rows.get_string(0);
   TRYV(check_content_encryption(context, gray.address, release.content.unchecked_bytes(), release.secret));
@@ -94,8 +94,9 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRel
 // Without the problem, which can quote a value of the config. `cause`: "guard", or "checks: " and a public reason.
 void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::string& cause) {
   const std::size_t colon = cause.find(": ");
-  boost::json::object after{
-      {"name", gray.name}, {"percent", format_slot_percent(gray.rule.slot_count())}, {"waits_for", cause.substr(0, colon)}};
+  boost::json::object after{{"name", gray.name},
+                            {"percent", format_slot_percent(gray.rule.slot_count())},
+                            {"waits_for", cause.substr(0, colon)}};
   if (colon != std::string::npos) after["reason"] = cause.substr(colon + 2);
   context.audit_change(AuditAction::gray_wait, gray.address, "", to_json_string(after));
 }
@@ -136,8 +137,7 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
 }
 
 // The first step goes on with these members. It begins again if one of them is new.
-Result<> set_members(ApplyContext& context, const GrayGroup& group, const log::StepGrayRelease& op,
-                     GrayRelease& gray) {
+Result<> set_members(ApplyContext& context, const GrayGroup& group, const log::StepGrayRelease& op, GrayRelease& gray) {
   const auto& names = op.members().names();
   const auto is_in = [](const auto& all, const std::string& name) { return std::ranges::find(all, name) != all.end(); };
   if (!std::ranges::all_of(names, [&](const std::string& name) { return is_in(gray.rule.members, name); })) {
@@ -158,7 +158,7 @@ Result<> set_members(ApplyContext& context, const GrayGroup& group, const log::S
 
 Result<> apply(ApplyContext& context, const log::EndGrayRelease& op) {
   context.set_audit_action(op.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon,
-                     to_config_address(op.address()).to_string());
+                           to_config_address(op.address()).to_string());
   TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.audit_target(), op.name()));
   if (op.has_expected()) TRYV(check_gray_precondition(op.expected(), gray_config, op.name()));
   if (!gray_config.selected) return gray_not_found_error(gray_config.address, op.name());
@@ -178,7 +178,7 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& op) {
     for (const GrayRelease& member : group.members)
       abandon(context, op, member);
     record_gray_stopped(context, group.members, AuditAction::change_request_gray_abandon,
-                 by_leader ? op.reason() : op.comment());
+                        by_leader ? op.reason() : op.comment());
   }
   for (std::size_t i = 1; i < group.members.size(); ++i)
     context.outcome.add_linked_configs(group.members[i].address);
@@ -188,7 +188,8 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& op) {
 Result<> apply(ApplyContext& context, const log::StepGrayRelease& op) {
   context.set_audit_action(AuditAction::gray_change, to_config_address(op.address()).to_string());
   const auto gray_config = find_config_with_gray(context, context.audit_target(), op.name());
-  if (!gray_config || !gray_config->selected || gray_config->selected->revision != op.revision()) return {};  // it was changed, or has ended
+  if (!gray_config || !gray_config->selected || gray_config->selected->revision != op.revision())
+    return {};  // it was changed, or has ended
   const GrayGroup group = find_gray_group(context.db, gray_config->address, op.name());
   GrayRelease gray = *gray_config->selected;
   gray.problem = op.problem();

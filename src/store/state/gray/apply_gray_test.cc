@@ -1,7 +1,7 @@
 // Tests gray releases in the state: the changes for the views, and what ends gray releases.
 #include "model/gray.h"
-#include "store/state/sqlite/inspect_file.h"
 #include "store/state/restore/restore.h"
+#include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -56,7 +56,8 @@ class ApplyGray : public StateTest {
   std::string instance_content(int i) const {
     const ReleasePtr main = find_release(kAddress);
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
-    return main->gray_releases ? main->gray_releases->select_release(main, who)->content.unchecked_bytes() : main->content.unchecked_bytes();
+    return main->gray_releases ? main->gray_releases->select_release(main, who)->content.unchecked_bytes()
+                               : main->content.unchecked_bytes();
   }
   int count(const std::string& content) const {
     int found = 0;
@@ -77,7 +78,8 @@ TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
   reopen();
   EXPECT_NEAR(count("a: 2\n"), 20, 2);
   EXPECT_EQ(find_release(kAddress)->revision, published);
-  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.size(), 1u) << "the history has what was published";
+  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.size(), 1u)
+      << "the history has what was published";
 }
 
 TEST_F(ApplyGray, ContinuesBesideANewRelease) {
@@ -105,7 +107,8 @@ TEST_F(ApplyGray, IsNotExtendedAfterALaterPublish) {
 
 TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
   log::Command start = put("canary", 20, "a: 2\n");
-  start.mutable_put_gray_release()->set_steps(serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
+  start.mutable_put_gray_release()->set_steps(
+      serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
   run_ok(start);
   log::Command schema = commands.make_command();
   schema.mutable_put_schema()->set_pattern(kAddress);
@@ -228,7 +231,8 @@ TEST_F(ApplyGray, RestartsTheWaitingTimeAfterAManualChange) {
 
 TEST_F(ApplyGray, WaitsIfTooFewInstancesRemainForTheNextStep) {
   log::Command command = put("canary", 5, "a: 2\n");
-  command.mutable_put_gray_release()->set_steps(serialize(GraySteps{.shares = {9000}, .interval = std::chrono::minutes(1)}));
+  command.mutable_put_gray_release()->set_steps(
+      serialize(GraySteps{.shares = {9000}, .interval = std::chrono::minutes(1)}));
   run_ok(command);
   run_ok(put("other", 20, "a: 3\n"));
   run_ok(step(all().front()));
@@ -263,7 +267,8 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItGetsTheSameContentAgain) {
   const ChangeSet changes = commit();
   EXPECT_EQ(revisions(), before);
   ASSERT_EQ(changes.events.size(), 1u);
-  EXPECT_EQ(changes.events[0].release->gray_releases->last_change_revision(), revision()) << "the views replace what they have";
+  EXPECT_EQ(changes.events[0].release->gray_releases->last_change_revision(), revision())
+      << "the views replace what they have";
   EXPECT_EQ(changes.events[0].release->gray_releases->find("canary")->number, 2u);
   run_ok(put("canary", 50));
 }
@@ -283,7 +288,8 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   const ReleasePtr now = find_release(kAddress);
   for (const InstanceIdentity& who : have) {
     EXPECT_EQ(now->gray_releases->select_release(now, who)->gray_name, "blue");
-    EXPECT_EQ(now->gray_releases->select_release(now, who)->revision, main->gray_releases->select_release(main, who)->revision);
+    EXPECT_EQ(now->gray_releases->select_release(now, who)->revision,
+              main->gray_releases->select_release(main, who)->revision);
   }
 }
 

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -18,12 +18,13 @@ namespace {
 // Whether the change request has the content of this gray release, such as one from an emergency that is approved now.
 // `item`: that of its config.
 bool has_gray_content(const ApplyContext& context, const log::PublishConfigs& configs, const log::ChangeItem& item,
-                    const GrayRelease& gray) {
+                      const GrayRelease& gray) {
   const bool equal = std::ranges::any_of(configs.configs(), [&](const log::PublishConfigs::Item& config) {
     return config.sha256() == gray.sha256 && config.format() == to_string(gray.format) &&
            to_config_address(config.address()).to_string() == gray.address;
   });
-  return equal && (!gray.secret || can_compare_secrets(context, to_config_address(item.address()), gray.author, item.author()));
+  return equal &&
+         (!gray.secret || can_compare_secrets(context, to_config_address(item.address()), gray.author, item.author()));
 }
 
 Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& request, const log::ChangeItem& item,
@@ -55,7 +56,8 @@ Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequ
     if (member.rule.group == 0 || !groups.insert(member.rule.group).second) continue;
     for (const GrayRelease& entry : find_gray_members(context.db, member.name, member.rule.group)) {
       if (addresses.contains(entry.address)) continue;
-      return fail(errors::GrayReleaseHasOtherConfigs{.name = entry.name, .key = entry.address, .number = request.number});
+      return fail(
+          errors::GrayReleaseHasOtherConfigs{.name = entry.name, .key = entry.address, .number = request.number});
     }
   }
   return {};
@@ -104,7 +106,7 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
 }
 
 void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
-                  const std::string& reason) {
+                         const std::string& reason) {
   std::set<std::uint64_t> recorded;
   for (const GrayRelease& gray : stopped) {
     if (gray.change_request == 0 || !recorded.insert(gray.change_request).second) continue;
@@ -112,7 +114,8 @@ void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& 
     if (!request || request->is_closed()) continue;
     const std::string& title = request->body.title();
     add_event(context, *request, audit_action_verb(action), reason.empty() ? gray.name : gray.name + ": " + reason);
-    request->body.mutable_events()->rbegin()->set_revision(gray.reviewed_revision);  // the request can have newer contents
+    request->body.mutable_events()->rbegin()->set_revision(
+        gray.reviewed_revision);  // the request can have newer contents
     context.audit_change(action, request->audit_target(), "",
                          format_event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
     if (request->revision == gray.reviewed_revision) cancel_schedule(context, *request, "its gray release was stopped");

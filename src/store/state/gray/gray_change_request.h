@@ -21,6 +21,6 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
 // Adds the event of `action` to the open change requests whose contents these gray releases have: they were paused or
 // abandoned. `reason` can be empty. A scheduled publish of these contents for all instances is cancelled.
 void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
-                  const std::string& reason);
+                         const std::string& reason);
 
 }  // namespace cc::state

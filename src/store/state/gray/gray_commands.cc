@@ -6,11 +6,11 @@
 
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
 #include "store/state/gray/errors.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -21,8 +21,8 @@ Result<> check_request_current(ApplyContext& context, const GrayRelease& gray) {
   const auto request = find_change_request_body(context.db, gray.change_request);
   if (!request || request->is_closed()) {
     const LocalizedMessage end = !request                         ? LocalizedMessage(errors::RequestWasDeleted{})
-                       : request->status == "published" ? LocalizedMessage(errors::RequestWasPublished{})
-                                                        : LocalizedMessage(errors::RequestWasWithdrawn{});
+                                 : request->status == "published" ? LocalizedMessage(errors::RequestWasPublished{})
+                                                                  : LocalizedMessage(errors::RequestWasWithdrawn{});
     return fail(errors::GrayChangeRequestClosed{.name = gray.name, .number = gray.change_request, .end = end});
   }
   if (request->revision != gray.reviewed_revision) {
@@ -34,7 +34,8 @@ Result<> check_request_current(ApplyContext& context, const GrayRelease& gray) {
 
 }  // namespace
 
-Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address, const std::string& name) {
+Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address,
+                                             const std::string& name) {
   ConfigWithGray found{.address = address};
   auto current = find_latest_release(context, found.address);
   if (!is_published(current)) {
@@ -51,16 +52,19 @@ std::unexpected<Error> gray_not_found_error(const std::string& address, const st
   return fail(errors::GrayReleaseNotFound{.key = address, .name = name});
 }
 
-Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config, const std::string& name) {
+Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config,
+                                 const std::string& name) {
   const Revision revision = gray_config.selected ? gray_config.selected->revision : 0;
   if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
   const std::string details = to_json_string({{"address", gray_config.address}, {"revision", revision}});
-  if (!gray_config.selected) return fail(errors::ExpectedGrayReleaseMissing{.key = gray_config.address, .name = name}, details);
+  if (!gray_config.selected)
+    return fail(errors::ExpectedGrayReleaseMissing{.key = gray_config.address, .name = name}, details);
   if (expected.revision() == 0) {
     return fail(errors::GrayReleaseExists{.key = gray_config.address, .name = name}, details);
   }
   return fail(
-      errors::GrayReleaseChanged{.name = name, .key = gray_config.address, .expected = expected.revision(), .revision = revision},
+      errors::GrayReleaseChanged{
+          .name = name, .key = gray_config.address, .expected = expected.revision(), .revision = revision},
       details);
 }
 
@@ -83,12 +87,13 @@ void load_gray_review(ApplyContext& context, const GrayRelease& gray) {
   context.review.reset();
   if (gray.change_request == 0) return;
   const auto request = find_change_request_body(context.db, gray.change_request);
-  if (request && request->revision == gray.reviewed_revision && request->status != "withdrawn" && request->status != "published")
+  if (request && request->revision == gray.reviewed_revision && request->status != "withdrawn" &&
+      request->status != "published")
     context.review = build_review(context, *request);
 }
 
 Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
-                              Revision schema_revision) {
+                          Revision schema_revision) {
   const std::string& address = gray.address;
   TRYV(check_change_allowed(context, ConfigAddress::from_parts(split_config_address(address))));
   TRYV(check_request_current(context, gray));

@@ -22,12 +22,14 @@ struct ConfigWithGray {
   std::optional<GrayRelease> selected{};  // the one with the given name
 };
 // not_found if the config is not published.
-Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address, const std::string& name);
+Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address,
+                                             const std::string& name);
 
 std::unexpected<Error> gray_not_found_error(const std::string& address, const std::string& name);
 
 // conflict unless the gray release is in the state that the client has seen.
-Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config, const std::string& name);
+Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config,
+                                 const std::string& name);
 
 // Returns outdated if the group has members in configs other than `known`: the proposing node has not checked the
 // permissions of the user for these.
@@ -43,7 +45,7 @@ void load_gray_review(ApplyContext& context, const GrayRelease& gray);
 // the config was not published since, and that the content was checked with the current schemas. `schema_revision`: see
 // log::EndGrayRelease. requires: load_gray_review()
 Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
-                              Revision schema_revision);
+                          Revision schema_revision);
 
 // GrayRelease::due for a step that begins now. The last step lasts as long as the others if a guard watches it.
 Timestamp step_deadline(const ApplyContext& context, const GraySteps& steps);

@@ -19,25 +19,26 @@ namespace {
 
 constexpr auto kGrayPeriodTable = make_table<GrayPeriod>(
     "gray_period", column("key", &GrayPeriod::address), column("name", &GrayPeriod::name),
-    column("revision", &GrayPeriod::revision), column("time", &GrayPeriod::time), column("begun", &GrayPeriod::start_revision),
-    column("content", &GrayPeriod::content_revision), column<GrayCodec>("rule", &GrayPeriod::rule),
-    column("ended", &GrayPeriod::end_revision), column("ended_time", &GrayPeriod::ended_at),
-    column("ended_how", &GrayPeriod::end_action), column("ended_by", &GrayPeriod::ended_by));
+    column("revision", &GrayPeriod::revision), column("time", &GrayPeriod::time),
+    column("begun", &GrayPeriod::start_revision), column("content", &GrayPeriod::content_revision),
+    column<GrayCodec>("rule", &GrayPeriod::rule), column("ended", &GrayPeriod::end_revision),
+    column("ended_time", &GrayPeriod::ended_at), column("ended_how", &GrayPeriod::end_action),
+    column("ended_by", &GrayPeriod::ended_by));
 
 void end_gray_period(ApplyContext& context, const GrayRelease& gray, AuditAction action) {
   context.db.execute(
       "UPDATE gray_period SET ended = ?, ended_time = ?, ended_how = ?, ended_by = ? WHERE key = ? AND ended = 0 "
       "AND name = ?",
-      context.ensure_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(), gray.address,
-      gray.name);
+      context.ensure_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(),
+      gray.address, gray.name);
 }
 
 // As many contents as releases are kept, so that a config whose gray releases are never promoted has a limit too.
 void limit_gray_contents(ApplyContext& context, const std::string& address) {
   Revision oldest = 0;
   if (RowCursor rows = context.db.query("SELECT revision FROM gray_content WHERE key = ? ORDER BY revision DESC "
-                                   "LIMIT 1 OFFSET ?",
-                                   address, context.options.max_releases_per_config);
+                                        "LIMIT 1 OFFSET ?",
+                                        address, context.options.max_releases_per_config);
       rows.next())
     oldest = rows.get_uint(0);
   if (oldest != 0) purge_gray_periods(context.db, address, oldest + 1);
@@ -93,7 +94,8 @@ void record_gray_period(ApplyContext& context, const GrayRelease& gray) {
 
 void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOutcome outcome) {
   context.db.execute("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
-  end_gray_period(context, gray, outcome == GrayOutcome::promoted ? AuditAction::gray_promote : AuditAction::gray_abandon);
+  end_gray_period(context, gray,
+                  outcome == GrayOutcome::promoted ? AuditAction::gray_promote : AuditAction::gray_abandon);
 }
 
 ReleasePtr find_gray_content(Database& db, const std::string& address, Revision revision) {
@@ -128,11 +130,12 @@ ReleasePtr find_gray_content(Database& db, const std::string& address, Revision 
   return release;
 }
 
-std::vector<GrayContentInfo> find_gray_contents_changed_at(Database& db, const std::string& address, Revision revision) {
-  auto found = read_gray_content_infos(db.query(CC_GRAY_CONTENT_INFO
-                                         "WHERE g.key = ?1 AND g.revision IN (SELECT ?2 UNION SELECT content FROM "
-                                         "gray_period WHERE key = ?1 AND ended = ?2)",
-                                         address, revision));
+std::vector<GrayContentInfo> find_gray_contents_changed_at(Database& db, const std::string& address,
+                                                           Revision revision) {
+  auto found = read_gray_content_infos(
+      db.query(CC_GRAY_CONTENT_INFO "WHERE g.key = ?1 AND g.revision IN (SELECT ?2 UNION SELECT content FROM "
+                                    "gray_period WHERE key = ?1 AND ended = ?2)",
+               address, revision));
   // A new rule ends a period, too.
   std::erase_if(found,
                 [&](const GrayContentInfo& entry) { return entry.revision != revision && entry.status == "running"; });
@@ -140,16 +143,18 @@ std::vector<GrayContentInfo> find_gray_contents_changed_at(Database& db, const s
 }
 
 void purge_gray_periods(Database& db, const std::string& address, Revision before) {
-  if (!db.query("SELECT 1 FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", address, before - 1).next()) return;
+  if (!db.query("SELECT 1 FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", address, before - 1).next())
+    return;
   if (const ArchiveProgress archived = read_archive_progress(db); archived.enabled) {
     // Without such a record, the archive has all but the present command.
-    RowCursor missing =
-        db.query("SELECT revision FROM audit WHERE id > ? AND revision <> 0 ORDER BY id LIMIT 1", archived.last_audit_id);
+    RowCursor missing = db.query("SELECT revision FROM audit WHERE id > ? AND revision <> 0 ORDER BY id LIMIT 1",
+                                 archived.last_audit_id);
     if (missing.next()) before = std::min(before, missing.get_uint(0));
   }
   db.execute("DELETE FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", address, before - 1);
-  db.execute("DELETE FROM gray_content WHERE key = ?1 AND revision NOT IN (SELECT content FROM gray_period WHERE key = ?1)",
-         address);
+  db.execute(
+      "DELETE FROM gray_content WHERE key = ?1 AND revision NOT IN (SELECT content FROM gray_period WHERE key = ?1)",
+      address);
 }
 
 Result<std::vector<GrayPeriod>> Queries::list_gray_periods(const std::string& address) const {
@@ -159,21 +164,23 @@ Result<std::vector<GrayPeriod>> Queries::list_gray_periods(const std::string& ad
 }
 
 Result<ReleasePtr> Queries::get_gray_content(const ConfigAddress& address, Revision revision) const {
-  return query([&](Database& db) -> Result<ReleasePtr> { return find_gray_content(db, address.to_string(), revision); });
+  return query(
+      [&](Database& db) -> Result<ReleasePtr> { return find_gray_content(db, address.to_string(), revision); });
 }
 
 Result<std::vector<GrayContentInfo>> Queries::list_gray_contents(const ConfigAddress& address) const {
   return query([&](Database& db) -> Result<std::vector<GrayContentInfo>> {
-    return read_gray_content_infos(db.query(CC_GRAY_CONTENT_INFO "WHERE g.key = ? ORDER BY g.revision DESC", address.to_string()));
+    return read_gray_content_infos(
+        db.query(CC_GRAY_CONTENT_INFO "WHERE g.key = ? ORDER BY g.revision DESC", address.to_string()));
   });
 }
 
 Result<std::vector<GrayContentInfo>> Queries::list_revision_gray_contents(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<GrayContentInfo>> {
     return read_gray_content_infos(db.query(CC_GRAY_CONTENT_INFO
-                                     "WHERE g.revision = ?1 AND g.key IN (SELECT gray_key FROM change_log "
-                                     "WHERE revision = ?1) ORDER BY g.key",
-                                     revision));
+                                            "WHERE g.revision = ?1 AND g.key IN (SELECT gray_key FROM change_log "
+                                            "WHERE revision = ?1) ORDER BY g.key",
+                                            revision));
   });
 }
 #undef CC_GRAY_CONTENT_INFO

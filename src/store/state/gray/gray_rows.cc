@@ -9,10 +9,10 @@
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_periods.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -59,8 +59,8 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   release->number = gray.base_release;
   release->format = gray.format;
   release->secret = gray.secret;
-  if (RowCursor rows =
-          database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", published.address_text, gray.name);
+  if (RowCursor rows = database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?",
+                                      published.address_text, gray.name);
       rows.next())
     release->content = rows.get_string_view(0);
   release->size_bytes = release->content.size();
@@ -77,9 +77,9 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
   if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
-    throw SQLite::Exception(
-        fmt::format("the content of the gray release {} of {} is not what was given", gray.name, published.address_text),
-        SQLITE_CORRUPT);
+    throw SQLite::Exception(fmt::format("the content of the gray release {} of {} is not what was given", gray.name,
+                                        published.address_text),
+                            SQLITE_CORRUPT);
   }
   return release;
 }
@@ -87,7 +87,8 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
 // Whether the gray release has the content of this release, as far as the user of the command may know.
 bool has_same_content(const ApplyContext& context, const GrayRelease& gray, const Release& release) {
   return gray.sha256 == release.sha256 && gray.format == release.format &&
-         (!release.secret || can_compare_secrets(context, release.address, gray.author, content_author(context, release)));
+         (!release.secret ||
+          can_compare_secrets(context, release.address, gray.author, content_author(context, release)));
 }
 
 // Ends the gray releases with contents of a change request that is published now. Returns the content id of the gray
@@ -116,8 +117,9 @@ void GrayCodec::read(const RowCursor& rows, int index, GraySteps& value) {
 }
 
 void sort_by_precedence(std::vector<GrayRelease>& releases) {
-  std::ranges::sort(releases, {},
-                    [](const GrayRelease& entry) { return std::pair(entry.rule.targets_all_instances(), entry.start_revision); });
+  std::ranges::sort(releases, {}, [](const GrayRelease& entry) {
+    return std::pair(entry.rule.targets_all_instances(), entry.start_revision);
+  });
 }
 
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& address) {
@@ -187,8 +189,8 @@ Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {
       return entry.content_id;
   }
   const auto current = find_latest_release(context, gray.address);
-  const bool has_live_release = is_published(current) && !gray.secret && !current->secret && current->sha256 == gray.sha256 &&
-                            current->format == to_string(gray.format);
+  const bool has_live_release = is_published(current) && !gray.secret && !current->secret &&
+                                current->sha256 == gray.sha256 && current->format == to_string(gray.format);
   if (!has_live_release) return gray.content_revision;
   const auto history = find_history(context.db, gray.address);
   return history ? history->latest().main : current->revision;
@@ -203,7 +205,8 @@ void notify_gray_change(ApplyContext& context, const std::string& address, bool 
   release->create_revision = rows.get_uint(kReleaseColumnCount);
   release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
   GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
-  if (!history.add(context.ensure_revision(), history.latest().main, to_history_entries(find_gray_releases(context.db, address)))) {
+  if (!history.add(context.ensure_revision(), history.latest().main,
+                   to_history_entries(find_gray_releases(context.db, address)))) {
     if (!has_content) return;
     history.add_unchanged(context.ensure_revision());
   }
@@ -211,19 +214,22 @@ void notify_gray_change(ApplyContext& context, const std::string& address, bool 
   release->gray_releases = load_gray_releases(context.db, *release);
   // The views take only one event of a config for each revision. This command may have published it before.
   std::vector<ConfigEvent>& events = context.apply_state.pending_changes.events;
-  std::erase_if(
-      events, [&](const ConfigEvent& entry) { return entry.revision == context.ensure_revision() && entry.release->address_text == address; });
+  std::erase_if(events, [&](const ConfigEvent& entry) {
+    return entry.revision == context.ensure_revision() && entry.release->address_text == address;
+  });
   events.push_back({.revision = context.ensure_revision(), .release = release});
 }
 
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
-                                                        Revision promoted_content_id) {
+                                                         Revision promoted_content_id) {
   const std::string& address = release.address_text;
-  if (context.review && !release.deleted && promoted_content_id == 0) promoted_content_id = end_reviewed_releases(context, release);
+  if (context.review && !release.deleted && promoted_content_id == 0)
+    promoted_content_id = end_reviewed_releases(context, release);
   const auto remaining = find_gray_releases(context.db, address);
   if (release.deleted) {
     for (const GrayRelease& entry : remaining) {
-      context.audit_change(AuditAction::gray_abandon, address, to_audit_json(entry), R"({"reason":"the config was deleted"})");
+      context.audit_change(AuditAction::gray_abandon, address, to_audit_json(entry),
+                           R"({"reason":"the config was deleted"})");
       delete_gray_release(context, entry, GrayOutcome::abandoned);
     }
   }
@@ -234,13 +240,14 @@ std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, 
   auto history = find_history(context.db, address);
   if (!history) return nullptr;
   if (promoted_content_id == 0) {
-    const auto same =
-        std::ranges::find_if(remaining, [&](const GrayRelease& entry) { return has_same_content(context, entry, release); });
+    const auto same = std::ranges::find_if(
+        remaining, [&](const GrayRelease& entry) { return has_same_content(context, entry, release); });
     // A second publish of the same content notifies the instances that have it.
     if (same != remaining.end() && same->content_id != history->latest().main) promoted_content_id = same->content_id;
   }
   // Instances with the promoted gray release already have this content, so nothing changes for them.
-  history->add(release.revision, promoted_content_id != 0 ? promoted_content_id : release.revision, to_history_entries(remaining));
+  history->add(release.revision, promoted_content_id != 0 ? promoted_content_id : release.revision,
+               to_history_entries(remaining));
   write_history(context, address, *history);
   return load_gray_releases(context.db, release);
 }

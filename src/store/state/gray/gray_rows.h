@@ -15,7 +15,7 @@
 
 namespace cc::state {
 
-// read() throws SQLite::Exception if the text is damaged.
+// read() throws SQLite::Exception if the text is corrupt.
 struct GrayCodec {
   static void read(const RowCursor& rows, int index, GrayRule& value);
   static void read(const RowCursor& rows, int index, GraySteps& value);
@@ -69,8 +69,8 @@ struct PlannedGrayRelease {
   const log::PublishConfigs::Item* content = nullptr;  // the new content; null: unchanged
 };
 // Checks a gray release without changing anything. Key and content are separate parameters and not read from `op`;
-// `content`: null for none. With ApplyContext::reviewed_revision, it is the content of that change request. `group`: the gray
-// releases that change together with it.
+// `content`: null for none. With ApplyContext::reviewed_revision, it is the content of that change request. `group`:
+// the gray releases that change together with it.
 Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& op,
                                              const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group);
@@ -91,7 +91,7 @@ Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray);
 // Must be called after a release or tombstone of a config in cursor.gray was added. Its gray releases continue or end.
 // `promoted_content_id`: see add_release().
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
-                                                        Revision promoted_content_id);
+                                                         Revision promoted_content_id);
 // After a restore, notifies each instance again, because it may have received later content.
 void renotify_gray_releases(ApplyContext& context);
 

@@ -9,11 +9,14 @@
 namespace cc::state {
 namespace {
 
-void fill_other_members(Database& database, const VisibilityFilter& visibility_filter, std::vector<GrayRelease>& config_grays) {
+void fill_other_members(Database& database, const VisibilityFilter& visibility_filter,
+                        std::vector<GrayRelease>& config_grays) {
   for (GrayRelease& entry : config_grays) {
     if (entry.rule.group == 0) continue;
     for (GrayRelease& member : find_gray_members(database, entry.name, entry.rule.group)) {
-      if (member.address == entry.address || (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(member.address))))) continue;
+      if (member.address == entry.address ||
+          (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(member.address)))))
+        continue;
       entry.grouped_configs.push_back(std::move(member.address));
     }
   }
@@ -22,18 +25,20 @@ void fill_other_members(Database& database, const VisibilityFilter& visibility_f
 }  // namespace
 
 Result<std::vector<GrayRelease>> Queries::list_gray_releases(const std::string& address, bool is_prefix,
-                                                        const VisibilityFilter& visibility_filter) const {
+                                                             const VisibilityFilter& visibility_filter) const {
   return query([&](Database& db) -> Result<std::vector<GrayRelease>> {
     std::vector<GrayRelease> found, config_grays;
     const auto take_config = [&] {
       sort_by_precedence(config_grays);
-      found.insert(found.end(), std::make_move_iterator(config_grays.begin()), std::make_move_iterator(config_grays.end()));
+      found.insert(found.end(), std::make_move_iterator(config_grays.begin()),
+                   std::make_move_iterator(config_grays.end()));
       config_grays.clear();
     };
     for (RowCursor rows = select_rows<kGrayTable, "WHERE key >= ? ORDER BY key, number">(db, address); rows.next();) {
       const std::string_view row_address = rows.get_string_view(0);
       if (is_prefix ? !row_address.starts_with(address) : row_address != address) break;
-      if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(row_address)))) continue;
+      if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(row_address))))
+        continue;
       if (!config_grays.empty() && config_grays.front().address != row_address) take_config();
       config_grays.push_back(kGrayTable.read(rows));
     }

@@ -44,7 +44,8 @@ Result<RolloutStatus> Queries::get_rollout(const std::string& name, const Visibi
   return query([&](Database& db) -> Result<RolloutStatus> {
     RolloutStatus status{.name = name, .revision = *start};
     const auto add = [&](const std::string& address) {
-      if (!visibility_filter || visibility_filter(ConfigAddress::from_parts(split_config_address(address)))) status.configs.push_back({.address = address});
+      if (!visibility_filter || visibility_filter(ConfigAddress::from_parts(split_config_address(address))))
+        status.configs.push_back({.address = address});
     };
     const std::vector<GrayRelease> running = find_gray_members(db, name, *start);
     for (const GrayRelease& member : running) {

@@ -6,12 +6,12 @@
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_periods.h"
 #include "store/state/gray/manual_share.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -30,9 +30,11 @@ const ChangeRules* rules_with_steps(const ApplyContext& context, const ConfigAdd
 std::unexpected<Error> compat_protocol_error(const ApplyContext& context, const ConfigAddress& address) {
   const ChangeRules& rules = get_change_rules(context, address);
   if (rules.team_requires_steps)
-    return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = describe_rules_scope(rules)}, kStepsRuleDetails);
-  return fail(errors::StepsRequiredOfOtherProtocol{.environment = address.environment, .application = address.application},
-              kStepsRuleDetails);
+    return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = describe_rules_scope(rules)},
+                kStepsRuleDetails);
+  return fail(
+      errors::StepsRequiredOfOtherProtocol{.environment = address.environment, .application = address.application},
+      kStepsRuleDetails);
 }
 
 std::optional<GrayRelease> find_running_rollout(ApplyContext& context, const std::string& address) {
@@ -59,7 +61,8 @@ bool has_same_rollout_content(const ApplyContext& context, const GrayRelease& ru
   if (release.deleted || running.sha256 != release.sha256 || running.format != release.format) return false;
   // Another change request would stay open.
   if (context.review && context.review->content_revision != running.reviewed_revision) return false;
-  return !running.secret || can_compare_secrets(context, release.address, running.author, content_author(context, release));
+  return !running.secret ||
+         can_compare_secrets(context, release.address, running.author, content_author(context, release));
 }
 
 void add_rolling_out(log::Outcome& outcome, const Release& release, Revision start) {
@@ -104,7 +107,8 @@ void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, co
 const RequiredRolloutSteps* RolloutGate::required_steps(const ConfigAddress& address) const {
   const ChangeRules* const rules = rules_with_steps(context_, address);
   if (rules == nullptr || commit_.is_rollback) return nullptr;
-  const bool is_exempt = std::ranges::find(rules->exempt_applications, address.application) != rules->exempt_applications.end();
+  const bool is_exempt =
+      std::ranges::find(rules->exempt_applications, address.application) != rules->exempt_applications.end();
   return commit_.from_compat_protocol && is_exempt ? nullptr : &*rules->steps;
 }
 
@@ -138,7 +142,8 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
 
   if (commit_.from_compat_protocol) return compat_protocol_error(context_, release.address);
   const ErrorValue environment = describe_rules_scope(*rules_with_steps(context_, release.address));
-  if (release.deleted) return fail(errors::StepsCannotDelete{.environment = environment, .key = address}, kStepsRuleDetails);
+  if (release.deleted)
+    return fail(errors::StepsCannotDelete{.environment = environment, .key = address}, kStepsRuleDetails);
   if (release.secret != planned.before->secret)
     return fail(errors::StepsCannotChangeSecrecy{.environment = environment, .key = address}, kStepsRuleDetails);
   if (!release.encrypted_data_key.empty()) return fail(errors::DataKeyWouldBeLost{.key = address}, kStepsRuleDetails);
@@ -184,8 +189,9 @@ Result<> RolloutGate::plan_start() {
   for (const PlannedRelease* const planned : to_start_) {
     const Release& release = planned->release;
     if (release.address.environment != first.environment) {
-      return fail(errors::RolloutOfSeveralEnvironments{.first = first.environment, .second = release.address.environment},
-                  kStepsRuleDetails);
+      return fail(
+          errors::RolloutOfSeveralEnvironments{.first = first.environment, .second = release.address.environment},
+          kStepsRuleDetails);
     }
     log::PublishConfigs::Item& item = contents_.emplace_back();
     item.mutable_address()->set_environment(release.address.environment);
@@ -212,8 +218,8 @@ void RolloutGate::start() {
     store_gray_release(context_, started_[i]);
     context_.outcome.set_created(false);  // it would mean a new config
     context_.db.execute("UPDATE gray_release SET draft = ?, warnings = ?, migration = ? WHERE key = ? AND name = ?",
-                    planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings_json, commit_.migration,
-                    planned.release.address_text, started_[i].release.name);
+                        planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings_json,
+                        commit_.migration, planned.release.address_text, started_[i].release.name);
   }
   std::set<std::string> notified = released_;
   for (const GrayRelease& gray : replaced_)
@@ -224,13 +230,15 @@ void RolloutGate::start() {
 }
 
 void RolloutGate::finish() {
-  const std::string reason = commit_.is_rollback                     ? "a rollback has replaced it"
-                             : !context_.command.emergency_reason().empty() ? "an emergency has replaced it"
-                                                                     : "a change that needs no steps has replaced it";
+  const std::string reason = commit_.is_rollback ? "a rollback has replaced it"
+                             : !context_.command.emergency_reason().empty()
+                                 ? "an emergency has replaced it"
+                                 : "a change that needs no steps has replaced it";
   for (const GrayRelease& gray : replaced_) {
     record_abandoned_rollout(context_, gray, reason);
     const auto& named = context_.outcome.abandoned_rollouts();
-    if (std::find(named.begin(), named.end(), gray.name) == named.end()) context_.outcome.add_abandoned_rollouts(gray.name);
+    if (std::find(named.begin(), named.end(), gray.name) == named.end())
+      context_.outcome.add_abandoned_rollouts(gray.name);
   }
   // The command that publishes a change request writes that request itself.
   if (context_.review)
@@ -240,7 +248,8 @@ void RolloutGate::finish() {
 
 void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason) {
   for (const log::ChangeItem& item : request.body.items()) {
-    const std::optional<GrayRelease> running = find_running_rollout(context, to_config_address(item.address()).to_string());
+    const std::optional<GrayRelease> running =
+        find_running_rollout(context, to_config_address(item.address()).to_string());
     if (!running || running->change_request != request.number) continue;
     const std::vector<GrayRelease> members = find_gray_members(context.db, running->name, running->rule.group);
     for (const GrayRelease& gray : members) {
@@ -252,11 +261,13 @@ void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& r
   }
 }
 
-Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelease& op, const PlannedGrayRelease& planned) {
+Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelease& op,
+                                  const PlannedGrayRelease& planned) {
   const GrayRelease& gray = planned.release;
   const bool starts = !planned.before, is_rollout = parse_rollout_revision(gray.name).has_value();
   if (starts && is_rollout) return fail(errors::GrayNameOfRollout{.name = gray.name});
-  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
+  const ChangeRules* const rules =
+      rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
   const ErrorValue environment = describe_rules_scope(*rules);
   const bool has_content = planned.content != nullptr;
@@ -281,19 +292,21 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
       planned_steps.instance_count = 0;
       planned_steps.shares.insert(planned_steps.shares.begin(), gray.rule.slot_count());
     }
-    const bool is_as_required =
-        starts && !gray.rule.has_audience() && gray.rule.members.empty() && satisfies_required_steps(planned_steps, *rules->steps);
+    const bool is_as_required = starts && !gray.rule.has_audience() && gray.rule.members.empty() &&
+                                satisfies_required_steps(planned_steps, *rules->steps);
     if (is_as_required) return {};
     return weak_steps_error();
   }
   if (gray.rule.has_audience() || manual_share(context, gray) <= kMaxManualShare) return {};
   return fail(
-      errors::GrayReachesTooMany{.environment = environment, .key = gray.address, .limit = format_slot_percent(kMaxManualShare)},
+      errors::GrayReachesTooMany{
+          .environment = environment, .key = gray.address, .limit = format_slot_percent(kMaxManualShare)},
       kStepsRuleDetails);
 }
 
 Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& gray) {
-  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
+  const ChangeRules* const rules =
+      rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
   const ErrorValue environment = describe_rules_scope(*rules);
   if (!parse_rollout_revision(gray.name))
@@ -306,8 +319,8 @@ Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& 
 std::string complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release) {
   Revision draft = 0;
   std::string migration;
-  if (RowCursor rows = context.db.query("SELECT draft, warnings, migration FROM gray_release WHERE key = ? AND name = ?",
-                                   gray.address, gray.name);
+  if (RowCursor rows = context.db.query(
+          "SELECT draft, warnings, migration FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
       rows.next()) {
     draft = rows.get_uint(0);
     release.warnings_json = rows.get_string(1);

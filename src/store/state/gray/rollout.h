@@ -15,9 +15,9 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/latest_release_cache.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 
@@ -28,14 +28,14 @@ struct PlannedRelease {
   std::optional<Draft> draft{};          // the published draft, without content
   std::optional<std::uint64_t> flags{};  // absent: unchanged
   bool unchanged = false;
-  bool has_same_text = false;                          // as `before`, even if it is encrypted in another way
-  bool has_no_instances = false;                       // by a whole list
-  std::vector<Revision> abandon_gray_revisions{};                    // log::PublishConfigs::Item::abandon_gray
+  bool has_same_text = false;                           // as `before`, even if it is encrypted in another way
+  bool has_no_instances = false;                        // by a whole list
+  std::vector<Revision> abandon_gray_revisions{};       // log::PublishConfigs::Item::abandon_gray
   const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_history.h
   std::optional<Authorship> authorship{};
 
   // Set by RolloutGate::plan().
-  bool rolls_out = false;      // it gets no release now
+  bool rolls_out = false;               // it gets no release now
   std::string_view immediate_reason{};  // log::Published::immediate_reason
 };
 
@@ -48,7 +48,7 @@ class RolloutGate {
     std::string comment{};
     bool is_rollback = false;
     bool from_compat_protocol = false;  // as in log::PublishConfigs
-    std::string migration{};         // likewise
+    std::string migration{};            // likewise
   };
 
   RolloutGate(ApplyContext& context, Commit commit) : context_(context), commit_(std::move(commit)) {}
@@ -74,10 +74,10 @@ class RolloutGate {
   const Commit commit_;
   std::vector<const PlannedRelease*> to_start_;
   std::vector<log::PublishConfigs::Item> contents_;  // of to_start_
-  std::vector<PlannedGrayRelease> started_;         // likewise
-  std::optional<GrayRelease> joined_;               // a running rollout that has contents of the commit
-  std::vector<GrayRelease> replaced_;               // all members of their groups
-  std::set<std::string> released_;                  // the configs with gray releases that get a release now
+  std::vector<PlannedGrayRelease> started_;          // likewise
+  std::optional<GrayRelease> joined_;                // a running rollout that has contents of the commit
+  std::vector<GrayRelease> replaced_;                // all members of their groups
+  std::set<std::string> released_;                   // the configs with gray releases that get a release now
 };
 
 // Abandons the rollout that has contents of the change request, if there is one, and adds the event to the stored
@@ -87,7 +87,8 @@ void abandon_request_rollout(ApplyContext& context, const StoredChangeRequest& r
 
 // The gate for a gray release that a user starts or changes. It keeps rollouts to their steps, and other gray releases
 // away from most instances. Emergencies are allowed.
-Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelease& op, const PlannedGrayRelease& planned);
+Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelease& op,
+                                  const PlannedGrayRelease& planned);
 // The same for a promotion by a user, which is allowed for a rollout that the leader has paused.
 Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& gray);
 

@@ -187,7 +187,8 @@ TEST(StepsOfARule, AreAsCarefulOnlyIfTheyNeverReachMoreAndEndNoEarlier) {
   EXPECT_TRUE(satisfies_required_steps({.instance_count = 1, .interval = minutes(4)}, usual));
   EXPECT_FALSE(satisfies_required_steps({.instance_count = 1, .interval = minutes(3)}, usual));
   EXPECT_FALSE(satisfies_required_steps({.shares = {100}, .interval = minutes(9)}, usual));
-  EXPECT_FALSE(satisfies_required_steps({.instance_count = 1, .shares = {5000, kGraySlotCount}, .interval = std::chrono::seconds(90)}, usual));
+  EXPECT_FALSE(satisfies_required_steps(
+      {.instance_count = 1, .shares = {5000, kGraySlotCount}, .interval = std::chrono::seconds(90)}, usual));
 }
 
 }  // namespace

@@ -7,8 +7,8 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
-#include "store/state/tables/audit_columns.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/tables/audit_columns.h"
 
 namespace cc::state {
 namespace {
@@ -33,8 +33,9 @@ struct NumberRange {
   std::uint64_t first = 0, last = 0;
 };
 
-// The parts of `bounds` that have entries of the selected times, newest first.
-std::vector<NumberRange> filter_ranges_by_time(Database& index, const IndexReader::CandidateFilter& filter, NumberRange bounds) {
+// The parts of `bounds` that have entries of the selected times, latest first.
+std::vector<NumberRange> filter_ranges_by_time(Database& index, const IndexReader::CandidateFilter& filter,
+                                               NumberRange bounds) {
   if (!filter.since && !filter.until) return {bounds};
   std::vector<NumberRange> ranges;
   RowCursor rows = index.query(
@@ -60,7 +61,8 @@ Path index_file_path(const Path& state_file) {
 IndexPosition IndexPosition::read_latest(Database& state_db) {
   const std::uint64_t audit =
       std::max(state_db.query_uint("SELECT max(id) FROM audit"), state_db.query_uint("SELECT max(id) FROM attempt"));
-  return {.last_ids = {state_db.query_uint("SELECT max(id) FROM release"), audit, state_db.query_uint("SELECT revision FROM position")},
+  return {.last_ids = {state_db.query_uint("SELECT max(id) FROM release"), audit,
+                       state_db.query_uint("SELECT revision FROM position")},
           .anchor_audit_id = audit,
           .anchor_hash = hash_anchor_record(state_db, audit)};
 }
@@ -71,8 +73,8 @@ bool IndexPosition::matches_history(Database& state_db) const {
 
 IndexReader::IndexReader(Database& index_db, Database& state_db) {
   const IndexPosition position = translate_index_errors([&] {
-    RowCursor rows = index_db.query("SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?",
-                            kIndexFormatVersion);
+    RowCursor rows = index_db.query(
+        "SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?", kIndexFormatVersion);
     if (!rows.next()) return IndexPosition{};
     return IndexPosition{{rows.get_uint(0), rows.get_uint(1), rows.get_uint(2)}, rows.get_uint(3), rows.get_uint(4)};
   });
@@ -81,15 +83,16 @@ IndexReader::IndexReader(Database& index_db, Database& state_db) {
   last_ids_ = position.last_ids;
 }
 
-void IndexReader::for_each_candidate_range(const CandidateFilter& filter,
-                       const std::function<bool(std::uint64_t first, std::uint64_t last)>& visitor) const {
+void IndexReader::for_each_candidate_range(
+    const CandidateFilter& filter, const std::function<bool(std::uint64_t first, std::uint64_t last)>& visitor) const {
   const std::uint64_t before = std::min(filter.before_id, kMaxEntryId), last_indexed = last_indexed_id(filter.list);
   if (before == 0 || filter.after_id >= before - 1) return;
   if (before - 1 > last_indexed && !visitor(std::max(last_indexed, filter.after_id) + 1, before - 1)) return;
   if (filter.after_id >= last_indexed) return;
   const NumberRange indexed{filter.after_id + 1, std::min(last_indexed, before - 1)};
   const std::uint64_t base = index_row_id(filter.list, 0);
-  for (const NumberRange range : translate_index_errors([&] { return filter_ranges_by_time(*index_, filter, indexed); })) {
+  for (const NumberRange range :
+       translate_index_errors([&] { return filter_ranges_by_time(*index_, filter, indexed); })) {
     if (filter.fts_query.empty()) {
       if (!visitor(range.first, range.last)) return;
       continue;
@@ -105,4 +108,4 @@ void IndexReader::for_each_candidate_range(const CandidateFilter& filter,
   }
 }
 
-}  // namespace cc::state_db
+}  // namespace cc::state

@@ -52,7 +52,12 @@ class SearchIndex : public StateTest {
     return search(queries, text_filter(std::move(text), ConfigFilter::SearchTarget::all));
   }
   static ConfigFilter text_filter(std::string text, ConfigFilter::SearchTarget in) {
-    return {.environment = {}, .application = {}, .cluster = {}, .name_prefix = {}, .search_text = std::move(text), .search_target = in};
+    return {.environment = {},
+            .application = {},
+            .cluster = {},
+            .name_prefix = {},
+            .search_text = std::move(text),
+            .search_target = in};
   }
 
   std::size_t candidates(const IndexReader::CandidateFilter& selection) {
@@ -93,7 +98,7 @@ TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
     const std::string config = fmt::format("{}/app{}/default/{}.yaml", i % 2 == 0 ? "dev" : "prod", i % 7, name);
     run_ok(commands.publish(config, content));
     if (i % 9 == 0) run_ok(commands.delete_config(config));
-    if (i == 30 || i == 50) catch_up();  // the newest ones are not in it
+    if (i == 30 || i == 50) catch_up();  // the latest ones are not in it
     texts.insert(texts.end(), {outer + "." + inner + "[1]", outer + ".k=" + value.substr(0, 6), name + ".ya",
                                content.substr(random() % content.size(), 1 + random() % 12)});
   }
@@ -210,7 +215,8 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
        {rare_filter, since_late, with(&AuditFilter::end_time, early), with(&AuditFilter::end_time, late, rare_filter),
         with(&AuditFilter::outcome, "not_found"), with(&AuditFilter::action, "cluster.create"),
         with(&AuditFilter::target, "dev"), with(&AuditFilter::target, "app3"), with(&AuditFilter::target, "prod/app1"),
-        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes_only, true, rare_filter)}) {
+        with(&AuditFilter::target, "prod/app1/default/a"),
+        with(&AuditFilter::config_changes_only, true, rare_filter)}) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
@@ -223,8 +229,9 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
       all.push_back(change.revision);
     return all;
   };
-  for (const RecentChangeFilter& filter : {RecentChangeFilter{.author = "rare"}, RecentChangeFilter{.until = early},
-                                     RecentChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
+  for (const RecentChangeFilter& filter :
+       {RecentChangeFilter{.author = "rare"}, RecentChangeFilter{.until = early},
+        RecentChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
     EXPECT_FALSE(revisions(plain, filter).empty());
     EXPECT_EQ(revisions(queries, filter), revisions(plain, filter));
   }

@@ -12,11 +12,11 @@
 #include <fmt/format.h>
 
 #include "base/mutex.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/index/index_reader.h"
-#include "store/state/tables/audit_columns.h"
 #include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/audit_columns.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -32,16 +32,16 @@ constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
 // The row of the table `position`.
 struct StoredIndex {
   IndexPosition position{};
-  std::uint64_t first_release = 0;  // the newest one when it was begun
-  std::uint64_t weight = 0;         // of all entries: about the bytes that they were made of
-  std::uint64_t recheck_weight = 0;       // the weight at which it is next compared with that of the state
+  std::uint64_t first_release = 0;   // the latest one when it was begun
+  std::uint64_t weight = 0;          // of all entries: about the bytes that they were made of
+  std::uint64_t recheck_weight = 0;  // the weight at which it is next compared with that of the state
   bool needs_rebuild = false;
 };
 
 // What one step adds.
 struct IndexBatch {
-  std::vector<std::pair<std::uint64_t, std::string>> entries;                    // rows and their terms, in order
-  std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Timestamp, Timestamp>> spans;  // oldest and newest time
+  std::vector<std::pair<std::uint64_t, std::string>> entries;  // rows and their terms, in order
+  std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Timestamp, Timestamp>> spans;  // oldest and latest time
   std::uint64_t content_bytes = 0;
 
   void add_time(IndexedList list, std::uint64_t number, Timestamp time) {
@@ -69,7 +69,8 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
       }
       std::optional<std::string_view> content;
       if (release) content = release->content.unchecked_bytes();
-      batch.entries.emplace_back(index_row_id(IndexedList::releases, id), build_config_index_terms(ids.get_string_view(1), content));
+      batch.entries.emplace_back(index_row_id(IndexedList::releases, id),
+                                 build_config_index_terms(ids.get_string_view(1), content));
       batch.content_bytes += content.value_or("").size();
     }
     if (++count == kRowsPerStep || batch.content_bytes >= kBytesPerStep) return id;
@@ -99,7 +100,8 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
       last = revision;
       batch.entries.emplace_back(index_row_id(IndexedList::changes, revision), "");
     }
-    batch.entries.back().second += build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)) + ' ';
+    batch.entries.back().second +=
+        build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)) + ' ';
     batch.add_time(IndexedList::changes, last, rows.get_timestamp(4));
   }
   return std::nullopt;
@@ -122,18 +124,20 @@ std::uint64_t estimate_index_weight(Database& state) {
                                 state.query_uint("SELECT sum(records) FROM audit_share") +
                                 state.query_uint("SELECT count(*) FROM change_log");
   return kEntryOverhead * entries +
-         state.query_uint("SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");
+         state.query_uint(
+             "SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");
 }
 
 // Advances `stored` to the end of the batch.
-IndexBatch read_index_batch(Database& state, const IndexPosition& latest, std::uint64_t max_stale_bytes, StoredIndex& stored) {
+IndexBatch read_index_batch(Database& state, const IndexPosition& latest, std::uint64_t max_stale_bytes,
+                            StoredIndex& stored) {
   IndexBatch batch;
   const auto [release, record, revision] = stored.position.last_ids;
   stored.position = latest;
   LastIdsByList& last_ids = stored.position.last_ids;
   last_ids = {read_releases_to_index(state, release, batch).value_or(last_ids[0]),
-           read_records_to_index(state, record, batch).value_or(last_ids[1]),
-           read_changes_to_index(state, revision, batch).value_or(last_ids[2])};
+              read_records_to_index(state, record, batch).value_or(last_ids[1]),
+              read_changes_to_index(state, revision, batch).value_or(last_ids[2])};
   if (has_config_that_became_secret(state, std::max(release, stored.first_release), last_ids[0]))
     stored.needs_rebuild = true;
   stored.weight += kEntryOverhead * batch.entries.size() + batch.content_bytes;
@@ -151,11 +155,12 @@ std::optional<StoredIndex> read_stored_index(Database& index, std::string_view p
   SQLite::Statement statement = index.prepare(fmt::format("SELECT * FROM {}position", prefix));
   RowCursor rows(statement);
   if (!rows.next() || rows.get_uint(0) != kIndexFormatVersion) return std::nullopt;
-  return StoredIndex{.position = {{rows.get_uint(1), rows.get_uint(2), rows.get_uint(3)}, rows.get_uint(4), rows.get_uint(5)},
-                     .first_release = rows.get_uint(6),
-                     .weight = rows.get_uint(7),
-                     .recheck_weight = rows.get_uint(8),
-                     .needs_rebuild = rows.get_bool(9)};
+  return StoredIndex{
+      .position = {{rows.get_uint(1), rows.get_uint(2), rows.get_uint(3)}, rows.get_uint(4), rows.get_uint(5)},
+      .first_release = rows.get_uint(6),
+      .weight = rows.get_uint(7),
+      .recheck_weight = rows.get_uint(8),
+      .needs_rebuild = rows.get_bool(9)};
 }
 
 void drop_index(Database& index, std::string_view prefix) {
@@ -192,8 +197,9 @@ void write_index_batch(Database& index, std::string_view prefix, const IndexBatc
   index.execute_script(
       fmt::format("DELETE FROM {0}position; INSERT INTO {0}position VALUES ({1}, {2}, {3}, {4}, {5}, {6}, {7}, "
                   "{8}, {9}, {10})",
-                  prefix, kIndexFormatVersion, position.last_ids[0], position.last_ids[1], position.last_ids[2], position.anchor_audit_id, position.anchor_hash,
-                  stored.first_release, stored.weight, stored.recheck_weight, stored.needs_rebuild));
+                  prefix, kIndexFormatVersion, position.last_ids[0], position.last_ids[1], position.last_ids[2],
+                  position.anchor_audit_id, position.anchor_hash, stored.first_release, stored.weight,
+                  stored.recheck_weight, stored.needs_rebuild));
 }
 
 void replace_current_index(Database& index) {
@@ -266,7 +272,8 @@ IndexWriter::Progress IndexWriter::Impl::step() {
   index->execute_script("BEGIN");
   IndexPosition latest;
   const StoredIndex current = advance(kCurrentIndex, latest);
-  Progress progress{.pending_entry_count = entries_between(current.position.last_ids, latest.last_ids), .revision = latest.last_ids[2]};
+  Progress progress{.pending_entry_count = entries_between(current.position.last_ids, latest.last_ids),
+                    .revision = latest.last_ids[2]};
   progress.is_rebuilding = current.needs_rebuild;
   bool was_replaced = false;
   if (!progress.is_rebuilding) {

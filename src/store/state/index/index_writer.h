@@ -23,7 +23,7 @@ class IndexWriter {
     bool is_rebuilding = false;
     std::uint64_t revision = 0;  // of the state
   };
-  // Works for some tens of milliseconds at most. Creates the index if it is missing, damaged, or of another history.
+  // Works for some tens of milliseconds at most. Creates the index if it is missing, corrupt, or of another history.
   // Call it again after an error.
   Result<Progress> index_next_batch();
   // Progress::lag for a time without steps: it counts from the last one that has succeeded. Reads only the state.

@@ -172,7 +172,8 @@ std::string build_audit_index_terms(const AuditRecord& record) {
   for (const std::string_view prefix : target_prefixes(target))
     terms.push_back(make_term(TermKind::target, prefix));
   for (const std::string& application : affected_applications(record))
-    terms.push_back(make_term(TermKind::target, fmt::format("{}/{}/", split_config_address(target).environment, application)));
+    terms.push_back(
+        make_term(TermKind::target, fmt::format("{}/{}/", split_config_address(target).environment, application)));
   if (is_emergency_change(record)) terms.push_back(make_term(TermKind::emergency));
   if (is_config_change(record)) terms.push_back(make_term(TermKind::config_change));
   if (is_team_change(record)) terms.push_back(make_term(TermKind::team_change));
@@ -180,18 +181,22 @@ std::string build_audit_index_terms(const AuditRecord& record) {
 }
 
 std::string build_audit_index_query(const AuditFilter& filter) {
-  const auto if_present = [](TermKind kind, std::string_view value) { return value.empty() ? "" : make_term(kind, value); };
+  const auto if_present = [](TermKind kind, std::string_view value) {
+    return value.empty() ? "" : make_term(kind, value);
+  };
   const auto if_set = [](TermKind kind, bool is_set) { return is_set ? make_term(kind) : ""; };
   const std::string target_prefix = filter.target_prefix();
   const std::vector<std::string_view> prefixes = target_prefixes(target_prefix);
-  return join_with_and(
-      {if_present(TermKind::actor, filter.actor), if_present(TermKind::action, filter.action),
-       if_present(TermKind::outcome, filter.outcome), if_present(TermKind::target, prefixes.empty() ? "" : prefixes.back()),
-       if_set(TermKind::emergency, filter.emergencies_only), if_set(TermKind::config_change, filter.config_changes_only),
-       if_set(TermKind::team_change, filter.team_changes_only)});
+  return join_with_and({if_present(TermKind::actor, filter.actor), if_present(TermKind::action, filter.action),
+                        if_present(TermKind::outcome, filter.outcome),
+                        if_present(TermKind::target, prefixes.empty() ? "" : prefixes.back()),
+                        if_set(TermKind::emergency, filter.emergencies_only),
+                        if_set(TermKind::config_change, filter.config_changes_only),
+                        if_set(TermKind::team_change, filter.team_changes_only)});
 }
 
-std::string build_change_index_terms(std::string_view environment, std::string_view application, std::string_view author) {
+std::string build_change_index_terms(std::string_view environment, std::string_view application,
+                                     std::string_view author) {
   return fmt::format("{} {}", build_scope_terms(TermKind::change_scope, environment, application),
                      make_term(TermKind::author, author));
 }

@@ -34,7 +34,7 @@ using LastIdsByList = std::array<std::uint64_t, kIndexedListCount>;  // by list
 constexpr std::uint64_t index_row_id(IndexedList list, std::uint64_t entry_id) {
   return std::uint64_t{std::to_underlying(list)} << 56 | entry_id;
 }
-// The index knows the oldest and the newest time of so many consecutive numbers.
+// The index knows the oldest and the latest time of so many consecutive numbers.
 inline constexpr std::uint64_t kIndexEntriesPerTimeSpan = 256;
 
 // Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
@@ -48,7 +48,8 @@ std::string build_config_index_query(const ScopeSet& scopes, std::span<const std
 std::string build_audit_index_terms(const AuditRecord& record);
 std::string build_audit_index_query(const AuditFilter& filter);
 
-std::string build_change_index_terms(std::string_view environment, std::string_view application, std::string_view author);
+std::string build_change_index_terms(std::string_view environment, std::string_view application,
+                                     std::string_view author);
 std::string build_change_index_query(const ScopeSet& scopes, std::string_view author);
 
 }  // namespace cc::state

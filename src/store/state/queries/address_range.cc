@@ -37,8 +37,9 @@ std::string AddressRange::start_address(const std::string& after_address) const 
 
 bool AddressRange::matches_parts(std::string_view address) const {
   const ConfigAddressParts parts = split_config_address(address);
-  return matches_segment(filter_.environment, parts.environment) && matches_segment(filter_.application, parts.application) &&
-         matches_segment(filter_.cluster, parts.cluster) && parts.name.starts_with(filter_.name_prefix);
+  return matches_segment(filter_.environment, parts.environment) &&
+         matches_segment(filter_.application, parts.application) && matches_segment(filter_.cluster, parts.cluster) &&
+         parts.name.starts_with(filter_.name_prefix);
 }
 
 bool AddressRange::matches_text(std::string_view address) const {
@@ -49,7 +50,8 @@ std::optional<std::string> AddressRange::next_candidate_address(std::string_view
   std::size_t head = 0;  // the key matches up to this position
   for (const std::string* expected : filter_segments(filter_)) {
     const std::size_t slash = address.find('/', head);
-    if (!expected->empty() && address.substr(head, slash - head) != *expected) return next_seek_target(address, head, *expected + '/');
+    if (!expected->empty() && address.substr(head, slash - head) != *expected)
+      return next_seek_target(address, head, *expected + '/');
     head = slash + 1;
   }
   return next_seek_target(address, head, filter_.name_prefix);

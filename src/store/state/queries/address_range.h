@@ -20,9 +20,9 @@ class AddressRange {
  public:
   explicit AddressRange(const ConfigFilter& filter) : filter_(filter) {}
 
-  // Calls `visitor(rows)` for all selected rows after `after_address`, in order of key, until it returns false. The first column
-  // is the key. `seek(key)` must query all rows from a key on, in order of key. Text search in the content is up
-  // to `visitor`.
+  // Calls `visitor(rows)` for all selected rows after `after_address`, in order of key, until it returns false. The
+  // first column is the key. `seek(key)` must query all rows from a key on, in order of key. Text search in the content
+  // is up to `visitor`.
   template <class SeekFn, class Visitor>
   void scan(const std::string& after_address, const SeekFn& seek, const Visitor& visitor) const;
   bool contains(std::string_view address) const { return matches_parts(address) && matches_text(address); }

@@ -22,7 +22,8 @@ Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char cursor
 
 std::string encode_cursor(char cursor_kind, std::string_view last_position);
 
-// Adds an item until the page is full; then sets the cursor and returns false. `get_position` returns the position of an item.
+// Adds an item until the page is full; then sets the cursor and returns false. `get_position` returns the position of
+// an item.
 template <class T, class CursorFn>
 bool try_add_to_page(Page<T>& page, std::size_t limit, char cursor_kind, T item, const CursorFn& get_position) {
   if (page.items.size() == limit) {

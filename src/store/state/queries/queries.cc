@@ -16,7 +16,8 @@ constexpr std::chrono::milliseconds kFlushAttemptTimeout = std::chrono::seconds(
 
 Queries::Queries(Path state_file, std::size_t max_connections, FlushCallback flush)
     : impl_(std::make_shared<const Impl>(std::move(state_file), max_connections, std::move(flush))) {}
-Queries::Queries(std::shared_ptr<const Impl> impl, Deadline deadline) : impl_(std::move(impl)), deadline_(std::move(deadline)) {}
+Queries::Queries(std::shared_ptr<const Impl> impl, Deadline deadline)
+    : impl_(std::move(impl)), deadline_(std::move(deadline)) {}
 Queries::~Queries() = default;
 
 Result<> Queries::Impl::wait_for_flush(const Deadline& deadline) const {

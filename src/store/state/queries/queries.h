@@ -49,8 +49,8 @@ struct PublishedConfigStatus;
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any
-  std::string name_prefix;                             // prefix of the name
-  std::string search_text;                               // text to search; "" is any
+  std::string name_prefix;                        // prefix of the name
+  std::string search_text;                        // text to search; "" is any
   enum class SearchTarget : unsigned char {
     names,      // in the key of the config
     content,    // in its content
@@ -59,9 +59,11 @@ struct ConfigFilter {
     passwords,  // no text is searched, but passwords in clear text; matches have no text
   } search_target = SearchTarget::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
-  // stored bytes are searched. Each opened content leaves an audit record. So without `get_application`, only the names of
-  // secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
-  std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number, std::string_view content)> decrypt_content{};
+  // stored bytes are searched. Each opened content leaves an audit record. So without `get_application`, only the names
+  // of secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
+  std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number,
+                                           std::string_view content)>
+      decrypt_content{};
   bool exclude_secrets = false;  // secret configs are left out
   // No config is visible outside of these.
   ScopeSet visible_scopes{{"", ""}};
@@ -76,7 +78,7 @@ struct ConfigSearchResult : ReleaseInfo {
 // State of the encryption of secret configs and drafts.
 struct StoredKeyring {
   std::uint64_t generation = 0;  // number of the keyring; 0: there is none
-  std::string wrapped_keyring;       // the keyring; empty after a restore with another key, until the leader replaces it
+  std::string wrapped_keyring;   // the keyring; empty after a restore with another key, until the leader replaces it
 };
 
 // The change of one config in a commit.
@@ -104,12 +106,12 @@ struct AccessKeyTimes {
   std::string id;
   Timestamp created_at{};
   std::optional<Timestamp> expires_at{};
-  Timestamp last_used_at{};     // Wall{}: never
+  Timestamp last_used_at{};          // Wall{}: never
   bool expiry_warning_sent = false;  // of its expiry
 };
 
 struct EligibleApprovers {
-  std::vector<std::string> users{};   // the first ones, by name, whose approval would count for a config
+  std::vector<std::string> users{};                // the first ones, by name, whose approval would count for a config
   std::set<ConfigAddress> unapprovable_configs{};  // the configs that need more approvals than there are such users
 };
 
@@ -127,16 +129,19 @@ class Queries {
   // `flush` is called before each query, with the time that it may take: after it has returned, the file has
   // everything that was acknowledged before.
   using FlushCallback = std::function<Result<>(std::chrono::milliseconds)>;
-  explicit Queries(Path state_file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
+  explicit Queries(
+      Path state_file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
   ~Queries();
   // The same queries with a deadline; after it they return `timeout`.
   Queries with_deadline(Deadline deadline) const;
 
   // A search in contents reads a limited amount, so its page can end early: Page::remaining.
-  Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visibility_filter) const;
-  // Newest first, with numbers (store/state/feed/change_feed.h) greater than `after_id`. not_found when the
+  Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page,
+                                                const VisibilityFilter& visibility_filter) const;
+  // Latest first, with numbers (store/state/feed/change_feed.h) greater than `after_id`. not_found when the
   // config never existed.
-  Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page, std::uint64_t after_id = 0) const;
+  Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page,
+                                          std::uint64_t after_id = 0) const;
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   // See apply/pipeline_marks.h; 0 if there is none.
   Result<Revision> get_pipeline_synced_revision(const std::string& address) const;
@@ -153,7 +158,7 @@ class Queries {
   // Of the configs whose keys begin with `address_prefix`, in order of key.
   Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& address_prefix) const;
   Result<Page<MigratedConfig>> list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
-                                                const VisibilityFilter& visibility_filter) const;
+                                                     const VisibilityFilter& visibility_filter) const;
   Result<Page<ImportMark>> list_import_marks(const std::string& address_prefix, const PageRequest& page) const;
   Result<StoredKeyring> get_keyring() const;
   Result<std::vector<std::string>> list_token_keys() const;  // IdentityData::list_token_keys
@@ -166,23 +171,25 @@ class Queries {
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
   Result<Draft> get_draft(const ConfigAddress& address) const;
   Result<Page<Draft>> list_drafts(const ConfigFilter& filter, const PageRequest& page,
-                             const VisibilityFilter& visibility_filter) const;  // without content
+                                  const VisibilityFilter& visibility_filter) const;  // without content
 
-  // See model/change_request.h. Newest first, without contents; the visible part of each that has one.
+  // See model/change_request.h. Latest first, without contents; the visible part of each that has one.
   Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                              const VisibilityFilter& visibility_filter) const;
+                                                   const VisibilityFilter& visibility_filter) const;
   // With the contents that `content_filter` selects, in their stored form; by default with all.
   Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_filter = {}) const;
   // Of its visible configs; nothing if it is closed.
-  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number, const VisibilityFilter& visibility_filter, std::size_t limit) const;
-  // For each team that has rules in an environment, and visible applications there. `visibility_filter` gets keys without cluster
-  // and name.
+  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number,
+                                                    const VisibilityFilter& visibility_filter, std::size_t limit) const;
+  // For each team that has rules in an environment, and visible applications there. `visibility_filter` gets keys
+  // without cluster and name.
   Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
-  // The gray releases of one config, or of all configs whose keys begin with `address`; by key, and in the order in which
-  // their rules are checked. GrayRelease::grouped_configs is set only for one config.
-  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix, const VisibilityFilter& visibility_filter) const;
+  // The gray releases of one config, or of all configs whose keys begin with `address`; by key, and in the order in
+  // which their rules are checked. GrayRelease::grouped_configs is set only for one config.
+  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix,
+                                                      const VisibilityFilter& visibility_filter) const;
   // Without GrayRelease::grouped_configs. For the leader, which asks often: while no steps are running, from the last
   // commit.
   Result<std::vector<GrayRelease>> list_all_gray_releases() const;
@@ -191,7 +198,7 @@ class Queries {
   Result<std::vector<GrayPeriod>> list_gray_periods(const std::string& address) const;
   // `revision`: GrayPeriod::content. Null if there is none, or if it is no longer kept.
   Result<ReleasePtr> get_gray_content(const ConfigAddress& address, Revision revision) const;
-  // The contents that the gray releases of a config have had, newest first; and those of one revision, by key.
+  // The contents that the gray releases of a config have had, latest first; and those of one revision, by key.
   Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address) const;
   Result<std::vector<GrayContentInfo>> list_revision_gray_contents(Revision revision) const;
 
@@ -208,34 +215,34 @@ class Queries {
   Result<RestoredBackup> get_restored_backup(Revision restore_revision) const;
 
   Result<std::vector<Environment>> list_environments() const;
-  Result<Page<Application>> list_applications(const PageRequest& page,
-                                         const std::function<bool(const std::string& name)>& visibility_filter = {}) const;
+  Result<Page<Application>> list_applications(
+      const PageRequest& page, const std::function<bool(const std::string& name)>& visibility_filter = {}) const;
   Result<Application> get_application(const std::string& name) const;
-  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible. `visibility_filter`
-  // gets keys without cluster and name.
+  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible.
+  // `visibility_filter` gets keys without cluster and name.
   Result<> fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visibility_filter) const;
   // Empty if the revision has none there, or is no longer kept.
   Result<std::string> get_revision_comment(Revision revision, const std::string& environment,
-                                 const std::string& application) const;
+                                           const std::string& application) const;
   // Whether a config of the application was ever published, also if the application was deleted.
   Result<bool> has_releases(const std::string& application) const;
   // The patterns for all applications first, if there are any, then by application.
   Result<std::vector<EnvironmentKeyPatterns>> list_environment_keys() const;
   Result<std::vector<Cluster>> list_clusters(const std::string& environment,
-                                        const std::string& application) const;  // "" is any
+                                             const std::string& application) const;  // "" is any
 
-  // Newest first, with numbers greater than `after_id`.
+  // Latest first, with numbers greater than `after_id`.
   Result<Page<AuditRecord>> list_audit_records(const AuditFilter& filter, const PageRequest& page,
-                                  std::uint64_t after_id = 0) const;
+                                               std::uint64_t after_id = 0) const;
 
-  // The addresses of successful logins from the stored audit records, newest first, without duplicates. From the last
+  // The addresses of successful logins from the stored audit records, latest first, without duplicates. From the last
   // commit.
   Result<std::vector<LoginRecord>> list_recent_logins(std::size_t limit) const;
 
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
   struct RetentionPolicy {
-    std::uint64_t max_releases_per_config = 0;          // number of latest versions of each config
-    std::chrono::milliseconds audit_ttl{0};  // maximum age of audit records
+    std::uint64_t max_releases_per_config = 0;  // number of latest versions of each config
+    std::chrono::milliseconds audit_ttl{0};     // maximum age of audit records
     // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
     // closed, and an access key after it was revoked.
     std::chrono::milliseconds history_ttl = std::chrono::milliseconds::max();
@@ -245,26 +252,28 @@ class Queries {
   };
   // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
   struct PurgeCandidates {
-    std::vector<std::uint64_t> release_ids;         // ids of releases
-    std::vector<std::uint64_t> tombstone_ids;       // of the configs of which nothing else is left after that
+    std::vector<std::uint64_t> release_ids;             // ids of releases
+    std::vector<std::uint64_t> tombstone_ids;           // of the configs of which nothing else is left after that
     std::vector<std::uint64_t> change_request_numbers;  // numbers
-    std::string next_address;                            // `start_address` of the next call
-    std::uint64_t max_audit_id = 0;               // audit records up to this id
+    std::string next_address;                           // `start_address` of the next call
+    std::uint64_t max_audit_id = 0;                     // audit records up to this id
     std::vector<std::string> revoked_token_ids, access_key_ids;
     ArchiveProgress archive_progress;              // as last reported to the state
     std::chrono::milliseconds cluster_elapsed{0};  // the time of the cluster's clock
   };
   // Looks at the releases of some thousand configs, from the key `start_address` on.
-  Result<PurgeCandidates> find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit, const std::string& start_address = {}) const;
+  Result<PurgeCandidates> find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit,
+                                                const std::string& start_address = {}) const;
   Result<PurgeWatermark> get_purge_watermark() const;
   // Releases of this key with a lower id are those of an earlier config, which was forgotten.
   Result<std::uint64_t> get_first_release_id(const ConfigAddress& address) const;
 
   // By name.
   Result<std::vector<Subscription>> list_subscriptions() const;
-  // Newest first, of those in the given state. not_found when there is no such subscription.
-  Result<Page<NotificationDelivery>> list_deliveries(const std::string& subscription_name, std::optional<NotificationDelivery::State> state,
-                                    const PageRequest& page) const;
+  // Latest first, of those in the given state. not_found when there is no such subscription.
+  Result<Page<NotificationDelivery>> list_deliveries(const std::string& subscription_name,
+                                                     std::optional<NotificationDelivery::State> state,
+                                                     const PageRequest& page) const;
 
   // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
   // which only `dependents` is complete. Changes nothing.
@@ -279,7 +288,7 @@ class Queries {
   // A checksum of the whole state, to compare nodes: equal on all nodes that have applied the log up to the same entry.
   // Reads everything.
   struct Checksum {
-    std::uint64_t applied_index = 0;  // Raft index of the newest command in it
+    std::uint64_t applied_index = 0;  // Raft index of the latest command in it
     Revision revision = 0;
     std::string sha256;
   };

@@ -13,11 +13,12 @@ Result<std::vector<AccessKeyTimes>> Queries::list_access_key_times(Timestamp now
         "WHERE revoked = 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
         to_unix_ms(now));
     while (rows.next()) {
-      times.push_back({.id = rows.get_string(0),
-                     .created_at = rows.get_timestamp(1),
-                     .expires_at = rows.is_null(2) ? std::optional<Timestamp>() : std::optional<Timestamp>(rows.get_timestamp(2)),
-                     .last_used_at = rows.get_timestamp(3),
-                     .expiry_warning_sent = rows.get_bool(4)});
+      times.push_back(
+          {.id = rows.get_string(0),
+           .created_at = rows.get_timestamp(1),
+           .expires_at = rows.is_null(2) ? std::optional<Timestamp>() : std::optional<Timestamp>(rows.get_timestamp(2)),
+           .last_used_at = rows.get_timestamp(3),
+           .expiry_warning_sent = rows.get_bool(4)});
     }
     return times;
   });

@@ -30,7 +30,8 @@ TEST_F(AuditQueries, FilterByUserActionTargetResultAndTime) {
   EXPECT_THAT(audit_records({.target = "dev/mai"}), IsEmpty()) << "another application";
   EXPECT_THAT(audit_records({.target = "dev/mail/default/no"}), SizeIs(1)) << "the beginning of a name";
   EXPECT_THAT(audit_records({.outcome = "not_found"}), SizeIs(1));
-  EXPECT_THAT(audit_records({.action = "config.publish", .start_time = then + std::chrono::milliseconds(1)}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "config.publish", .start_time = then + std::chrono::milliseconds(1)}),
+              SizeIs(1));
   EXPECT_THAT(audit_records({.action = "config.publish", .start_time = then}), SizeIs(2));
   EXPECT_THAT(audit_records({.action = "config.publish", .end_time = then}), IsEmpty());
 }

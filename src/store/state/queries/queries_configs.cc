@@ -3,18 +3,18 @@
 #include <limits>
 
 #include "base/crypto/crypto.h"
+#include "model/encrypted_content.h"
 #include "model/errors.h"
 #include "model/migration.h"
-#include "model/encrypted_content.h"
-#include "store/state/tables/draft_rows.h"
-#include "store/state/tables/encrypted_items.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/errors.h"
-#include "store/state/queries/errors.h"
 #include "store/state/queries/address_range.h"
+#include "store/state/queries/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/encrypted_items.h"
 #include "store/state/tables/identity_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -53,12 +53,14 @@ std::uint64_t first_release_since(Database& db, Revision revision) {
 }
 
 // 0: no earlier version was published.
-ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
+ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::uint64_t release,
+                                      const ReleaseInfo& info) {
   if (info.deleted) return info.number;
   const ReleaseRef first = find_first_release_in_revision(db, config, {release, info.number}, info.revision);
   if (first.id == config) return 0;  // the number of a config is the id of its first release
-  RowCursor rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
-                       config, first.id);
+  RowCursor rows =
+      db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1", config,
+               first.id);
   const bool was_deleted = rows.next() && rows.get_bool(0);
   return was_deleted ? 0 : first.release_number - 1;
 }
@@ -66,8 +68,9 @@ ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::u
 }  // namespace
 
 Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, const PageRequest& page,
-                                           std::uint64_t after_id) const {
-  TRY(const std::uint64_t before, decode_numeric_cursor(page, kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
+                                                 std::uint64_t after_id) const {
+  TRY(const std::uint64_t before,
+      decode_numeric_cursor(page, kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ReleaseInfo>> {
     TRY(const std::uint64_t config, get_config_id(db, address));
     Page<ReleaseInfo> found;
@@ -108,7 +111,8 @@ Result<std::vector<ConfigChange>> Queries::list_revision_changes(Revision revisi
       ReleaseInfo info = read_info(rows, rows.get_string(kInfoColumns + 2));
       if (info.revision != revision) break;
       if (is_imported_author(info.author) && is_history_only_release(db, rows.get_uint(kInfoColumns + 1))) continue;
-      const ReleaseNumber before = previous_release_number(db, rows.get_uint(kInfoColumns), rows.get_uint(kInfoColumns + 1), info);
+      const ReleaseNumber before =
+          previous_release_number(db, rows.get_uint(kInfoColumns), rows.get_uint(kInfoColumns + 1), info);
       found.push_back({.release = std::move(info), .previous_release = before});
     }
     return found;
@@ -143,7 +147,8 @@ Result<Draft> Queries::get_draft(const ConfigAddress& address) const {
   });
 }
 
-Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visibility_filter) const {
+Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page,
+                                         const VisibilityFilter& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
   return query([&](Database& db) -> Result<Page<Draft>> {
     Page<Draft> found;
@@ -155,15 +160,18 @@ Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageR
       if (!is_visible(visibility_filter, address)) return true;
       const std::string_view stored = rows.get_string_view(decltype(kDraftTable)::kColumnCount);
       std::optional<std::string> decrypted;
-      if (filter.decrypt_content && is_encrypted(stored)) decrypted = filter.decrypt_content(address, 0, stored).value_or("");
+      if (filter.decrypt_content && is_encrypted(stored))
+        decrypted = filter.decrypt_content(address, 0, stored).value_or("");
       const std::string_view content = decrypted ? std::string_view(*decrypted) : stored;
-      if (filter.search_target == ConfigFilter::SearchTarget::content && !content.contains(filter.search_text)) return true;
+      if (filter.search_target == ConfigFilter::SearchTarget::content && !content.contains(filter.search_text))
+        return true;
       Draft draft = kDraftTable.read(rows);
       if (decrypted) {
         draft.size_bytes = decrypted->size();
         draft.md5 = md5_hex(*decrypted);
       }
-      return try_add_to_page(found, page.limit, kAddressCursorKind, std::move(draft), [](const Draft& entry) { return entry.address; });
+      return try_add_to_page(found, page.limit, kAddressCursorKind, std::move(draft),
+                             [](const Draft& entry) { return entry.address; });
     });
     return found;
   });

@@ -2,21 +2,22 @@
 
 #include <fmt/format.h>
 
-#include "store/state/tables/environment_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/sqlite/checksum.h"
 #include "store/state/sqlite/table_statements.h"
+#include "store/state/tables/environment_rows.h"
 
 namespace cc::state {
 namespace {
 
 constexpr char kApplicationCursor = 'a';
 
-constexpr auto kEnvironmentKeysTable = make_table<EnvironmentKeyPatterns>(
-    "environment_keys", column("application", &EnvironmentKeyPatterns::application),
-    column<LineListCodec>("patterns", &EnvironmentKeyPatterns::patterns), column("revision", &EnvironmentKeyPatterns::revision));
+constexpr auto kEnvironmentKeysTable =
+    make_table<EnvironmentKeyPatterns>("environment_keys", column("application", &EnvironmentKeyPatterns::application),
+                                       column<LineListCodec>("patterns", &EnvironmentKeyPatterns::patterns),
+                                       column("revision", &EnvironmentKeyPatterns::revision));
 
 }  // namespace
 
@@ -24,8 +25,8 @@ Result<std::vector<Environment>> Queries::list_environments() const {
   return query([](Database& db) -> Result<std::vector<Environment>> { return load_environments(db); });
 }
 
-Result<Page<Application>> Queries::list_applications(const PageRequest& page,
-                                                const std::function<bool(const std::string& name)>& visibility_filter) const {
+Result<Page<Application>> Queries::list_applications(
+    const PageRequest& page, const std::function<bool(const std::string& name)>& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kApplicationCursor));
   return query([&](Database& db) -> Result<Page<Application>> {
     Page<Application> found;
@@ -46,16 +47,19 @@ Result<Application> Queries::get_application(const std::string& name) const {
   });
 }
 
-Result<> Queries::fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visibility_filter) const {
+Result<> Queries::fill_last_change_times(std::span<Application> applications,
+                                         const VisibilityFilter& visibility_filter) const {
   return query([&](Database& db) -> Result<> {
     for (const Environment& environment : load_environments(db)) {
       for (Application& application : applications) {
-        if (!visibility_filter({.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
+        if (!visibility_filter(
+                {.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
           continue;
         RowCursor rows = db.query(
             "SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
             environment.name, application.name);
-        if (rows.next()) application.last_changed_at = std::max(application.last_changed_at, std::optional(rows.get_timestamp(0)));
+        if (rows.next())
+          application.last_changed_at = std::max(application.last_changed_at, std::optional(rows.get_timestamp(0)));
       }
     }
     return {};
@@ -63,7 +67,7 @@ Result<> Queries::fill_last_change_times(std::span<Application> applications, co
 }
 
 Result<std::string> Queries::get_revision_comment(Revision revision, const std::string& environment,
-                                        const std::string& application) const {
+                                                  const std::string& application) const {
   return query([&](Database& db) -> Result<std::string> {
     RowCursor rows =
         db.query("SELECT comment FROM change_log WHERE environment = ? AND application = ? AND revision = ? LIMIT 1",
@@ -98,15 +102,19 @@ Result<std::vector<EnvironmentKeyPatterns>> Queries::list_environment_keys() con
 Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::string& address_prefix) const {
   return query([&](Database& db) -> Result<std::vector<ImportedRelease>> {
     std::vector<ImportedRelease> found;
-    RowCursor rows = db.query("SELECT key, revision, sha256, source FROM imported WHERE key >= ? ORDER BY key", address_prefix);
+    RowCursor rows =
+        db.query("SELECT key, revision, sha256, source FROM imported WHERE key >= ? ORDER BY key", address_prefix);
     while (rows.next() && rows.get_string_view(0).starts_with(address_prefix))
-      found.push_back(
-          {.address = rows.get_string(0), .revision = rows.get_uint(1), .sha256 = rows.get_string(2), .source = rows.get_string(3)});
+      found.push_back({.address = rows.get_string(0),
+                       .revision = rows.get_uint(1),
+                       .sha256 = rows.get_string(2),
+                       .source = rows.get_string(3)});
     return found;
   });
 }
 
-Result<std::vector<Cluster>> Queries::list_clusters(const std::string& environment, const std::string& application) const {
+Result<std::vector<Cluster>> Queries::list_clusters(const std::string& environment,
+                                                    const std::string& application) const {
   return query(
       [&](Database& db) -> Result<std::vector<Cluster>> { return load_clusters(db, environment, application); });
 }
@@ -122,12 +130,12 @@ Result<Queries::Checksum> Queries::compute_checksum() const {
 Result<Queries::RowCounts> Queries::count_rows() const {
   return query_committed([](Database& db) -> Result<RowCounts> {
     return RowCounts{.environments = db.query_uint("SELECT count(*) FROM environment"),
-                  .applications = db.query_uint("SELECT count(*) FROM application"),
-                  .releases = db.query_uint("SELECT count(*) FROM release"),
-                  .drafts = db.query_uint("SELECT count(*) FROM draft"),
-                  .users = db.query_uint("SELECT count(*) FROM user"),
-                  .access_keys = db.query_uint("SELECT count(*) FROM access_key WHERE revoked = 0"),
-                  .audit_records = db.query_uint("SELECT sum(records) FROM audit_share")};
+                     .applications = db.query_uint("SELECT count(*) FROM application"),
+                     .releases = db.query_uint("SELECT count(*) FROM release"),
+                     .drafts = db.query_uint("SELECT count(*) FROM draft"),
+                     .users = db.query_uint("SELECT count(*) FROM user"),
+                     .access_keys = db.query_uint("SELECT count(*) FROM access_key WHERE revoked = 0"),
+                     .audit_records = db.query_uint("SELECT sum(records) FROM audit_share")};
   });
 }
 

@@ -4,10 +4,10 @@
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/tables/mapping_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
 namespace {
@@ -42,8 +42,8 @@ void exclude_referenced_tombstones(Database& db, std::vector<std::uint64_t>& tom
 }
 
 // `expired_revision`: revisions up to this one are older than RetentionPolicy::history_ttl.
-void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& policy, Revision expired_revision, std::size_t limit,
-                              const std::string& from, Queries::PurgeCandidates& found) {
+void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& policy, Revision expired_revision,
+                                std::size_t limit, const std::string& from, Queries::PurgeCandidates& found) {
   constexpr std::uint64_t kMaxConfigsPerScan = 5000;
   const std::uint64_t archived = found.archive_progress.max_purgeable_release_id();
   const auto add = [&](RowCursor rows) {
@@ -58,7 +58,8 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
       found.next_address = configs.get_string(0);
       return;
     }
-    const std::uint64_t config = configs.get_uint(1), release_number = configs.get_uint(2), latest = configs.get_uint(3);
+    const std::uint64_t config = configs.get_uint(1), release_number = configs.get_uint(2),
+                        latest = configs.get_uint(3);
     // All releases below this id go. Versions are counted, because a restore skips some.
     std::uint64_t first_retained = 0;
     if (release_number > policy.max_releases_per_config) {
@@ -69,7 +70,7 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
           config, policy.max_releases_per_config, release_number);
       if (rows.next()) first_retained = rows.get_uint(0);
     }
-    // The newest of the old ones stays: it was still published at the beginning of the time that is kept.
+    // The latest of the old ones stays: it was still published at the beginning of the time that is kept.
     if (expired_revision != 0 && config != latest) {
       RowCursor rows =
           db.query("SELECT id, revision FROM release WHERE config = ? ORDER BY version, id LIMIT ?", config, limit + 1);
@@ -107,8 +108,9 @@ Result<std::uint64_t> Queries::get_first_release_id(const ConfigAddress& address
   });
 }
 
-Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit,
-                                                  const std::string& start_address) const {
+Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionPolicy& policy, Timestamp now,
+                                                                std::size_t limit,
+                                                                const std::string& start_address) const {
   return query_committed([&](Database& db) -> Result<PurgeCandidates> {
     const ClusterClock ages = read_cluster_clock(db);
     PurgeCandidates found{.archive_progress = read_archive_progress(db), .cluster_elapsed = ages.elapsed()};
@@ -130,7 +132,8 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
           "SELECT id FROM attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM attempt) "
           "ORDER BY id LIMIT ?2",
           std::min({found.archive_progress.max_purgeable_audit_id(), ages.last_audit_id_older_than(policy.audit_ttl),
-                    std::max(last_notified_audit_id(db), ages.last_audit_id_older_than(policy.audit_ttl + kMaxUndeliveredRetention))}),
+                    std::max(last_notified_audit_id(db),
+                             ages.last_audit_id_older_than(policy.audit_ttl + kMaxUndeliveredRetention))}),
           limit);
       while (rows.next())
         found.max_audit_id = rows.get_uint(0);
@@ -138,9 +141,10 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
     // Expiry is checked by this node's clock, the age by the cluster's clock.
     {
       RowCursor rows = db.query("SELECT id, revision FROM revoked_token WHERE expires < ? ORDER BY revision LIMIT ?",
-                           to_unix_ms(now), limit);
+                                to_unix_ms(now), limit);
       while (rows.next()) {
-        if (ages.revision_age(rows.get_uint(1)) > policy.revoked_token_ttl) found.revoked_token_ids.push_back(rows.get_string(0));
+        if (ages.revision_age(rows.get_uint(1)) > policy.revoked_token_ttl)
+          found.revoked_token_ids.push_back(rows.get_string(0));
       }
     }
     RowCursor rows = db.query(
@@ -149,7 +153,8 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
         to_unix_ms(now));
     for (std::uint64_t newer = 0; found.access_key_ids.size() < limit && rows.next(); ++newer) {
       const bool is_revoked = rows.get_bool(2);
-      const bool lived = is_revoked || ages.revision_age(rows.get_uint(1)).count() >= static_cast<std::int64_t>(rows.get_uint(3));
+      const bool lived =
+          is_revoked || ages.revision_age(rows.get_uint(1)).count() >= static_cast<std::int64_t>(rows.get_uint(3));
       if (lived && (newer >= policy.max_inactive_access_keys || (is_revoked && rows.get_uint(1) <= expired_revision)))
         found.access_key_ids.push_back(rows.get_string(0));
     }
@@ -163,7 +168,9 @@ Result<std::vector<MappingChange>> Queries::list_mapping_changes() const {
     for (RowCursor rows = db.query("SELECT revision, time, kind, name, old_target FROM mapping_change ORDER BY id");
          rows.next();) {
       TRY(const MappingKind kind, parse_mapping_kind(rows.get_string_view(2)));
-      changes.push_back({rows.get_uint(0), rows.get_timestamp(1), {.kind = kind, .name = rows.get_string(3), .target = rows.get_string(4)}});
+      changes.push_back({rows.get_uint(0),
+                         rows.get_timestamp(1),
+                         {.kind = kind, .name = rows.get_string(3), .target = rows.get_string(4)}});
     }
     return changes;
   });

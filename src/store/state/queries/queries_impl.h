@@ -11,7 +11,9 @@ namespace cc::state {
 
 struct Queries::Impl {
   Impl(const Path& file, std::size_t max_connections, FlushCallback flush_callback)
-      : connections(file, max_connections), index_connections(index_file_path(file), max_connections), flush(std::move(flush_callback)) {}
+      : connections(file, max_connections),
+        index_connections(index_file_path(file), max_connections),
+        flush(std::move(flush_callback)) {}
 
   Result<> wait_for_flush(const Deadline& deadline) const;
 
@@ -48,7 +50,7 @@ std::invoke_result_t<const QueryFn&, Database&, const IndexReader&> Queries::que
       return query_fn(*state, IndexReader(*index, *state));
     } catch (const SQLite::Exception&) {
       if (has_index) throw;
-    } catch (const IndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a damaged index
+    } catch (const IndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a corrupt index
     }
     return query_fn(*state, IndexReader());
   });

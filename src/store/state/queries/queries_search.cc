@@ -5,11 +5,11 @@
 
 #include "documents/formats/format.h"
 #include "documents/search/plaintext_secrets.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/queries/address_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/sqlite/errors.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -37,7 +37,8 @@ class ContentSearch {
     }
     if (filter_.search_text.empty() || !search_.might_match(content)) return matches_name(address);
     if (filter_.search_target != SearchTarget::keys) matches = search_.find_lines(content);
-    const bool needs_keys = filter_.search_target != SearchTarget::content && (matches.empty() || search_.can_span_lines());
+    const bool needs_keys =
+        filter_.search_target != SearchTarget::content && (matches.empty() || search_.can_span_lines());
     const bool needs_values = filter_.search_target == SearchTarget::all && search_.is_assignment_query();
     if (needs_keys || needs_values) cost_ += estimate_parse_cost(format, content, kPageBudget);
     if (!matches.empty()) annotate_keys(matches, format, content);
@@ -95,12 +96,14 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
     RowCursor rows = select_published_range(db, first, last, true);
     while (found.size() <= ConfigFilter::kMaxSearchedSecrets && rows.next()) {
       const ConfigAddressParts address = split_config_address(rows.get_string_view(0));
-      if (is_in_scopes(scopes, address.environment, address.application) && AddressRange(filter).contains(rows.get_string_view(0)))
+      if (is_in_scopes(scopes, address.environment, address.application) &&
+          AddressRange(filter).contains(rows.get_string_view(0)))
         found.push_back(rows.get_uint(1));
     }
     return found.size() <= ConfigFilter::kMaxSearchedSecrets;
   };
-  if (!scopes.empty()) index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = build_secret_index_query(scopes)}, add);
+  if (!scopes.empty())
+    index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = build_secret_index_query(scopes)}, add);
   return found;
 }
 
@@ -108,25 +111,28 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
 std::string build_search_query(const ConfigFilter& filter) {
   if (!filter.application.empty()) return "";
   const bool has_text = filter.search_target != SearchTarget::passwords;
-  return build_config_index_query(filter.visible_scopes, TextSearch(has_text ? filter.search_text : "").required_substrings());
+  return build_config_index_query(filter.visible_scopes,
+                                  TextSearch(has_text ? filter.search_text : "").required_substrings());
 }
 
-// Calls `visitor` for the published configs after the key `after` that can match, in order of key, until it returns false.
-// `found`: releases that are candidates in any case.
+// Calls `visitor` for the published configs after the key `after` that can match, in order of key, until it returns
+// false. `found`: releases that are candidates in any case.
 void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilter& filter, const std::string& after,
-                     std::vector<std::uint64_t> found,
-                     const std::function<bool(std::string_view address, std::uint64_t release)>& visitor) {
+                        std::vector<std::uint64_t> found,
+                        const std::function<bool(std::string_view address, std::uint64_t release)>& visitor) {
   // So many are looked up and sorted. Among more, a walk through the keys fills a page sooner.
   constexpr std::uint64_t kMaxSortedCandidates = 2000;
   std::uint64_t last_indexed = 0;
   if (const std::string query = build_search_query(filter); !query.empty()) {
     last_indexed = index.last_indexed_id(IndexedList::releases);
-    index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = query, .before_id = last_indexed + 1},
-               [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
+    index.for_each_candidate_range(
+        {.list = IndexedList::releases, .fts_query = query, .before_id = last_indexed + 1},
+        [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
   }
   std::ranges::sort(found, std::greater());
   const AddressRange range(filter);
-  if (last_indexed == 0 || found.size() + db.query_uint("SELECT max(id) FROM release") > last_indexed + kMaxSortedCandidates) {
+  if (last_indexed == 0 ||
+      found.size() + db.query_uint("SELECT max(id) FROM release") > last_indexed + kMaxSortedCandidates) {
     const auto seek = [&](const std::string& address) {
       return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", address);
     };
@@ -141,7 +147,8 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
   const auto add_published = [&](std::uint64_t first, std::uint64_t last) {
     RowCursor rows = select_published_range(db, first, last, false);
     while (rows.next()) {
-      if (rows.get_string_view(0) > after && range.contains(rows.get_string_view(0))) candidates.emplace(rows.get_string(0), rows.get_uint(1));
+      if (rows.get_string_view(0) > after && range.contains(rows.get_string_view(0)))
+        candidates.emplace(rows.get_string(0), rows.get_uint(1));
     }
   };
   add_published(last_indexed + 1, IndexReader::kMaxEntryId);
@@ -154,10 +161,10 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
 
 // Nothing if the config does not match.
 std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter& filter, ContentSearch& search,
-                                         std::string_view address, std::uint64_t release, bool decrypt_secrets) {
+                                                std::string_view address, std::uint64_t release, bool decrypt_secrets) {
   const bool reads_content = filter.search_target != SearchTarget::names;
   RowCursor row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, release)
-                           : select_rows<kReleaseTable, "WHERE id = ?">(db, release);
+                                : select_rows<kReleaseTable, "WHERE id = ?">(db, release);
   if (!row.next()) return std::nullopt;
   ConfigSearchResult config{kReleaseTable.read(row)};
   config.address_text = address;
@@ -170,7 +177,8 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
     decrypted = filter.decrypt_content(address, config.number, *content);
     content = decrypted ? &*decrypted : nullptr;
   }
-  if (content != nullptr ? !search.match(address, config.format, *content, config.matches) : !search.matches_name(address))
+  if (content != nullptr ? !search.match(address, config.format, *content, config.matches)
+                         : !search.matches_name(address))
     return std::nullopt;
   if (config.secret) {
     for (TextMatch& match : config.matches)
@@ -182,32 +190,34 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
 }  // namespace
 
 Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filter, const PageRequest& page,
-                                           const VisibilityFilter& visibility_filter) const {
+                                                       const VisibilityFilter& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<ConfigSearchResult>> {
     Page<ConfigSearchResult> found;
     ContentSearch search(filter);
     std::string last;  // the last key that was searched
     bool timed_out = false;
-    const bool searches_text = !filter.search_text.empty() && filter.search_target != SearchTarget::names && filter.search_target != SearchTarget::passwords;
+    const bool searches_text = !filter.search_text.empty() && filter.search_target != SearchTarget::names &&
+                               filter.search_target != SearchTarget::passwords;
     std::vector<std::uint64_t> secrets;
     if (searches_text && filter.application.empty()) secrets = find_searchable_secrets(db, index, filter);
     const bool skips_secrets = secrets.size() > ConfigFilter::kMaxSearchedSecrets;
     if (skips_secrets) secrets.clear();
-    for_each_candidate(db, index, filter, after, std::move(secrets), [&](std::string_view address, std::uint64_t release) {
-      if (!is_visible(visibility_filter, address)) return true;
-      if (search.is_budget_exhausted()) {
-        if (found.unscanned_count++ == 0) found.next_cursor = encode_cursor(kAddressCursorKind, last);
-        return true;
-      }
-      // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
-      timed_out = filter.search_target != SearchTarget::names && deadline_.is_expired();
-      if (timed_out) return false;
-      last = address;
-      auto config = search_config(db, filter, search, address, release, searches_text && !skips_secrets);
-      return !config || try_add_to_page(found, page.limit, kAddressCursorKind, *std::move(config),
-                                    [](const ConfigSearchResult& entry) { return entry.address_text; });
-    });
+    for_each_candidate(
+        db, index, filter, after, std::move(secrets), [&](std::string_view address, std::uint64_t release) {
+          if (!is_visible(visibility_filter, address)) return true;
+          if (search.is_budget_exhausted()) {
+            if (found.unscanned_count++ == 0) found.next_cursor = encode_cursor(kAddressCursorKind, last);
+            return true;
+          }
+          // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
+          timed_out = filter.search_target != SearchTarget::names && deadline_.is_expired();
+          if (timed_out) return false;
+          last = address;
+          auto config = search_config(db, filter, search, address, release, searches_text && !skips_secrets);
+          return !config || try_add_to_page(found, page.limit, kAddressCursorKind, *std::move(config),
+                                            [](const ConfigSearchResult& entry) { return entry.address_text; });
+        });
     if (timed_out) return fail(errors::QueryTooSlow{});
     found.secrets_skipped = skips_secrets && found.next_cursor.empty() && !filter.exclude_secrets;
     return found;

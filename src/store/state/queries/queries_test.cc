@@ -47,9 +47,10 @@ class Lists : public StateTest {
       request.cursor = page->next_cursor;
     }
   }
-  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000, const VisibilityFilter& visibility_filter = {},
-                                   std::size_t* pages = nullptr) {
-    return all(limit, [&](const PageRequest& page) { return queries.list_configs(filter, page, visibility_filter); }, pages);
+  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000,
+                                   const VisibilityFilter& visibility_filter = {}, std::size_t* pages = nullptr) {
+    return all(
+        limit, [&](const PageRequest& page) { return queries.list_configs(filter, page, visibility_filter); }, pages);
   }
 };
 
@@ -76,8 +77,10 @@ TEST_F(Lists, SearchInKeysOrContent) {
   apply(commands.publish("dev/shop/default/中文.yaml", "说明: 数据库\n"));
   commit();
   EXPECT_THAT(configs({.search_text = "jdbc"}), ElementsAre("dev/shop/default/jdbc.yaml"));
-  EXPECT_THAT(configs({.search_text = "jdbc", .search_target = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/app.yaml"));
-  EXPECT_THAT(configs({.search_text = "数据", .search_target = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/中文.yaml"));
+  EXPECT_THAT(configs({.search_text = "jdbc", .search_target = ConfigFilter::SearchTarget::content}),
+              ElementsAre("dev/shop/default/app.yaml"));
+  EXPECT_THAT(configs({.search_text = "数据", .search_target = ConfigFilter::SearchTarget::content}),
+              ElementsAre("dev/shop/default/中文.yaml"));
   EXPECT_THAT(configs({.search_text = "shop/def"}), SizeIs(3));
   EXPECT_THAT(configs({.search_text = "%"}), IsEmpty());
 }
@@ -92,7 +95,8 @@ TEST_F(Lists, SearchInNestedKeysAndReturnTheirPositions) {
   using In = ConfigFilter::SearchTarget;
   EXPECT_THAT(configs({.search_text = "8080", .search_target = In::keys}), IsEmpty());
   EXPECT_THAT(configs({.search_text = "PORT", .search_target = In::all}), SizeIs(3));
-  const auto found = queries.list_configs({.search_text = "server.port", .search_target = In::all}, {}, {}).value().items;
+  const auto found =
+      queries.list_configs({.search_text = "server.port", .search_target = In::all}, {}, {}).value().items;
   ASSERT_THAT(found, SizeIs(2));
   EXPECT_THAT(found[0].matches, ElementsAre(TextMatch{.line = 2, .text = "  port: 8080", .key = "server.port"}));
   EXPECT_THAT(found[1].matches, ElementsAre(TextMatch{.line = 1, .text = "", .key = "server.port"}));
@@ -180,7 +184,8 @@ TEST_F(Lists, OmitTheContentOfDrafts) {
 
 TEST_F(Lists, ReturnApplicationsInPages) {
   publish_all({"dev/c/default/x", "dev/a/default/x", "dev/b/default/x"});
-  EXPECT_THAT(all(2, [&](const PageRequest& page) { return queries.list_applications(page); }), ElementsAre("a", "b", "c"));
+  EXPECT_THAT(all(2, [&](const PageRequest& page) { return queries.list_applications(page); }),
+              ElementsAre("a", "b", "c"));
   EXPECT_EQ(queries.get_application("d").error().code, Code::not_found);
 }
 
@@ -217,7 +222,7 @@ TEST_F(StateTest, RunsQueriesOnSeveralThreadsWhileApplying) {
       while (!stop) {
         const auto counts = queries.count_rows();
         ASSERT_TRUE(counts) << counts.error().message;
-        ASSERT_EQ(counts->releases % 10, 0);                            // batches are atomic
+        ASSERT_EQ(counts->releases % 10, 0);                                // batches are atomic
         const std::uint64_t scope_records = counts->releases == 0 ? 0 : 2;  // application and cluster
         ASSERT_EQ(counts->audit_records, before.audit_records + scope_records + counts->releases);
       }
@@ -258,16 +263,20 @@ TEST_F(Lists, AgreeWithASimpleModel) {
     if (any(2) == 0) filter.name_prefix = kParts[any(6)];
     if (any(4) == 0) filter.search_text = kParts[any(6)];
     std::vector<std::string> expected;
-    const auto is = [](const std::string& pattern, const std::string& part) { return pattern.empty() || pattern == part; };
+    const auto is = [](const std::string& pattern, const std::string& part) {
+      return pattern.empty() || pattern == part;
+    };
     for (const auto& [entry, parts] : parsed) {
       if (is(filter.environment, parts.environment) && is(filter.application, parts.application) &&
-          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.name_prefix) && entry.contains(filter.search_text)) {
+          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.name_prefix) &&
+          entry.contains(filter.search_text)) {
         expected.push_back(entry);
       }
     }
     const std::size_t limit = 1 + any(100);
     ASSERT_EQ(configs(filter, limit), expected) << round;
-    ASSERT_EQ(all(limit, [&](const PageRequest& page) { return queries.list_drafts(filter, page, {}); }), expected) << round;
+    ASSERT_EQ(all(limit, [&](const PageRequest& page) { return queries.list_drafts(filter, page, {}); }), expected)
+        << round;
   }
 }
 
@@ -288,7 +297,8 @@ class CountingClock final : public Clock {
 TEST_F(Lists, TakeTimeProportionalToTheResult) {
   constexpr int kApplications = 100, kConfigsPerApplication = 100;
   for (int i = 0; i < kApplications * kConfigsPerApplication; ++i)
-    apply(commands.publish(fmt::format("{}/{}/{}/{}", i % 2 == 0 ? "dev" : "prod", i / kConfigsPerApplication, i % 10, i), "x", "text"));
+    apply(commands.publish(
+        fmt::format("{}/{}/{}/{}", i % 2 == 0 ? "dev" : "prod", i / kConfigsPerApplication, i % 10, i), "x", "text"));
   commit();
   const CountingClock clock;
   const Queries counted = queries.with_deadline({clock, SteadyTime::max()});
@@ -298,7 +308,9 @@ TEST_F(Lists, TakeTimeProportionalToTheResult) {
   };
   const int everything = cost([&] { EXPECT_TRUE(counted.list_configs({.search_text = "nowhere"}, {}, {})); });
   EXPECT_GE(everything, 50);
-  EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_configs({.application = "7"}, {}, {})->items, SizeIs(kConfigsPerApplication)); }),
+  EXPECT_LE(cost([&] {
+              EXPECT_THAT(counted.list_configs({.application = "7"}, {}, {})->items, SizeIs(kConfigsPerApplication));
+            }),
             everything / 10);
   EXPECT_LE(cost([&] {
               EXPECT_THAT(counted.list_configs({.environment = "dev", .cluster = "4"}, {.limit = 10}, {})->items,
@@ -306,7 +318,8 @@ TEST_F(Lists, TakeTimeProportionalToTheResult) {
             }),
             everything / 10);
   EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_clusters("", "7").value(), SizeIs(10)); }), everything / 10);
-  EXPECT_LE(cost([&] { EXPECT_EQ(counted.count_rows()->releases, kApplications * kConfigsPerApplication); }), everything / 10);
+  EXPECT_LE(cost([&] { EXPECT_EQ(counted.count_rows()->releases, kApplications * kConfigsPerApplication); }),
+            everything / 10);
 }
 
 class Deadlines : public StateTest {
@@ -329,7 +342,11 @@ TEST_F(Deadlines, StopASlowQueryButNotTheNext) {
   };
   EXPECT_EQ(hurried.list_configs({}, {.limit = 1000}, slow).error().code, Code::timeout);
   EXPECT_EQ(hurried.list_audit_records({.actor = "nobody"}, {}).error().code, Code::timeout);
-  EXPECT_EQ(hurried.list_configs({.search_text = "nothing", .search_target = ConfigFilter::SearchTarget::content}, {}, {}).error().code, Code::timeout);
+  EXPECT_EQ(
+      hurried.list_configs({.search_text = "nothing", .search_target = ConfigFilter::SearchTarget::content}, {}, {})
+          .error()
+          .code,
+      Code::timeout);
   EXPECT_THAT(queries.list_configs({}, {.limit = 1000}, slow).value().items, SizeIs(200)) << "on the same connection";
 }
 

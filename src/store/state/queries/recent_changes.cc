@@ -4,11 +4,11 @@
 #include <limits>
 #include <map>
 
-#include "store/state/tables/release_rows.h"
 #include "store/state/gray/gray_periods.h"
 #include "store/state/index/index_reader.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -28,7 +28,7 @@ std::set<AppScope> expand_scopes(Database& db, const std::set<AppScope>& scopes)
   };
   const auto application_after = [&](const std::string& environment, const std::string& name) {
     return first_text(db.query("SELECT min(application) FROM change_log WHERE environment = ? AND application > ?",
-                            environment, name));
+                               environment, name));
   };
   std::set<AppScope> app_scopes;
   const auto add = [&](const std::string& environment, const std::string& application) {
@@ -55,7 +55,7 @@ class ChangeLogReader {
  public:
   ChangeLogReader(Database& db, const RecentChangeFilter& filter) : db_(db), filter_(filter) {}
 
-  // The newest selected revision before this one, in one application or (null) anywhere; 0: none from `oldest` on.
+  // The latest selected revision before this one, in one application or (null) anywhere; 0: none from `oldest` on.
   Revision previous(Revision before, const AppScope* scope, Revision oldest = 0) {
     const std::int64_t since = filter_.since ? to_unix_ms(*filter_.since) : -kMaxNumber;
     const std::int64_t until = filter_.until ? to_unix_ms(*filter_.until) : kMaxNumber;
@@ -69,8 +69,8 @@ class ChangeLogReader {
             ? select<"INDEXED BY change_log_of_application WHERE environment = ?6 AND application = ?7 AND", kSelected>(
                   before, since, until, author, oldest, scope->first, scope->second)
         : filter_.emergency_only ? select<"INDEXED BY change_log_emergencies WHERE emergency <> '' AND", kSelected>(
-                                  before, since, until, author, oldest)
-                            : select<"WHERE", kSelected>(before, since, until, author, oldest);
+                                       before, since, until, author, oldest)
+                                 : select<"WHERE", kSelected>(before, since, until, author, oldest);
     return rows.next() && rows.get_int(1) >= since ? rows.get_uint(0) : 0;
   }
 
@@ -80,11 +80,11 @@ class ChangeLogReader {
   "SELECT environment, application, time, author, action, comment, emergency, change_request, first_id, configs, " \
   "gray_key, gray_name, gray_share, failed_key, failure, inconclusive FROM change_log "
     RowCursor rows = scope == nullptr
-                    ? db_.query(CC_CHANGE_COLUMNS "WHERE revision = ? ORDER BY part", change.revision)
-                    : db_.query(CC_CHANGE_COLUMNS
-                                "INDEXED BY change_log_of_application WHERE environment = ? AND application = ? "
-                                "AND revision = ? ORDER BY part",
-                                scope->first, scope->second, change.revision);
+                         ? db_.query(CC_CHANGE_COLUMNS "WHERE revision = ? ORDER BY part", change.revision)
+                         : db_.query(CC_CHANGE_COLUMNS
+                                     "INDEXED BY change_log_of_application WHERE environment = ? AND application = ? "
+                                     "AND revision = ? ORDER BY part",
+                                     scope->first, scope->second, change.revision);
 #undef CC_CHANGE_COLUMNS
     while (rows.next()) {
       const std::string environment = rows.get_string(0), application = rows.get_string(1);
@@ -108,9 +108,9 @@ class ChangeLogReader {
       const bool is_better = !change.failure || (change.failure->inconclusive && !rows.get_bool(15));
       if (is_better && !rows.get_string_view(13).empty()) {
         change.failure = ChangeFailure{.address = rows.get_string(13),
-                                         .reason = rows.get_string(14),
-                                         .inconclusive = rows.get_bool(15),
-                                         .superseded = has_changed_since(rows.get_string(13), change)};
+                                       .reason = rows.get_string(14),
+                                       .inconclusive = rows.get_bool(15),
+                                       .superseded = has_changed_since(rows.get_string(13), change)};
       }
       if (change.configs.size() == RevisionSummary::kMaxListedConfigs) continue;
       if (is_release_row) {
@@ -118,10 +118,10 @@ class ChangeLogReader {
       } else {
         change.configs.push_back(gray_config(rows.get_string(10), change));
         change.gray_active = change.gray_active || db_.query(
-                                                      "SELECT 1 FROM gray_release WHERE key = ? AND name = ? "
-                                                      "AND number <= ?",
-                                                      rows.get_string(10), change.gray_name, change.revision)
-                                                   .next();
+                                                          "SELECT 1 FROM gray_release WHERE key = ? AND name = ? "
+                                                          "AND number <= ?",
+                                                          rows.get_string(10), change.gray_name, change.revision)
+                                                       .next();
       }
     }
   }
@@ -140,8 +140,8 @@ class ChangeLogReader {
   bool has_changed_since(const std::string& address, const RevisionSummary& change) {
     if (change.action == AuditAction::gray_abandon) return false;
     if (!change.has_releases) {
-      return !db_.query("SELECT 1 FROM gray_release WHERE key = ? AND name = ? AND revision = ?", address, change.gray_name,
-                        change.revision)
+      return !db_.query("SELECT 1 FROM gray_release WHERE key = ? AND name = ? AND revision = ?", address,
+                        change.gray_name, change.revision)
                   .next();
     }
     return !db_.query("SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND r.revision = ?",
@@ -170,10 +170,11 @@ class ChangeLogReader {
       const std::uint64_t id = rows.get_uint(0), number = rows.get_uint(1);
       const ReleaseNumber release_number = rows.get_uint(2);
       const bool deleted = rows.get_bool(3);
-      ChangedConfig& config = change.configs.emplace_back(ChangedConfig{.address = rows.get_string(5),
-                                                                        .new_release_number = deleted ? 0 : release_number,
-                                                                        .secret = rows.get_bool(7),
-                                                                        .superseded = rows.get_bool(6)});
+      ChangedConfig& config =
+          change.configs.emplace_back(ChangedConfig{.address = rows.get_string(5),
+                                                    .new_release_number = deleted ? 0 : release_number,
+                                                    .secret = rows.get_bool(7),
+                                                    .superseded = rows.get_bool(6)});
       const ReleaseRef oldest = find_first_release_in_revision(db_, number, {id, release_number}, change.revision);
       if (oldest.id == number) continue;  // the number of a config is the id of its first release
       RowCursor previous = db_.query(
@@ -186,7 +187,8 @@ class ChangeLogReader {
         config.old_release_number = previous.get_uint(1);
         config.secret = config.secret || previous.get_bool(4);
         // What a restore has replaced is not in this history.
-        if (deleted || change.action == AuditAction::config_restore || !consume_budget(rows.get_uint(4) + previous.get_uint(3)))
+        if (deleted || change.action == AuditAction::config_restore ||
+            !consume_budget(rows.get_uint(4) + previous.get_uint(3)))
           continue;
         config.before = release_with_id(previous.get_uint(0), config.address);
         config.after = release_with_id(id, config.address);
@@ -218,8 +220,9 @@ class ChangeLogReader {
 
 }  // namespace
 
-std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const RecentChangeFilter& filter,
-                                                  Revision before_revision, std::size_t limit) {
+std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index,
+                                                 const RecentChangeFilter& filter, Revision before_revision,
+                                                 std::size_t limit) {
   ChangeLogReader reader(db, filter);
   std::vector<RevisionSummary> found;
   const auto read_range = [&](Revision first, Revision last) {
@@ -239,11 +242,11 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
   const bool has_environment = std::ranges::any_of(filter.scopes, [](const auto& item) { return item.second.empty(); });
   if (filter.scopes.contains({"", ""}) || (has_environment && index.last_indexed_id(IndexedList::changes) != 0)) {
     index.for_each_candidate_range({.list = IndexedList::changes,
-                .fts_query = build_change_index_query(filter.scopes, filter.author),
-                .since = filter.since,
-                .until = filter.until,
-                .before_id = before_revision},
-               read_range);
+                                    .fts_query = build_change_index_query(filter.scopes, filter.author),
+                                    .since = filter.since,
+                                    .until = filter.until,
+                                    .before_id = before_revision},
+                                   read_range);
     return found;
   }
 
@@ -269,7 +272,8 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
   return found;
 }
 
-Result<Page<RevisionSummary>> Queries::list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const {
+Result<Page<RevisionSummary>> Queries::list_recent_changes(const RecentChangeFilter& filter,
+                                                           const PageRequest& page) const {
   TRY(const Revision before, decode_numeric_cursor(page, kChangeCursor, kMaxNumber));
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<RevisionSummary>> {
     Page<RevisionSummary> found;
@@ -280,7 +284,8 @@ Result<Page<RevisionSummary>> Queries::list_recent_changes(const RecentChangeFil
   });
 }
 
-Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(const std::vector<std::string>& addresses) const {
+Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
+    const std::vector<std::string>& addresses) const {
   return query_committed([&](Database& db) -> Result<std::vector<PublishedConfigStatus>> {
     using FailureVerdict = PublishedConfigStatus::FailureVerdict;
     std::vector<PublishedConfigStatus> found;
@@ -293,8 +298,12 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(const
           "LEFT JOIN gray_history h ON h.key = c.key WHERE c.key = ?1 AND c.deleted = 0 LIMIT 1",
           address, scope.environment, scope.application);
       if (!rows.next()) continue;
-      PublishedConfigStatus entry{.address = address, .revision = rows.get_uint(0), .content_id = rows.get_uint(0), .published_at = rows.get_timestamp(1)};
-      if (rows.get_bool(2)) entry.failure_verdict = rows.get_bool(3) ? FailureVerdict::inconclusive : FailureVerdict::conclusive;
+      PublishedConfigStatus entry{.address = address,
+                                  .revision = rows.get_uint(0),
+                                  .content_id = rows.get_uint(0),
+                                  .published_at = rows.get_timestamp(1)};
+      if (rows.get_bool(2))
+        entry.failure_verdict = rows.get_bool(3) ? FailureVerdict::inconclusive : FailureVerdict::conclusive;
       if (!rows.get_string_view(4).empty()) {
         TRY(const GrayHistory history, GrayHistory::parse(rows.get_string_view(4)));
         entry.content_id = history.latest().main;
@@ -319,7 +328,8 @@ Result<std::uint64_t> Queries::count_revision_releases(Revision revision, const 
 
 Result<bool> Queries::has_full_history(const ConfigAddress& address) const {
   return query([&](Database& db) -> Result<bool> {
-    return db.query("SELECT 1 FROM config c JOIN release r ON r.id = c.number WHERE c.key = ?", address.to_string()).next();
+    return db.query("SELECT 1 FROM config c JOIN release r ON r.id = c.number WHERE c.key = ?", address.to_string())
+        .next();
   });
 }
 

@@ -26,7 +26,7 @@ class RecentChanges : public StateTest {
     log::Command command = commands.make_command();
     for (int i = 0; i < count; ++i) {
       CommandFactory::add_config(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
-                    fmt::format("a: {}\n", value), "yaml");
+                                 fmt::format("a: {}\n", value), "yaml");
     }
     run_ok(command);
   }
@@ -79,7 +79,8 @@ TEST_F(RecentChanges, TakeTheSameWorkForALargeRevision) {
 
 class FailedChanges : public StateTest {
  protected:
-  void fail_with(const std::string& config, Revision failed_revision, const std::string& reason, bool inconclusive = false) {
+  void fail_with(const std::string& config, Revision failed_revision, const std::string& reason,
+                 bool inconclusive = false) {
     log::Command command = commands.make_command();
     log::RecordFailure& op = *command.mutable_record_failure();
     set_address(*op.mutable_address(), config);
@@ -96,7 +97,8 @@ class FailedChanges : public StateTest {
     set_address(*op.mutable_address(), kAddress);
     op.set_name("canary");
     op.set_share(1000);
-    op.set_steps(serialize(GraySteps{.shares = {5000, kGraySlotCount}, .interval = std::chrono::minutes(1), .promote = true}));
+    op.set_steps(
+        serialize(GraySteps{.shares = {5000, kGraySlotCount}, .interval = std::chrono::minutes(1), .promote = true}));
     log::PublishConfigs contents;
     *op.mutable_content() = CommandFactory::add_config(contents, kAddress, "a: 2\n");
     run_ok(command);

@@ -7,11 +7,11 @@
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/tables/environment_rows.h"
 #include "store/state/commands/grant_change.h"
-#include "store/state/tables/record_table.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
+#include "store/state/tables/environment_rows.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::state {
 namespace {
@@ -22,11 +22,11 @@ std::map<std::string, AccessSnapshot::Account> read_accounts(Database& database)
            "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory, account FROM user");
        rows.next();)
     result[rows.get_string(0)] = {.created_at_ms = rows.get_int(1),
-                         .disabled = rows.get_bool(2),
-                         .password_hash = rows.get_string(3),
-                         .groups = rows.get_string(4),
-                         .disabled_by_directory = rows.get_bool(5),
-                         .external_id = rows.get_string(6)};
+                                  .disabled = rows.get_bool(2),
+                                  .password_hash = rows.get_string(3),
+                                  .groups = rows.get_string(4),
+                                  .disabled_by_directory = rows.get_bool(5),
+                                  .external_id = rows.get_string(6)};
   return result;
 }
 
@@ -34,10 +34,10 @@ std::set<AccessSnapshot::RoleGrant> read_role_grant_rows(RowCursor rows) {
   std::set<AccessSnapshot::RoleGrant> result;
   while (rows.next()) {
     result.insert(AccessSnapshot::RoleGrant{.grantee = rows.get_string(0),
-                                      .role = rows.get_string(1),
-                                      .environment = rows.get_string(2),
-                                      .application = rows.get_string(3),
-                                      .team = rows.get_string(4)});
+                                            .role = rows.get_string(1),
+                                            .environment = rows.get_string(2),
+                                            .application = rows.get_string(3),
+                                            .team = rows.get_string(4)});
   }
   return result;
 }
@@ -58,15 +58,18 @@ Grant to_grant(const AccessSnapshot::RoleGrant& row) {
 std::set<AccessSnapshot::TeamMembership> read_team_members(Database& database) {
   std::set<AccessSnapshot::TeamMembership> result;
   for (RowCursor rows = database.query("SELECT team, is_group, name, admin FROM team_member"); rows.next();) {
-    result.insert(AccessSnapshot::TeamMembership{
-        .team = rows.get_string(0), .is_group = rows.get_bool(1), .name = rows.get_string(2), .is_admin = rows.get_bool(3)});
+    result.insert(AccessSnapshot::TeamMembership{.team = rows.get_string(0),
+                                                 .is_group = rows.get_bool(1),
+                                                 .name = rows.get_string(2),
+                                                 .is_admin = rows.get_bool(3)});
   }
   return result;
 }
 
 std::map<std::string, AccessSnapshot::AccessKeyInfo> read_unrevoked_keys(Database& database) {
   std::map<std::string, AccessSnapshot::AccessKeyInfo> result;
-  for (RowCursor rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0"); rows.next();)
+  for (RowCursor rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0");
+       rows.next();)
     result[rows.get_string(0)] = {.encrypted_key = rows.get_string(1), .applications = rows.get_string(2)};
   return result;
 }
@@ -75,8 +78,9 @@ std::map<std::string, AccessSnapshot::AccessKeyInfo> read_unrevoked_keys(Databas
 // The second hash is for a rotation, which changes the bytes of the receiver but not the revision.
 std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database& database) {
   std::map<std::string, std::array<std::string, 2>> result;
-  for (RowCursor rows = database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
-                                  "'/' || hex(secret), name || '/' || made || '/' || revision FROM subscription");
+  for (RowCursor rows =
+           database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
+                          "'/' || hex(secret), name || '/' || made || '/' || revision FROM subscription");
        rows.next();) {
     result[rows.get_string(0)] = {sha256_hex(rows.get_string_view(1)), sha256_hex(rows.get_string_view(2))};
   }
@@ -100,7 +104,8 @@ AccessSnapshot::RoleGrant full_admin_grant(const std::string& user) {
 }
 
 // Not by ChangeGrant, which protects the last administrator. ensure_administrator() does that afterwards.
-void remove_revoked_grants(ApplyContext& context, const AccessSnapshot& snapshot, const std::set<std::string>& deleted_users) {
+void remove_revoked_grants(ApplyContext& context, const AccessSnapshot& snapshot,
+                           const std::set<std::string>& deleted_users) {
   for (const AccessSnapshot::RoleGrant& grant : read_role_grants(context.db)) {
     if (snapshot.grants.contains(grant) && !deleted_users.contains(grant.grantee)) continue;
     context.db.execute(
@@ -116,7 +121,8 @@ Result<> ensure_administrator(ApplyContext& context, const AccessSnapshot& snaps
   const auto grants = read_role_grants(context.db);
   const auto accounts = read_accounts(context.db);
   for (const auto& [name, account] : accounts) {
-    if (!account.disabled && !snapshot.accounts_by_name.at(name).disabled && grants.contains(full_admin_grant(name))) return {};
+    if (!account.disabled && !snapshot.accounts_by_name.at(name).disabled && grants.contains(full_admin_grant(name)))
+      return {};
   }
   bool added = false;
   for (const auto& [name, account] : snapshot.accounts_by_name) {
@@ -141,7 +147,8 @@ Result<> restrict_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   std::set<std::string> deleted;
   for (const auto& [name, account] : read_accounts(context.db)) {
     const auto found = snapshot.accounts_by_name.find(name);
-    if (found == snapshot.accounts_by_name.end() || found->second.created_at_ms != account.created_at_ms) deleted.insert(name);
+    if (found == snapshot.accounts_by_name.end() || found->second.created_at_ms != account.created_at_ms)
+      deleted.insert(name);
   }
   remove_revoked_grants(context, snapshot, deleted);
   for (const std::string& name : deleted) {
@@ -253,7 +260,8 @@ Result<> restrict_anonymous_read(ApplyContext& context, const AccessSnapshot& sn
     log::PutApplication op;
     op.set_name(application.name);
     for (const std::string& environment : application.anonymous_read_environments) {
-      if (!snapshot.anonymous_read_scopes.contains(environment + "/" + application.name)) op.add_deny_anonymous_read(environment);
+      if (!snapshot.anonymous_read_scopes.contains(environment + "/" + application.name))
+        op.add_deny_anonymous_read(environment);
     }
     if (op.deny_anonymous_read_size() != 0) TRYV(apply(context, op));
   }
@@ -269,8 +277,8 @@ Result<> restrict_access_keys(ApplyContext& context, const AccessSnapshot& snaps
       TRYV(apply(context, op));
     } else if (found->second != key) {
       // A rotation has encrypted it with another key, or one of its applications was deleted.
-      context.db.execute("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.encrypted_key},
-                     found->second.applications, id);
+      context.db.execute("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?",
+                         Blob{found->second.encrypted_key}, found->second.applications, id);
     }
   }
   return {};
@@ -304,14 +312,14 @@ Result<> replay_verdict(ApplyContext& context, const std::string& status, const 
 
 AccessSnapshot read_access_snapshot(Database& database, Revision backup_revision) {
   AccessSnapshot snapshot{.accounts_by_name = read_accounts(database),
-                    .grants = read_role_grants(database),
-                    .access_keys_by_id = read_unrevoked_keys(database),
-                    .withdrawn_request_numbers = read_request_numbers(database, "withdrawn"),
-                    .sent_back_request_numbers = read_request_numbers(database, "sent_back"),
-                    .wrapped_keyring = read_wrapped_keyring(database),
-                    .team_members = read_team_members(database),
-                    .team_grants = read_team_grants(database),
-                    .owner_team_by_resource = read_owners(database)};
+                          .grants = read_role_grants(database),
+                          .access_keys_by_id = read_unrevoked_keys(database),
+                          .withdrawn_request_numbers = read_request_numbers(database, "withdrawn"),
+                          .sent_back_request_numbers = read_request_numbers(database, "sent_back"),
+                          .wrapped_keyring = read_wrapped_keyring(database),
+                          .team_members = read_team_members(database),
+                          .team_grants = read_team_grants(database),
+                          .owner_team_by_resource = read_owners(database)};
   // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
   for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
     snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();
@@ -335,7 +343,8 @@ Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessSnapshot
   TRYV(replay_verdict(context, "open", snapshot.sent_back_request_numbers, "send_back"));
   TRYV(replay_verdict(context, "open", snapshot.withdrawn_request_numbers, "withdraw"));
   TRYV(replay_verdict(context, "sent_back", snapshot.withdrawn_request_numbers, "withdraw"));
-  if (!snapshot.wrapped_keyring.empty() && snapshot.wrapped_keyring != read_wrapped_keyring(context.db)) put_keyring(context, snapshot.wrapped_keyring);
+  if (!snapshot.wrapped_keyring.empty() && snapshot.wrapped_keyring != read_wrapped_keyring(context.db))
+    put_keyring(context, snapshot.wrapped_keyring);
   return {};
 }
 

@@ -27,8 +27,8 @@ struct AccessSnapshot {
     std::string external_id{};  // User::account
   };
   struct AccessKeyInfo {
-    std::string encrypted_key;        // AccessKey::text
-    std::string applications;  // one per line
+    std::string encrypted_key;  // AccessKey::text
+    std::string applications;   // one per line
     bool operator==(const AccessKeyInfo&) const = default;
   };
   struct RoleGrant {
@@ -44,8 +44,8 @@ struct AccessSnapshot {
   };
   std::map<std::string, Account> accounts_by_name;  // by name
   std::set<RoleGrant> grants;
-  std::map<std::string, AccessKeyInfo> access_keys_by_id;      // those that are not revoked, by id
-  std::set<std::string> subscription_hashes;  // for each one, hashes of its name and its receiver
+  std::map<std::string, AccessKeyInfo> access_keys_by_id;  // those that are not revoked, by id
+  std::set<std::string> subscription_hashes;               // for each one, hashes of its name and its receiver
   // Numbers of the change requests whose approvals have ended.
   std::set<std::uint64_t> withdrawn_request_numbers, sent_back_request_numbers;
   std::string wrapped_keyring;  // wrapped (store/encryption/keyring.h); empty: there is none

@@ -11,13 +11,13 @@
 #include "store/state/apply/apply_state.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/restore/timeline.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
-#include "store/state/restore/timeline.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -29,7 +29,8 @@ constexpr std::uint64_t kRestoreNumberGap = 1'000'000;
 constexpr std::uint64_t kRestoreAuditIdGap = 1'000'000;
 // Rounded, so that it is the same on all nodes, although they may have applied a different number of entries.
 std::uint64_t compute_sequence_gap(LogIndex applied_index, LogIndex above) {
-  return above < applied_index ? kRestoreSequenceGap : ((above - applied_index) / kRestoreSequenceGap + 1) * kRestoreSequenceGap;
+  return above < applied_index ? kRestoreSequenceGap
+                               : ((above - applied_index) / kRestoreSequenceGap + 1) * kRestoreSequenceGap;
 }
 
 // The changes for clients that have seen nothing newer than the state.
@@ -40,13 +41,14 @@ ChangesSinceBackup make_empty_changes(Database& database, const ApplyState& curs
           .revision = cursor.position.revision,
           .last_release_id = cursor.last_release_id,
           .last_audit_id = cursor.last_audit_id,
-          .last_change_request_number =
-              std::max(database.query_uint("SELECT max(number) FROM change_request"), cursor.sequence_floors.change_request_number),
+          .last_change_request_number = std::max(database.query_uint("SELECT max(number) FROM change_request"),
+                                                 cursor.sequence_floors.change_request_number),
           .release_number_floor = cursor.sequence_floors.release_number};
 }
 
 // Assumes that clients have seen newer data of all configs, also of those that the state does not have.
-ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& cursor, Timestamp backup_time, std::uint64_t gap) {
+ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& cursor, Timestamp backup_time,
+                                      std::uint64_t gap) {
   const std::uint64_t skipped = gap / kRestoreSequenceGap * kRestoreNumberGap;
   ChangesSinceBackup changes = make_empty_changes(database, cursor);
   changes.compared_at = backup_time;
@@ -54,7 +56,8 @@ ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& curs
   changes.last_release_id += gap;
   changes.last_audit_id += gap;
   changes.last_change_request_number += skipped;
-  changes.release_number_floor = std::max(changes.release_number_floor, database.query_uint("SELECT max(version) FROM config")) + skipped;
+  changes.release_number_floor =
+      std::max(changes.release_number_floor, database.query_uint("SELECT max(version) FROM config")) + skipped;
   for (RowCursor rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
     changes.config_changes.push_back({.address = rows.get_string(0), .release_number = rows.get_uint(1)});
   return changes;
@@ -85,7 +88,7 @@ void raise_number_floors(Database& database, ApplyState& cursor, const ChangesSi
   floors.change_request_number = std::max(floors.change_request_number, changes.last_change_request_number);
   floors.release_id = std::max(floors.release_id, changes.last_release_id);
   database.execute("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.release_number,
-               floors.change_request_number, floors.release_id);
+                   floors.change_request_number, floors.release_id);
 }
 
 Release load_latest_live_release(ApplyContext& context, const std::string& address, std::uint64_t config) {
@@ -117,14 +120,16 @@ void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChang
   const bool is_absent = !current;
   add_release(context, current, std::move(release));
   if (is_absent) {  // the tombstone of a config that did not exist yet gets the version that clients have seen
-    context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number, context.apply_state.last_release_id);
+    context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number,
+                       context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
-  context.apply_state.pending_changes.events.clear();  // events are not needed without watchers, and they contain all contents
+  context.apply_state.pending_changes.events
+      .clear();  // events are not needed without watchers, and they contain all contents
   context.outcome.clear_published();
 }
 
-// Publishes the configs again. Drafts, gray releases and change requests that are based on the newest release of their
+// Publishes the configs again. Drafts, gray releases and change requests that are based on the latest release of their
 // config stay based on it: it has the same content, but another version.
 void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& comment) {
   const ChangeItemRefs proposed = find_up_to_date_items(context);
@@ -151,8 +156,8 @@ void pause_gray_steps(ApplyContext& context) {
       const std::string before = state::to_audit_json(entry);
       entry.paused = true;
       entry.problem = "restored from a backup: --resume lets it go on";
-      context.db.execute("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", entry.problem, address,
-                     entry.name);
+      context.db.execute("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", entry.problem,
+                         address, entry.name);
       context.audit_change(AuditAction::gray_change, address, before, state::to_audit_json(entry));
     }
   }
@@ -167,10 +172,12 @@ void audit_restored_configs(ApplyContext& context, const ChangesSinceBackup& cha
     ++configs[fmt::format("{}/{}", parts.environment, parts.application)];
   }
   for (const auto& [scope, count] : configs)
-    context.audit_change(AuditAction::config_restore, scope, "", to_json_string({{"backup", backup}, {"configs", count}}));
+    context.audit_change(AuditAction::config_restore, scope, "",
+                         to_json_string({{"backup", backup}, {"configs", count}}));
 }
 
-Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& options, const ChangesSinceBackup& changes) {
+Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& options,
+                 const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(to_unix_ms(changes.compared_at));
@@ -181,18 +188,21 @@ Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& o
   cursor.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
   raise_number_floors(database, cursor, changes);
   advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
-  if (options.later_changes != RestoreOptions::LaterChanges::unknown) TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
+  if (options.later_changes != RestoreOptions::LaterChanges::unknown)
+    TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
   context.set_audit_action(AuditAction::cluster_restore, options.backup_name);
   const std::string comment = "restored: " + options.backup_name;
   restore_configs(context, changes, comment);
-  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.ensure_revision(), changes.backup_revision, to_unix_ms(options.backup_time));
+  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.ensure_revision(), changes.backup_revision,
+                   to_unix_ms(options.backup_time));
   renotify_gray_releases(context);
   database.execute("UPDATE user SET token_epoch = ?", context.ensure_revision());
   // One of them may be the reason for the restore.
   cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
   pause_gray_steps(context);
   audit_restored_configs(context, changes, options.backup_name);
-  context.audit_change("", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
+  context.audit_change(
+      "", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
   write_change_log(context);
   return {};
 }
@@ -214,7 +224,8 @@ std::size_t ChangesSinceBackup::changed_config_count() const {
   return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::gray_only));
 }
 
-Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position, Timestamp now) {
+Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
+                                                        Timestamp now) {
   return catch_sqlite_errors(state_file, [&]() -> Result<ChangesSinceBackup> {
     const auto database = open_read_connection(state_file);
     database->execute_script("BEGIN");  // reads one state; ended by closing the connection
@@ -234,24 +245,27 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
       changes.purge_watermark = latest;
-    for (RowCursor rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
-                                     "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
-                                     "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
-                                     backup_position.revision);
+    for (RowCursor rows =
+             database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
+                             "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
+                             "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
+                             backup_position.revision);
          rows.next();) {
       changes.config_changes.push_back({.address = rows.get_string(0),
-                               .release_number = rows.get_uint(1),
-                               .deleted = rows.get_bool(2),
-                               .author = rows.get_string(3),
-                               .time = rows.get_timestamp(4),
-                               .gray_only = rows.get_uint(5) <= backup_position.revision});
+                                        .release_number = rows.get_uint(1),
+                                        .deleted = rows.get_bool(2),
+                                        .author = rows.get_string(3),
+                                        .time = rows.get_timestamp(4),
+                                        .gray_only = rows.get_uint(5) <= backup_position.revision});
     }
     for (RowCursor rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
-                                     "AND action NOT LIKE 'config.%' ORDER BY id",
-                                     backup_position.revision);
+                                          "AND action NOT LIKE 'config.%' ORDER BY id",
+                                          backup_position.revision);
          rows.next();) {
-      changes.non_config_changes.push_back(
-          {.action = rows.get_string(0), .target = rows.get_string(1), .actor = rows.get_string(2), .time = rows.get_timestamp(3)});
+      changes.non_config_changes.push_back({.action = rows.get_string(0),
+                                            .target = rows.get_string(1),
+                                            .actor = rows.get_string(2),
+                                            .time = rows.get_timestamp(3)});
     }
     return changes;
   });
@@ -263,12 +277,17 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));
     ApplyState cursor = read_apply_state(database);
-    const LaterChanges seen = options.later_changes == LaterChanges::known && options.known_changes.purge_watermark.revision != 0 ? LaterChanges::partially_known : options.later_changes;
+    const LaterChanges seen =
+        options.later_changes == LaterChanges::known && options.known_changes.purge_watermark.revision != 0
+            ? LaterChanges::partially_known
+            : options.later_changes;
     ChangesSinceBackup changes =
         seen == LaterChanges::known ? options.known_changes
         : seen == LaterChanges::none
             ? make_empty_changes(database, cursor)
-            : assume_all_changed(database, cursor, options.backup_time, compute_sequence_gap(cursor.position.applied_index, options.replaced_position.applied_index));
+            : assume_all_changed(
+                  database, cursor, options.backup_time,
+                  compute_sequence_gap(cursor.position.applied_index, options.replaced_position.applied_index));
     if (seen == LaterChanges::partially_known) add_known_changes(changes, options.known_changes);
     if (changes.cluster_id != cursor.position.cluster_id || changes.backup_revision != cursor.position.revision) {
       return fail(errors::ComparisonOfOtherBackup{.revision = changes.backup_revision,
@@ -276,10 +295,12 @@ Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptio
                                                   .backup_revision = cursor.position.revision,
                                                   .backup_cluster = cursor.position.cluster_id});
     }
-    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.known_changes : changes, options));
+    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.known_changes : changes,
+                                options));
     database.execute_script("BEGIN IMMEDIATE");
     if (options.later_changes != LaterChanges::none) TRYV(restore(database, cursor, options, changes));
-    cursor.position.applied_index = changes.applied_index + compute_sequence_gap(changes.applied_index, options.replaced_position.applied_index);
+    cursor.position.applied_index =
+        changes.applied_index + compute_sequence_gap(changes.applied_index, options.replaced_position.applied_index);
     cursor.position.last_command_crc = 0;
     start_timeline(database, options.backup_time);
     write_position(database, cursor.position);

@@ -24,7 +24,7 @@ struct ChangesSinceBackup {
   std::string cluster_id;
   Revision backup_revision = 0;  // revision of the earlier state
   Timestamp compared_at{};       // time of the comparison
-  // Of the later state: the last applied log entry, its revision, and the ids of its newest rows.
+  // Of the later state: the last applied log entry, its revision, and the ids of its latest rows.
   LogIndex applied_index = 0;
   Revision revision = 0;
   std::uint64_t last_release_id = 0, last_audit_id = 0;
@@ -47,26 +47,28 @@ struct ChangesSinceBackup {
   };
   std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
   AccessSnapshot access_snapshot;
-  // Set if the later state has forgotten deletions since then. `config_changes` lacks them, so a restore publishes all again.
+  // Set if the later state has forgotten deletions since then. `config_changes` lacks them, so a restore publishes all
+  // again.
   PurgeWatermark purge_watermark{};
 };
 
-// `state_file`: the later state; its node may be running. conflict if the two belong to different clusters, or if `backup_position`
-// is newer.
-Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position, Timestamp now);
+// `state_file`: the later state; its node may be running. conflict if the two belong to different clusters, or if
+// `backup_position` is newer.
+Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
+                                                        Timestamp now);
 
 struct RestoreOptions {
   // The changes that clients may have seen.
   enum class LaterChanges {
-    none,  // the state stays unchanged
-    known,          // the changes in `known`
-    unknown,        // all configs are published again, with much higher numbers
-    partially_known,       // the changes in `known_changes`, and perhaps more: as `unknown`, but access stays ended
+    none,             // the state stays unchanged
+    known,            // the changes in `known`
+    unknown,          // all configs are published again, with much higher numbers
+    partially_known,  // the changes in `known_changes`, and perhaps more: as `unknown`, but access stays ended
   };
   LaterChanges later_changes = LaterChanges::unknown;
   ChangesSinceBackup known_changes = {};
   std::string backup_name;  // name of the restored backup, for releases and the audit record
-  Timestamp backup_time{};       // time of the backup
+  Timestamp backup_time{};  // time of the backup
   // Position of the state that is replaced; empty if there is none. The new log begins above it, also when the replaced
   // log had begun with this backup.
   AppliedPosition replaced_position = {};
@@ -74,9 +76,9 @@ struct RestoreOptions {
 // Converts the state in `state_file`, which must not be open, to one with which a new log begins: its position is the
 // beginning of that log, above every entry of the old one, and it begins a timeline (timeline.h). The same result on
 // all nodes for the same input. Ends all sessions, cancels scheduled publishes and pauses the steps of gray releases
-// when clients may have seen something newer. With a comparison, see also restrict_access_to_snapshot(). conflict when `since`
-// belongs to another state, or when the replaced state has changes that `later_changes` does not include: their revisions would
-// be used again, so clients would keep lost contents and miss later ones.
+// when clients may have seen something newer. With a comparison, see also restrict_access_to_snapshot(). conflict when
+// `since` belongs to another state, or when the replaced state has changes that `later_changes` does not include: their
+// revisions would be used again, so clients would keep lost contents and miss later ones.
 Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options);
 
 }  // namespace cc::state

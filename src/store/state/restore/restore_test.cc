@@ -34,7 +34,9 @@ class RestoreTest : public StateTest {
     earlier.revision = from;
     return compute_changes_since_backup(file, earlier, wall_at(5000)).value();
   }
-  static Timestamp wall_at(std::int64_t seconds) { return Timestamp(std::chrono::milliseconds(kStartTimeMs + 1000 * seconds)); }
+  static Timestamp wall_at(std::int64_t seconds) {
+    return Timestamp(std::chrono::milliseconds(kStartTimeMs + 1000 * seconds));
+  }
   // Replaces the state of the test by `backup`.
   AppliedPosition restore(const Path& backup, const RestoreOptions& restore_options) {
     auto restored = restore_state(backup, restore_options);
@@ -104,15 +106,18 @@ TEST_F(RestoreTest, PublishesChangedConfigsWithNewerRevisions) {
   run_ok(commands.publish("dev/new/default/new.yaml", "d: 1"));
   const Revision seen = revision();
 
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+  restore(backup,
+          {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
 
   EXPECT_GT(revision(), seen);
   EXPECT_EQ(content("dev/shop/default/changed.yaml"), "a: 1");
   EXPECT_EQ(content("dev/shop/default/same.yaml"), "b: 1");
   EXPECT_EQ(content("dev/shop/default/deleted.yaml"), "c: 1");
   EXPECT_EQ(content("dev/new/default/new.yaml"), "(deleted)") << "watchers that have it are notified of the deletion";
-  EXPECT_EQ(find_release("dev/shop/default/same.yaml")->revision, same) << "watchers of unchanged configs are not notified";
-  for (const char* address : {"dev/shop/default/changed.yaml", "dev/shop/default/deleted.yaml", "dev/new/default/new.yaml"})
+  EXPECT_EQ(find_release("dev/shop/default/same.yaml")->revision, same)
+      << "watchers of unchanged configs are not notified";
+  for (const char* address :
+       {"dev/shop/default/changed.yaml", "dev/shop/default/deleted.yaml", "dev/new/default/new.yaml"})
     EXPECT_GT(find_release(address)->revision, seen) << address;
   EXPECT_EQ(find_release("dev/shop/default/changed.yaml")->number, 4u) << "3 was given out, for another content";
   EXPECT_THAT(find_release("dev/shop/default/changed.yaml")->comment, HasSubstr("last night's"));
@@ -128,8 +133,9 @@ TEST_F(RestoreTest, ReportsConfigsPublishedOrDeletedSinceTheBackup) {
   EXPECT_EQ(content("dev/shop/default/a.yaml"), "(deleted)");
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
   EXPECT_EQ(summarize_state(file).value().release_count, 2u);
-  EXPECT_GT(compute_changes_since_backup(file, {.revision = 0, .cluster_id = newer.cluster_id}, {}).value().last_release_id,
-            newer.last_release_id)
+  EXPECT_GT(
+      compute_changes_since_backup(file, {.revision = 0, .cluster_id = newer.cluster_id}, {}).value().last_release_id,
+      newer.last_release_id)
       << "no number of a release is given out twice: the archive goes by them";
 }
 
@@ -154,7 +160,8 @@ TEST_F(RestoreTest, UsesHigherRevisionsWhenRepeated) {
   const AppliedPosition seen = state->position();
   const AppliedPosition again = restore(second, {.later_changes = LaterChanges::unknown, .replaced_position = seen});
   EXPECT_GT(again.revision, seen.revision);
-  EXPECT_GT(again.applied_index, seen.applied_index) << "a node that has the first one's log must not take the two for one";
+  EXPECT_GT(again.applied_index, seen.applied_index)
+      << "a node that has the first one's log must not take the two for one";
 }
 
 // Otherwise, the revisions of these changes would be used again, for other contents.
@@ -167,14 +174,17 @@ TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
   const AppliedPosition replaced = state->position();
 
-  const auto refused = restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = outdated, .replaced_position = replaced});
+  const auto refused = restore_state(
+      backup, {.later_changes = LaterChanges::known, .known_changes = outdated, .replaced_position = replaced});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(refused.error(), HasReason("node_changed_since_comparison"));
   const auto moved = restore_state(backup, {.later_changes = LaterChanges::none, .replaced_position = replaced});
   ASSERT_FALSE(moved);
   EXPECT_THAT(moved.error(), HasReason("node_newer_than_backup"));
-  EXPECT_TRUE(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = replaced}));
+  EXPECT_TRUE(restore_state(
+      backup,
+      {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = replaced}));
 }
 
 // One node was restored with an outdated comparison. Another node refused it, and all were restored again.
@@ -185,9 +195,11 @@ TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
   const Path other = copy("other.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const RestoreOptions outdated{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
+  const RestoreOptions outdated{
+      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
-  RestoreOptions latest{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
+  RestoreOptions latest{
+      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
 
   const AppliedPosition other_position = restore_state(other, latest).value();
   latest.replaced_position = restore_state(first, outdated).value();
@@ -204,7 +216,8 @@ TEST_F(RestoreTest, RecordsTheApplicationsWhoseConfigsItChanges) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 2"));
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
+  restore(backup,
+          {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
   AuditFilter filter;
   filter.action = "config.restore";
   EXPECT_THAT(audit_records(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
@@ -217,7 +230,8 @@ TEST_F(RestoreTest, DoesNotReuseIdsOfLaterAuditRecords) {
   const ChangesSinceBackup newer = since(revision());
   EXPECT_NE(run(commands.delete_config("dev/shop/default/none.yaml")).code(), 0);
   const std::uint64_t refused = newer.last_audit_id + 1;
-  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer, .replaced_position = state->position()});
+  restore(backup,
+          {.later_changes = LaterChanges::known, .known_changes = newer, .replaced_position = state->position()});
   EXPECT_GT(audit_records().front().id, refused + 1);
 }
 
@@ -226,7 +240,8 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
   const Revision at_backup = revision();
   run_ok(commands.put_user("li"));
   const ChangesSinceBackup newer = since(at_backup);
-  EXPECT_THAT(newer.non_config_changes, ElementsAre(Field(&ChangesSinceBackup::NonConfigChange::action, HasSubstr("user"))));
+  EXPECT_THAT(newer.non_config_changes,
+              ElementsAre(Field(&ChangesSinceBackup::NonConfigChange::action, HasSubstr("user"))));
   restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer, .backup_name = "last night's"});
   for (const User& user : state->read_identity().value().users)
     EXPECT_EQ(user.token_epoch, revision()) << user.name;
@@ -480,18 +495,23 @@ TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
   EXPECT_TRUE(queries.get_change_request(1'000'001));
 
   EXPECT_EQ(summarize_state(file).value().release_count, 4u) << "skipped versions do not count for the retention";
-  EXPECT_TRUE(queries.find_purge_candidates({.max_releases_per_config = 3}, Timestamp(), 100).value().release_ids.empty());
-  EXPECT_THAT(queries.find_purge_candidates({.max_releases_per_config = 2}, Timestamp(), 100).value().release_ids, ElementsAre(1u));
+  EXPECT_TRUE(
+      queries.find_purge_candidates({.max_releases_per_config = 3}, Timestamp(), 100).value().release_ids.empty());
+  EXPECT_THAT(queries.find_purge_candidates({.max_releases_per_config = 2}, Timestamp(), 100).value().release_ids,
+              ElementsAre(1u));
 }
 
 TEST_F(RestoreTest, RejectsFilesOfAnotherState) {
   const Path backup = copy("backup.db");
   ChangesSinceBackup other = since(revision());
   other.backup_revision += 1;
-  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = other}).error().code, Code::conflict);
-  EXPECT_EQ(compute_changes_since_backup(file, {.revision = 1, .cluster_id = "another"}, {}).error().code, Code::conflict);
-  EXPECT_THAT(compute_changes_since_backup(file, {.revision = revision() + 1, .cluster_id = other.cluster_id}, {}).error(),
-              HasReason("compared_state_older"));
+  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = other}).error().code,
+            Code::conflict);
+  EXPECT_EQ(compute_changes_since_backup(file, {.revision = 1, .cluster_id = "another"}, {}).error().code,
+            Code::conflict);
+  EXPECT_THAT(
+      compute_changes_since_backup(file, {.revision = revision() + 1, .cluster_id = other.cluster_id}, {}).error(),
+      HasReason("compared_state_older"));
 }
 
 // With random histories: a client that has seen all changes, and then receives the changes after the restore, has the
@@ -605,10 +625,12 @@ TEST_F(RestoreTest, HasTheSameResultOnAllNodes) {
   const Path two = copy("two.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const RestoreOptions restore_options{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"};
+  const RestoreOptions restore_options{
+      .later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"};
   ASSERT_TRUE(restore_state(item, restore_options));
   ASSERT_TRUE(restore_state(two, restore_options));
-  EXPECT_EQ(State::open(item).value()->compute_checksum().value(), State::open(two).value()->compute_checksum().value());
+  EXPECT_EQ(State::open(item).value()->compute_checksum().value(),
+            State::open(two).value()->compute_checksum().value());
 }
 
 TEST_F(RestoreTest, EachRestoreOfABackupBeginsAnotherTimelineWithItsFirstCommand) {

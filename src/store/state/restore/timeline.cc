@@ -19,7 +19,8 @@ Timeline read_timeline(Database& database) {
 
 void start_timeline(Database& database, Timestamp backup_time) {
   if (read_timeline(database).id.empty()) return;  // nothing has happened since the last restore
-  database.execute("UPDATE timeline SET ended = ? WHERE number = (SELECT max(number) FROM timeline)", to_unix_ms(backup_time));
+  database.execute("UPDATE timeline SET ended = ? WHERE number = (SELECT max(number) FROM timeline)",
+                   to_unix_ms(backup_time));
   database.execute("INSERT INTO timeline (id, ended) VALUES ('', 0)");
 }
 
@@ -28,7 +29,7 @@ std::string assign_timeline_id(Database& database, std::string_view first_comman
   std::string id = sha256_hex(first_command).substr(0, kDigits);
   database.execute("UPDATE timeline SET id = ? WHERE id = ''", id);
   database.execute("UPDATE timeline SET ended = max(ended, ?) WHERE number = (SELECT max(number) - 1 FROM timeline)",
-               to_unix_ms(now));
+                   to_unix_ms(now));
   return id;
 }
 

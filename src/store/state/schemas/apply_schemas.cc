@@ -26,8 +26,10 @@ struct StoredSchema {
 std::optional<StoredSchema> find_schema(Database& database, const std::string& pattern) {
   RowCursor rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
   if (!rows.next()) return std::nullopt;
-  return StoredSchema{
-      .revision = rows.get_uint(0), .content = rows.get_string(1), .author = rows.get_string(2), .time = rows.get_timestamp(3)};
+  return StoredSchema{.revision = rows.get_uint(0),
+                      .content = rows.get_string(1),
+                      .author = rows.get_string(2),
+                      .time = rows.get_timestamp(3)};
 }
 
 std::string describe_schema(Revision revision, const std::string& content) {
@@ -35,7 +37,7 @@ std::string describe_schema(Revision revision, const std::string& content) {
 }
 
 Result<> check_schema_precondition(const log::Precondition* expected, const std::string& pattern,
-                               const std::optional<StoredSchema>& before) {
+                                   const std::optional<StoredSchema>& before) {
   if (expected == nullptr) return {};
   const Revision revision = before ? before->revision : 0;
   if (expected->must_exist() ? revision != 0 : expected->revision() == revision) return {};
@@ -62,7 +64,8 @@ Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, s
     size += content.next() ? content.get_uint(0) : 0;
   }
   if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
-  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_size(kMaxSchemaBytesPerApplication)});
+  return fail(
+      errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_size(kMaxSchemaBytesPerApplication)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {
@@ -81,7 +84,8 @@ SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
   for (RowCursor rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
     std::string pattern = rows.get_string(0);
     schemas.latest_revision = std::max(schemas.latest_revision, rows.get_uint(1));
-    if (const Schema* const known = previous.items.find(pattern); known != nullptr && known->revision == rows.get_uint(1)) {
+    if (const Schema* const known = previous.items.find(pattern);
+        known != nullptr && known->revision == rows.get_uint(1)) {
       changed.erase(pattern);
       continue;
     }
@@ -118,7 +122,8 @@ Revision read_latest_schema_revision(Database& database) {
 
 Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision) {
   if (checked_revision >= context.apply_state.schema_revision) return {};
-  RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked_revision);
+  RowCursor rows =
+      context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked_revision);
   while (rows.next()) {
     if (matches_address_pattern(rows.get_string_view(0), address))
       return context.reject_as_outdated(errors::SchemaWasChanged{.pattern = rows.get_string_view(0)});
@@ -140,7 +145,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   TRYV(check_schema_quota(context, pattern, op.content().size()));
   const Revision revision = context.ensure_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
-                 context.command.actor(), context.command.time_ms(), op.content());
+                     context.command.actor(), context.command.time_ms(), op.content());
   mark_schemas_changed(context);
   context.outcome.set_created(!before);
   context.audit_change(before ? describe_schema(before->revision, before->content) : "",

@@ -23,7 +23,7 @@ struct Schema {
 
 struct SchemaSet {
   SharedSortedList<Schema, &Schema::pattern> items{};
-  Revision latest_revision = 0;                                              // the highest revision; 0: no schemas
+  Revision latest_revision = 0;                                             // the highest revision; 0: no schemas
   std::multimap<std::string_view, const Schema*> schemas_by_application{};  // "*" for each pattern with a * there
 
   // Those whose pattern matches the key, by pattern.

@@ -20,7 +20,7 @@ const Logger kLog{"state"};
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
 constexpr auto kCheckpointTimeout = std::chrono::milliseconds(100);
 constexpr int kMaxInlineCheckpointPages = 8'000;  // pages that the committing thread copies
-constexpr int kTransactionsPerWal = 6;     // for which the write-ahead log has room
+constexpr int kTransactionsPerWal = 6;            // for which the write-ahead log has room
 
 }  // namespace
 
@@ -48,14 +48,18 @@ Checkpointer::~Checkpointer() {
 void Checkpointer::on_commit() {
   const bool restarted = wal_frames_ < previous_wal_frames_;  // the write-ahead log is written from the beginning again
   if (restarted) checkpointed_frames_ = previous_wal_frames_ = max_transaction_frames_ = frames_at_request_ = 0;
-  max_transaction_frames_ = std::max(max_transaction_frames_, wal_frames_ - std::exchange(previous_wal_frames_, wal_frames_));
-  const int hard_limit_pages = std::max(limits_.hard_limit_pages, kTransactionsPerWal * std::min(max_transaction_frames_, limits_.hard_limit_pages));
-  const bool near_limit = wal_frames_ >= hard_limit_pages - std::max(limits_.soft_limit_pages / 2, max_transaction_frames_);
+  max_transaction_frames_ =
+      std::max(max_transaction_frames_, wal_frames_ - std::exchange(previous_wal_frames_, wal_frames_));
+  const int hard_limit_pages = std::max(
+      limits_.hard_limit_pages, kTransactionsPerWal * std::min(max_transaction_frames_, limits_.hard_limit_pages));
+  const bool near_limit =
+      wal_frames_ >= hard_limit_pages - std::max(limits_.soft_limit_pages / 2, max_transaction_frames_);
   if (wal_frames_ - frames_at_request_ < limits_.soft_limit_pages && !near_limit) return;
   frames_at_request_ = wal_frames_;
   // After a long reader or a large import, copying takes seconds, and this thread also sends the heartbeats.
   if (wal_frames_ >= hard_limit_pages && wal_frames_ - checkpointed_frames_ <= kMaxInlineCheckpointPages) {
-    if (const TimedMutexLock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock) checkpoint(writer_.handle());
+    if (const TimedMutexLock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock)
+      checkpoint(writer_.handle());
     return;
   }
   {
@@ -96,7 +100,8 @@ void Checkpointer::checkpoint(sqlite3* connection) {
   if (outcome == SQLITE_OK) checkpointed_frames_ = copied;
   if (outcome == SQLITE_OK || outcome == SQLITE_BUSY) return;
   const SQLite::Exception failure(sqlite3_errmsg(connection), outcome);
-  kLog.warn("cannot checkpoint the state; will retry after the next changes", {{"error", sqlite_exception_to_error(failure, file_)}});
+  kLog.warn("cannot checkpoint the state; will retry after the next changes",
+            {{"error", sqlite_exception_to_error(failure, file_)}});
 }
 
 }  // namespace cc::state

@@ -44,18 +44,18 @@ class Checkpointer {
   Database& writer_;
   const Limits limits_;
   // Only used by the writer's thread:
-  int wal_frames_ = 0;               // in the write-ahead log after the last commit
-  int previous_wal_frames_ = 0;        // after the commit before
+  int wal_frames_ = 0;              // in the write-ahead log after the last commit
+  int previous_wal_frames_ = 0;     // after the commit before
   int max_transaction_frames_ = 0;  // frames, since the write-ahead log was restarted
-  int frames_at_request_ = 0;            // frames at the last request
+  int frames_at_request_ = 0;       // frames at the last request
 
   std::atomic<int> checkpointed_frames_ = 0;  // frames, as of the last copy
-  TimedMutex checkpoint_mutex_;     // held while copying
+  TimedMutex checkpoint_mutex_;               // held while copying
   Mutex mutex_;
   CondVar wakeup_;
   bool checkpoint_requested_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
-  std::thread thread_;                  // started when it is first needed
+  std::thread thread_;  // started when it is first needed
 };
 
 }  // namespace cc::state

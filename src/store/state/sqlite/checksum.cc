@@ -9,8 +9,8 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
-#include "store/state/tables/compressed_contents.h"
 #include "store/state/outcome_error.h"
+#include "store/state/tables/compressed_contents.h"
 
 namespace cc::state {
 namespace {
@@ -34,7 +34,8 @@ class Digest {
 // A query for the replicated columns of a table, in the order of its primary key.
 std::string build_replicated_rows_sql(Database& database, const std::string& table) {
   std::vector<std::string> columns, key;
-  for (RowCursor rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
+  for (RowCursor rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table);
+       rows.next();) {
     const std::string name = rows.get_string(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
     if (table == "release" && name == "content") continue;

@@ -1,4 +1,4 @@
-// Tells a node that its state file is damaged, whichever connection of the process finds the damage.
+// Tells a node that its state file is corrupt, whichever connection of the process finds the damage.
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@ namespace cc::state {
 
 class CorruptionListener {
  public:
-  // `on_corruption` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It must not
-  // block, and must not use the state.
+  // `on_corruption` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It
+  // must not block, and must not use the state.
   CorruptionListener(const Path& file, std::function<void(const std::string& description)> on_corruption);
   ~CorruptionListener();
   CorruptionListener(const CorruptionListener&) = delete;

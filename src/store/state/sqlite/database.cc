@@ -13,7 +13,7 @@ constexpr int kBusyTimeoutMs = 5000;
 
 // The Raft log makes commits durable: it is synced on a majority before a command is applied here, and replays what
 // this file lacks. So synchronous=NORMAL is enough in WAL mode: it never damages the file, and a power failure can only
-// remove the newest commits since the last checkpoint.
+// remove the latest commits since the last checkpoint.
 constexpr auto kWriterPragmas =
     "PRAGMA synchronous = NORMAL;"  // checkpoints: store/state/sqlite/checkpointer.h
     "PRAGMA journal_size_limit = 67108864; PRAGMA cache_size = -16000; PRAGMA secure_delete = FAST;";

@@ -1,5 +1,5 @@
 // One connection to a state file, with its prepared statements. Not thread-safe. Inside src/store/state, errors of
-// SQLite are thrown as SQLite::Exception; catch_sqlite_errors() converts them to Errors at the border of the folder.
+// SQLite are thrown as SQLite::Exception; catch_sqlite_errors() converts them to Errors at the border of the directory.
 #pragma once
 
 #include <concepts>
@@ -122,7 +122,9 @@ class Database {
   static void bind_copy(SQLite::Statement& statement, int index, Number value) {
     statement.bind(index, static_cast<std::int64_t>(value));
   }
-  static void bind_copy(SQLite::Statement& statement, int index, const std::string& value) { statement.bind(index, value); }
+  static void bind_copy(SQLite::Statement& statement, int index, const std::string& value) {
+    statement.bind(index, value);
+  }
   template <std::integral Number>
   static void bind_no_copy(SQLite::Statement& statement, int index, Number value) {
     statement.bind(index, static_cast<std::int64_t>(value));

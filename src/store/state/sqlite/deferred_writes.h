@@ -50,8 +50,8 @@ class DeferredWrites {
 
   // Adds a row with all columns of the table.
   void insert(std::string_view table, std::initializer_list<ColumnValue> row);
-  // `sql` updates one row of the table. Its parameters are `values`, then `row_key`. Replaces a deferred update with the
-  // same key. requires: all deferred writes of this table use this statement
+  // `sql` updates one row of the table. Its parameters are `values`, then `row_key`. Replaces a deferred update with
+  // the same key. requires: all deferred writes of this table use this statement
   void update(std::string_view table, std::string_view sql, const std::string& row_key,
               std::initializer_list<std::uint64_t> values);
 
@@ -68,7 +68,7 @@ class DeferredWrites {
 
   struct StoredValue {
     ColumnValue::Type type;
-    std::uint32_t size;   // of a text or blob
+    std::uint32_t size;              // of a text or blob
     std::int64_t integer_or_offset;  // an integer, or the offset of the bytes
   };
   struct PendingInserts {

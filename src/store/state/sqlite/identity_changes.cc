@@ -31,7 +31,8 @@ void track_identity_changes(Database& database) {
       "CREATE TEMP TABLE changed_identity (kind TEXT, name TEXT, PRIMARY KEY (kind, name)) WITHOUT ROWID;"
       "INSERT INTO changed_identity VALUES ('all', '');";
   int number = 0;
-  const auto on = [&](std::string_view event, std::string_view table, std::string_view when, const std::string& statements) {
+  const auto on = [&](std::string_view event, std::string_view table, std::string_view when,
+                      const std::string& statements) {
     sql += fmt::format("CREATE TEMP TRIGGER identity_{} BEFORE {} ON main.{} WHEN {} BEGIN {} END;", ++number, event,
                        table, when, statements);
   };

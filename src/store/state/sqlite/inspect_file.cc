@@ -6,12 +6,12 @@
 #include "base/system/thread_priority.h"
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/tables/encrypted_items.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/encrypted_items.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -26,16 +26,17 @@ StateSummary read_summary(Database& database) {
           .application_count = database.query_uint("SELECT count(*) FROM application"),
           .draft_count = database.query_uint("SELECT count(*) FROM draft"),
           .user_count = database.query_uint("SELECT count(*) FROM user"),
-          .audit_record_count = database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
+          .audit_record_count =
+              database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
 }
 
 }  // namespace
 
 bool operator==(const StateSummary& a, const StateSummary& b) {
   return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
-         a.config_count == b.config_count && a.release_count == b.release_count && a.environment_count == b.environment_count &&
-         a.application_count == b.application_count && a.draft_count == b.draft_count && a.user_count == b.user_count &&
-         a.audit_record_count == b.audit_record_count;
+         a.config_count == b.config_count && a.release_count == b.release_count &&
+         a.environment_count == b.environment_count && a.application_count == b.application_count &&
+         a.draft_count == b.draft_count && a.user_count == b.user_count && a.audit_record_count == b.audit_record_count;
 }
 
 Result<StateSummary> summarize_state(const Path& state_file) {
@@ -48,11 +49,13 @@ Result<StateSummary> summarize_state(const Path& state_file) {
 }
 
 Result<AppliedPosition> read_position_from_file(const Path& state_file) {
-  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> { return read_position(*open_read_connection(state_file)); });
+  return catch_sqlite_errors(
+      state_file, [&]() -> Result<AppliedPosition> { return read_position(*open_read_connection(state_file)); });
 }
 
 Result<Timeline> read_timeline_from_file(const Path& state_file) {
-  return catch_sqlite_errors(state_file, [&]() -> Result<Timeline> { return read_timeline(*open_read_connection(state_file)); });
+  return catch_sqlite_errors(state_file,
+                             [&]() -> Result<Timeline> { return read_timeline(*open_read_connection(state_file)); });
 }
 
 Result<std::string> read_keyring_from_file(const Path& state_file) {
@@ -84,8 +87,9 @@ Result<std::vector<ReleasePtr>> read_configs_from_file(const Path& state_file, c
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));
     std::vector<ReleasePtr> found;
-    for (RowCursor rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
-                                     "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, address_prefix);
+    for (RowCursor rows =
+             select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
+                             "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, address_prefix);
          rows.next();) {
       found.push_back(read_release(database, rows, rows.get_string_view(kReleaseColumnCount)));
     }

@@ -18,13 +18,14 @@ struct StateSummary {
   AppliedPosition position;
   Timeline timeline{};
   // Row counts; `config_count`: published ones.
-  std::uint64_t config_count = 0, release_count = 0, environment_count = 0, application_count = 0, draft_count = 0, user_count = 0, audit_record_count = 0;
+  std::uint64_t config_count = 0, release_count = 0, environment_count = 0, application_count = 0, draft_count = 0,
+                user_count = 0, audit_record_count = 0;
   friend bool operator==(const StateSummary&, const StateSummary&);
 };
 
 // corruption if the file is not a state, or this version cannot read it.
 Result<StateSummary> summarize_state(const Path& state_file);
-// Reads only a few pages, so it usually works with a damaged file.
+// Reads only a few pages, so it usually works with a corrupt file.
 Result<AppliedPosition> read_position_from_file(const Path& state_file);
 // The node of the file may be running.
 Result<Timeline> read_timeline_from_file(const Path& state_file);

@@ -13,7 +13,7 @@ namespace cc::state {
 namespace {
 
 constexpr std::uint64_t kMinVacuumBytes = 16u << 20;  // minimum size of unused space that is returned
-constexpr std::uint64_t kReservedFreePages = 256;         // number of free pages that are kept for new data
+constexpr std::uint64_t kReservedFreePages = 256;     // number of free pages that are kept for new data
 constexpr auto kVacuumStepDelay = std::chrono::milliseconds(10);
 
 FileUsage query_file_usage(Database& database) {

@@ -10,9 +10,9 @@
 namespace cc::state {
 
 struct FileUsage {
-  std::uint64_t total_bytes = 0;       // size of the file
-  std::uint64_t free_bytes = 0;      // size of its free pages, which new data will use
-  bool should_vacuum() const;  // whether there is enough unused space to return it to the disk
+  std::uint64_t total_bytes = 0;  // size of the file
+  std::uint64_t free_bytes = 0;   // size of its free pages, which new data will use
+  bool should_vacuum() const;     // whether there is enough unused space to return it to the disk
 };
 Result<FileUsage> read_file_usage(const Path& file);
 

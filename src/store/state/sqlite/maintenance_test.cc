@@ -50,7 +50,8 @@ TEST_F(MaintenanceTest, AllowsChangesMeanwhile) {
 TEST_F(MaintenanceTest, SkipsAFileWithFewUnusedPages) {
   const FileUsage before = read_file_usage(file).value();
   EXPECT_FALSE(before.should_vacuum());
-  EXPECT_LT(analyze_and_vacuum(file, {}).value().total_bytes - before.total_bytes, 65536u) << "only statistics are added";
+  EXPECT_LT(analyze_and_vacuum(file, {}).value().total_bytes - before.total_bytes, 65536u)
+      << "only statistics are added";
 }
 
 }  // namespace

@@ -42,7 +42,8 @@ Result<> check_schema_supported(Database& database, const Path& file, std::span<
   return {};
 }
 
-Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supported_command_version, std::span<const SchemaMigration> steps) {
+Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supported_command_version,
+                        std::span<const SchemaMigration> steps) {
   TRYV(check_schema_supported(database, file, steps));
   const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
   for (const auto& [name, sql] : steps) {
@@ -59,8 +60,10 @@ Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supp
     }
   }
   // A release can apply commands differently although it has the same schema.
-  if (const std::uint64_t used = database.query_uint("SELECT version FROM position"); used > supported_command_version) {
-    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = supported_command_version});
+  if (const std::uint64_t used = database.query_uint("SELECT version FROM position");
+      used > supported_command_version) {
+    return fail(
+        errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = supported_command_version});
   }
   return {};
 }

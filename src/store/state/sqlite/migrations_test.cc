@@ -13,7 +13,8 @@
 namespace cc::state {
 namespace {
 
-constexpr SchemaMigration kAddsMotto{"9001_motto.sql", "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
+constexpr SchemaMigration kAddsMotto{"9001_motto.sql",
+                                     "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
 constexpr SchemaMigration kExtendsMotto{"9002_longer.sql", "UPDATE environment SET motto = motto || 'b'"};
 constexpr SchemaMigration kFailsHalfway{"9002_broken.sql", "DELETE FROM environment; DELETE FROM no_such_table"};
 

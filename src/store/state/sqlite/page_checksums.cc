@@ -92,14 +92,14 @@ int read_verified_page(ChecksummedFile& file, char* page, sqlite3_int64 offset) 
   // SQLite also reads new pages behind the end of the file, and expects zeros.
   if (outcome != SQLITE_OK && !file.is_wal && load_unaligned<PageBuffer>(page) == PageBuffer{}) return outcome;
   CorruptionListener::report(sqlite3_filename_database(file.name),
-                      fmt::format("the page at byte {} of {} has a wrong checksum", offset, file.name));
+                             fmt::format("the page at byte {} of {} has a wrong checksum", offset, file.name));
   return SQLITE_CORRUPT;
 }
 
 constexpr int kFrameHeaderBytes = 24;
 
 // SQLite's checksum of a frame does not depend on the trailer. So a write that a power failure has cut before the
-// trailer would count as complete, and its page as damaged. Such a frame gets a wrong checksum, which ends the log.
+// trailer would count as complete, and its page as corrupt. Such a frame gets a wrong checksum, which ends the log.
 int read_wal_frame(ChecksummedFile& file, char* frame, sqlite3_int64 offset) {
   constexpr int kChecksumInFrame = 16;
   const int outcome = file.inner()->pMethods->xRead(file.inner(), frame, kFrameHeaderBytes + kPageBytes, offset);
@@ -130,7 +130,8 @@ int write_checksummed(sqlite3_file* raw, const void* from, int bytes, sqlite3_in
   if (bytes != kPageBytes) return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, from, bytes, offset);
   PageBuffer page;
   std::memcpy(page.data(), from, kPageContentBytes);
-  const PageTrailer trailer = make_page_trailer(hash_page(page.data()), ChecksummedFile::from_base(raw).page_number(offset));
+  const PageTrailer trailer =
+      make_page_trailer(hash_page(page.data()), ChecksummedFile::from_base(raw).page_number(offset));
   std::memcpy(page.data() + kPageContentBytes, trailer.data(), sizeof trailer);
   return pass_to_inner_file<&sqlite3_io_methods::xWrite>(raw, page.data(), bytes, offset);
 }
@@ -212,7 +213,8 @@ const char* page_checksum_vfs_name() {
 
 bool has_corrupt_checkpointed_frames(const Path& file) {
   constexpr std::size_t kFramesInIndex = 16, kSaltInIndex = 32, kCheckpointedInIndex = 96;
-  constexpr std::size_t kSaltInHeader = 16, kChecksumInHeader = 24, kSaltInFrame = 8, kChecksumInFrame = 16, kPageInFrame = 24;
+  constexpr std::size_t kSaltInHeader = 16, kChecksumInHeader = 24, kSaltInFrame = 8, kChecksumInFrame = 16,
+                        kPageInFrame = 24;
   const auto read = [](std::ifstream& from, auto& bytes) { return !from.read(bytes.data(), std::ssize(bytes)).fail(); };
   std::ifstream shm(file.string() + "-shm", std::ios::binary), wal(file.string() + "-wal", std::ios::binary);
   std::array<char, 100> index{};

@@ -52,7 +52,8 @@ struct ReaderPool::Connection {
   std::unique_ptr<Database> database;
 };
 
-ReaderPool::ReaderPool(Path file, std::size_t max_connections) : file_(std::move(file)), max_connections_(max_connections == 0 ? 1 : max_connections) {}
+ReaderPool::ReaderPool(Path file, std::size_t max_connections)
+    : file_(std::move(file)), max_connections_(max_connections == 0 ? 1 : max_connections) {}
 
 ReaderPool::~ReaderPool() = default;
 
@@ -68,7 +69,8 @@ ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
   std::unique_ptr<Connection> connection;
   {
     MutexLock lock(mutex_);
-    if (!released_.wait_for(lock, deadline.remaining(), [&]() REQUIRES(mutex_) { return in_use_count_ < max_connections_; }))
+    if (!released_.wait_for(lock, deadline.remaining(),
+                            [&]() REQUIRES(mutex_) { return in_use_count_ < max_connections_; }))
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
     ++in_use_count_;
     if (!idle_connections_.empty()) {

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "store/state/tables/release_rows.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -61,10 +61,12 @@ Result<> ReleaseReader::read_shard(std::size_t shard_index, const ReleaseVisitor
     idle_connections_.emplace_back(database);
     released_.notify_one();
   };
-  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_connections_.back().release(), return_to_pool);
+  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_connections_.back().release(),
+                                                                     return_to_pool);
   idle_connections_.pop_back();
   lock.unlock();
-  return catch_sqlite_errors(file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), visitor); });
+  return catch_sqlite_errors(
+      file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), visitor); });
 }
 
 Result<> ReleaseReader::read_all(const ReleaseVisitor& visitor) {

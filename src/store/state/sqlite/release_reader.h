@@ -30,8 +30,8 @@ class ReleaseReader {
   const std::vector<std::string>& shard_start_addresses() const { return shard_start_addresses_; }
   std::size_t config_count() const { return config_count_; }  // without tombstones
 
-  // `release` is the same object each time, and its members may be moved. `zstd_frame`: the content as zstd_compress() makes
-  // it, if the state has it so; else empty.
+  // `release` is the same object each time, and its members may be moved. `zstd_frame`: the content as zstd_compress()
+  // makes it, if the state has it so; else empty.
   using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view zstd_frame)>;
   // Calls `visitor` in order of key, until it returns an error.
   Result<> read_shard(std::size_t shard_index, const ReleaseVisitor& visitor);

@@ -56,7 +56,7 @@ Result<> verify(const Path& file, std::uint32_t supported_command_version, const
 }  // namespace
 
 Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
-                             const std::stop_token& stop) {
+                                  const std::stop_token& stop) {
   const Path staged = incoming_path(file);
   TRYV(remove_database_files(staged));
   auto result = copy_file(source_file, staged, 0600, stop);

@@ -18,7 +18,7 @@ namespace cc::state {
 // Steps 1 and 2. corruption when the other file is not a valid state, unavailable once `stop` is requested: then
 // nothing has changed.
 Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
-                             const std::stop_token& stop);
+                                  const std::stop_token& stop);
 // Steps 3 and 4. requires: no connection of this process writes to the file.
 Result<> commit_file_replacement(const Path& file);
 // At start: completes or discards an interrupted replacement.

@@ -5,7 +5,7 @@
 
 namespace cc::state {
 
-// The schema version of new files, and the newest that can be read.
+// The schema version of new files, and the latest that can be read.
 std::int64_t latest_schema_version();
 
 }  // namespace cc::state

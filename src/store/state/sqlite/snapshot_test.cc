@@ -245,7 +245,7 @@ TEST_F(Snapshots, KeepTheOldStateAfterACrashWhileReceiving) {
 }
 
 TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
-  // The old state after a crash: the newest commits are only in its -wal.
+  // The old state after a crash: the latest commits are only in its -wal.
   run_ok(commands.publish(kAddress, "a: old\n"));
   const TempDirectory crashed;
   for (const char* suffix : {"", "-wal"})

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "store/state/tables/record_table.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::state {
 
@@ -37,7 +37,8 @@ struct SqlBuffer {
 
 consteval SqlBuffer build_select(const auto& table, const auto&... suffix) {
   SqlBuffer sql;
-  table.for_each_column([&](const auto& col) { sql.append(sql.size == 0 ? "SELECT " : ", ", table.name, ".", col.name); });
+  table.for_each_column(
+      [&](const auto& col) { sql.append(sql.size == 0 ? "SELECT " : ", ", table.name, ".", col.name); });
   sql.append(suffix...);
   return sql;
 }
@@ -87,8 +88,8 @@ auto load_rows(Database& db, const auto&... values) {
   return found;
 }
 
-// Inserts the record, or replaces the row with its primary key. `ExtraColumns`: columns that are not in the table, such as a
-// content that lists do not read.
+// Inserts the record, or replaces the row with its primary key. `ExtraColumns`: columns that are not in the table, such
+// as a content that lists do not read.
 template <const auto& Table, SqlLiteral... ExtraColumns>
 void put_row(Database& db, const auto& record, const auto&... extra_values) {
   static constexpr detail::SqlBuffer kSql = detail::build_replace(Table, ExtraColumns.text...);

@@ -35,10 +35,10 @@ Result<> require_application(ApplyContext& context, const std::string& name) {
 std::string describe_subscription(const std::string& environment, const std::string& application,
                                   const std::string& events, std::string_view form, std::string_view language) {
   return to_json_string({{"environment", environment},
-                    {"application", application},
-                    {"events", events},
-                    {"form", form},
-                    {"language", language}});
+                         {"application", application},
+                         {"events", events},
+                         {"form", form},
+                         {"language", language}});
 }
 
 std::string join_events(const std::vector<std::string>& events) {
@@ -46,13 +46,14 @@ std::string join_events(const std::vector<std::string>& events) {
 }
 
 std::string describe(const Subscription& subscription) {
-  return describe_subscription(subscription.environment, subscription.application, join_events(subscription.events), to_string(subscription.receiver_type),
-                               to_string(subscription.language));
+  return describe_subscription(subscription.environment, subscription.application, join_events(subscription.events),
+                               to_string(subscription.receiver_type), to_string(subscription.language));
 }
 
 bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
   return subscription.environment == op.environment() && subscription.application == op.application() &&
-         join_events(subscription.events) == op.events() && to_string(subscription.receiver_type) == op.receiver_type() &&
+         join_events(subscription.events) == op.events() &&
+         to_string(subscription.receiver_type) == op.receiver_type() &&
          to_string(subscription.language) == op.language() && subscription.include_values == op.include_values() &&
          subscription.receiver_address == op.url() && subscription.secret == op.secret();
 }
@@ -83,9 +84,9 @@ void remove_subscription(Database& db, const std::string& name) {
 }
 
 void put_delivery(Database& db, const std::string& subscription, const log::RecordDeliveries::Delivery& item) {
-  db.execute("INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", subscription, item.first_id(),
-         item.last_id(), item.changes(), item.action(), item.target(), item.state(), item.time_ms(), item.attempts(),
-         item.status(), item.duration_ms(), item.response());
+  db.execute("INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", subscription,
+             item.first_id(), item.last_id(), item.changes(), item.action(), item.target(), item.state(),
+             item.time_ms(), item.attempts(), item.status(), item.duration_ms(), item.response());
 }
 
 // Removes the message that was failing: it was delivered or given up, is reported again, or does not match the
@@ -145,10 +146,10 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   }
   remove_subscription(context.db, op.name());  // a deleted one that still sends its last messages
   context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
-                 op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
-                 op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
-                 context.command.time_ms(), context.ensure_revision(), context.ensure_revision(), context.apply_state.last_audit_id,
-                 context.command.actor());
+                     op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
+                     op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
+                     context.command.time_ms(), context.ensure_revision(), context.ensure_revision(),
+                     context.apply_state.last_audit_id, context.command.actor());
   return {};
 }
 
@@ -171,10 +172,10 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
   int retried = 0;
   for (const std::uint64_t first : op.deliveries())
     retried += context.db.execute("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND first = ?",
-                               op.name(), first);
+                                  op.name(), first);
   if (op.deliveries().empty()) {
     retried = context.db.execute("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND state = 'failed'",
-                              op.name());
+                                 op.name());
     // The leader sends the message that is failing now as soon as the revision of the subscription changes.
     if (subscription.failure.attempt_count != 0) ++retried;
   }

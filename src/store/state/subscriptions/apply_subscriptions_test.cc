@@ -95,7 +95,8 @@ TEST_F(Subscriptions, AreLimitedForEachScope) {
   run_ok(put_shop_subscription("0", "dev", get_revision("0")));
   run_ok(put("all", "dev"));
   run_ok(put_shop_subscription("more", "prod", 0));
-  EXPECT_EQ(static_cast<Code>(run(put_shop_subscription("more", "dev", get_revision("more"))).code() - 1), Code::exhausted);
+  EXPECT_EQ(static_cast<Code>(run(put_shop_subscription("more", "dev", get_revision("more"))).code() - 1),
+            Code::exhausted);
 }
 
 TEST_F(Subscriptions, IgnoreProgressOfAnEarlierSubscriptionWithTheSameName) {
@@ -154,7 +155,8 @@ TEST_F(Subscriptions, ListAndRetryTheMessageThatIsFailingNow) {
   EXPECT_THAT(deliveries(NotificationDelivery::State::delivered), ElementsAre(failing));
   run_ok(record(only(), failing, {{failing + 2, "waiting"}}));
   run_ok(record(only(), failing + 5));
-  EXPECT_THAT(deliveries(NotificationDelivery::State::waiting), IsEmpty()) << "it does not match the subscription any more";
+  EXPECT_THAT(deliveries(NotificationDelivery::State::waiting), IsEmpty())
+      << "it does not match the subscription any more";
 }
 
 TEST_F(Subscriptions, EndAfterReportingTheDeletionOfTheirPlace) {

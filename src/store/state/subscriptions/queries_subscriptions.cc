@@ -23,18 +23,21 @@ Result<std::vector<Subscription>> Queries::list_subscriptions() const {
   });
 }
 
-Result<Page<NotificationDelivery>> Queries::list_deliveries(const std::string& subscription_name, std::optional<NotificationDelivery::State> state,
-                                           const PageRequest& page) const {
-  TRY(const std::uint64_t before, decode_numeric_cursor(page, kDeliveryCursor, std::numeric_limits<std::int64_t>::max()));
+Result<Page<NotificationDelivery>> Queries::list_deliveries(const std::string& subscription_name,
+                                                            std::optional<NotificationDelivery::State> state,
+                                                            const PageRequest& page) const {
+  TRY(const std::uint64_t before,
+      decode_numeric_cursor(page, kDeliveryCursor, std::numeric_limits<std::int64_t>::max()));
   const std::string state_filter(state ? to_string(*state) : "");
   return query([&](Database& db) -> Result<Page<NotificationDelivery>> {
     if (!db.query("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription_name).next())
       return fail(errors::SubscriptionNotFound{.name = subscription_name});
     Page<NotificationDelivery> found;
-    RowCursor rows = db.query("SELECT " CC_DELIVERY_COLUMNS
-                         " FROM delivery WHERE subscription = ?1 AND first < ?2 AND (?3 = '' OR state = ?3) ORDER BY "
-                         "first DESC",
-                         subscription_name, before, state_filter);
+    RowCursor rows =
+        db.query("SELECT " CC_DELIVERY_COLUMNS
+                 " FROM delivery WHERE subscription = ?1 AND first < ?2 AND (?3 = '' OR state = ?3) ORDER BY "
+                 "first DESC",
+                 subscription_name, before, state_filter);
     const auto name = [](const NotificationDelivery& delivery) { return std::to_string(delivery.first_audit_id); };
     while (rows.next() && try_add_to_page(found, page.limit, kDeliveryCursor, read_delivery(rows), name)) {
     }

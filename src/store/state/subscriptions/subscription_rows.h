@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/subscription.h"
-#include "store/state/tables/grant_rows.h"
 #include "store/state/sqlite/table_statements.h"
+#include "store/state/tables/grant_rows.h"
 
 namespace cc::state {
 
@@ -20,8 +20,8 @@ namespace cc::state {
 inline Subscription read_subscription(Database& database, const RowCursor& rows) {
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
-    return rows.get_uint(14) == 0 &&
-           is_user_denied(database, rows.get_string(18), Permission::manage_applications, rows.get_string_view(1), rows.get_string_view(2));
+    return rows.get_uint(14) == 0 && is_user_denied(database, rows.get_string(18), Permission::manage_applications,
+                                                    rows.get_string_view(1), rows.get_string_view(2));
   };
   return {.name = rows.get_string(0),
           .environment = rows.get_string(1),
@@ -38,7 +38,9 @@ inline Subscription read_subscription(Database& database, const RowCursor& rows)
           .create_revision = rows.get_uint(12),
           .last_processed_audit_id = rows.get_uint(13),
           .final_audit_id = rows.get_uint(14),
-          .failure = {.attempt_count = rows.get_uint(15), .first_failed_at = rows.get_timestamp(16), .reason = rows.get_string(17)},
+          .failure = {.attempt_count = rows.get_uint(15),
+                      .first_failed_at = rows.get_timestamp(16),
+                      .reason = rows.get_string(17)},
           .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
 }
 

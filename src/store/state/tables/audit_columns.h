@@ -1,8 +1,8 @@
 // Reads rows of the tables audit and attempt.
 #pragma once
 
-#include "store/state/tables/history_columns.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/tables/history_columns.h"
 
 // In the order of kAuditTable, with constants for the columns that a table lacks.
 #define CC_AUDIT_COLUMNS \

@@ -11,7 +11,7 @@ namespace {
 
 // The other records of a release take about as much, so compressing less would only cost time.
 constexpr std::uint64_t kMinCompressBytes = 1000;
-// Above any content. Limits what a damaged frame can allocate.
+// Above any content. Limits what a corrupt frame can allocate.
 constexpr std::size_t kMaxDecompressedBytes = 256u << 20;
 
 struct ContentRow {
@@ -22,11 +22,13 @@ struct ContentRow {
 std::optional<ContentRow> find_content_row(Database& db, std::uint64_t release_id) {
   RowCursor rows = db.query("SELECT base, dependents, frame FROM compressed_content WHERE id = ?", release_id);
   if (!rows.next()) return std::nullopt;
-  return ContentRow{.release_id = release_id, .base = rows.get_uint(0), .dependents = rows.get_uint(1), .frame = rows.get_string(2)};
+  return ContentRow{
+      .release_id = release_id, .base = rows.get_uint(0), .dependents = rows.get_uint(1), .frame = rows.get_string(2)};
 }
 
 void insert_content_row(Database& db, const ContentRow& row) {
-  db.execute("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.release_id, row.base, row.dependents, Blob{row.frame});
+  db.execute("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.release_id, row.base, row.dependents,
+             Blob{row.frame});
 }
 
 void delete_content_row(Database& db, std::uint64_t release_id) {
@@ -39,16 +41,18 @@ void replace_content_row(Database& db, const ContentRow& row) {
   insert_content_row(db, row);
 }
 
-// Returns the number of contents that depend on `base` afterwards. A damaged row stays as it is: it must not prevent
+// Returns the number of contents that depend on `base` afterwards. A corrupt row stays as it is: it must not prevent
 // the publish that replaces it.
-std::uint64_t convert_to_delta(Database& db, std::uint64_t release_id, std::uint64_t base, std::string_view base_content) {
+std::uint64_t convert_to_delta(Database& db, std::uint64_t release_id, std::uint64_t base,
+                               std::string_view base_content) {
   const auto row = find_content_row(db, release_id);
   if (!row || row->dependents >= kMaxDeltaChainLength) return 0;
   const auto content = zstd_decompress(row->frame, kMaxDecompressedBytes);
   if (!content) return 0;
   std::string delta = zstd_compress(*content, base_content);
   if (delta.size() > row->frame.size() / 4 * 3) return 0;
-  replace_content_row(db, {.release_id = release_id, .base = base, .dependents = row->dependents, .frame = std::move(delta)});
+  replace_content_row(
+      db, {.release_id = release_id, .base = base, .dependents = row->dependents, .frame = std::move(delta)});
   return row->dependents + 1;
 }
 
@@ -74,7 +78,8 @@ bool should_compress(std::string_view content, bool secret) {
 
 void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
                             std::optional<std::uint64_t> previous_release_id) {
-  const std::uint64_t dependents = previous_release_id ? convert_to_delta(db, *previous_release_id, release_id, content) : 0;
+  const std::uint64_t dependents =
+      previous_release_id ? convert_to_delta(db, *previous_release_id, release_id, content) : 0;
   insert_content_row(db, {.release_id = release_id, .dependents = dependents, .frame = zstd_compress(content)});
 }
 
@@ -83,8 +88,9 @@ void delete_compressed_content(Database& db, std::uint64_t release_id) {
   if (const auto dependent = find_dependent(db, release_id)) {
     CompressedContentReader contents(db);
     if (const std::string* const content = contents.read(dependent->release_id)) {
-      replace_content_row(db,
-                          {.release_id = dependent->release_id, .dependents = dependent->dependents, .frame = zstd_compress(*content)});
+      replace_content_row(
+          db,
+          {.release_id = dependent->release_id, .dependents = dependent->dependents, .frame = zstd_compress(*content)});
     }
   }
   delete_content_row(db, release_id);

@@ -1,4 +1,4 @@
-// The table `compressed_content`: the larger contents of releases (decision 0044). The newest content of a config is
+// The table `compressed_content`: the larger contents of releases (decision 0044). The latest content of a config is
 // compressed alone, an older one as its difference from the next.
 //
 // The rows are not the same on all nodes: they depend on the version of zstd, and on when a node got this table.
@@ -23,8 +23,8 @@ bool is_compressible(std::uint64_t size_bytes, bool secret);
 bool should_compress(std::string_view content, bool secret);
 
 // Adds the content of the release `release_id`.
-// `previous_release_id`: the release before it in the same config, if that may have a row. It becomes a difference if that is
-// smaller.
+// `previous_release_id`: the release before it in the same config, if that may have a row. It becomes a difference if
+// that is smaller.
 void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
                             std::optional<std::uint64_t> previous_release_id);
 
@@ -32,7 +32,7 @@ void add_compressed_content(Database& db, std::uint64_t release_id, std::string_
 // requires: the release is still in its table
 void delete_compressed_content(Database& db, std::uint64_t release_id);
 
-// Remembers the last content, so that going through the versions of a config from the newest takes one step each.
+// Remembers the last content, so that going through the versions of a config from the latest takes one step each.
 // Use it within one transaction.
 class CompressedContentReader {
  public:
@@ -42,7 +42,9 @@ class CompressedContentReader {
   // checksum of the release. Valid until the next call.
   const std::string* read(std::uint64_t release_id);
   // The frame of that content, if it has just been read and is compressed alone; else empty.
-  std::string_view cached_frame(std::uint64_t release_id) const { return release_id == last_id_ ? last_frame_ : std::string_view(); }
+  std::string_view cached_frame(std::uint64_t release_id) const {
+    return release_id == last_id_ ? last_frame_ : std::string_view();
+  }
 
  private:
   Database& db_;

@@ -25,7 +25,9 @@ class StoredHistory : public StateTest {
  protected:
   explicit StoredHistory(StateOptions options = {}) : StateTest(options) {}
 
-  static std::string make_content(ReleaseNumber release_number) { return make_settings(200) + fmt::format("release={}\n", release_number); }
+  static std::string make_content(ReleaseNumber release_number) {
+    return make_settings(200) + fmt::format("release={}\n", release_number);
+  }
   void publish_versions(ReleaseNumber count) {
     for (ReleaseNumber release_number = 1; release_number <= count; ++release_number)
       apply(commands.publish(kAddress, make_content(release_number), "text"));
@@ -109,7 +111,11 @@ TEST_F(StoredHistory, HasTheSameChecksumWithOtherCompressedBytes) {
 
 TEST_F(StoredHistory, SearchFindsTextInCompressedContents) {
   publish_versions(2);
-  EXPECT_THAT(queries.list_configs({.search_text = "release=2", .search_target = ConfigFilter::SearchTarget::content}, {.limit = 10}, {}).value().items,
+  EXPECT_THAT(queries
+                  .list_configs({.search_text = "release=2", .search_target = ConfigFilter::SearchTarget::content},
+                                {.limit = 10}, {})
+                  .value()
+                  .items,
               testing::SizeIs(1));
 }
 
@@ -139,8 +145,11 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
   }
   void add(const log::Command& command, History& history, RetainedRelease release) {
     ASSERT_EQ(apply(command).code(), 0);
-    release.release_number = (history.empty() ? 0 : history.rbegin()->second.release_number) + (release.deleted ? 0 : 1);
-    std::erase_if(history, [&](const auto& entry) { return entry.second.release_number + kMaxReleases <= release.release_number; });
+    release.release_number =
+        (history.empty() ? 0 : history.rbegin()->second.release_number) + (release.deleted ? 0 : 1);
+    std::erase_if(history, [&](const auto& entry) {
+      return entry.second.release_number + kMaxReleases <= release.release_number;
+    });
     history[++last_id_] = std::move(release);
   }
   void change(const std::string& name, History& history) {

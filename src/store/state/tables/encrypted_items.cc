@@ -89,7 +89,8 @@ EncryptedItem read_encrypted_item(ItemKind kind, const RowCursor& rows) {
     item.encryption_context = kGuardEncryptionContext;
     item.bytes = from_base64url(find_guard_in_cell(item.bytes)).value_or("");
   } else if (kind == ItemKind::receiver_address || kind == ItemKind::receiver_secret) {
-    item.encryption_context = receiver_encryption_context(item.key, kind == ItemKind::receiver_address ? "address" : "secret");
+    item.encryption_context =
+        receiver_encryption_context(item.key, kind == ItemKind::receiver_address ? "address" : "secret");
   } else if (kind == ItemKind::access_key) {
     item.encryption_context = access_key_encryption_context(item.key, item.name, item.number != 0);
   } else if (kind == ItemKind::password) {
@@ -124,17 +125,19 @@ void update_proposed_content_md5(Database& db, const EncryptedItem& item) {
   for (log::ChangeItem& entry : *request->body.mutable_items()) {
     if (to_config_address(entry.address()).to_string() == item.key) entry.set_md5(md5_hex(item.bytes));
   }
-  db.execute("UPDATE change_request SET body = ? WHERE number = ?", Blob{request->body.SerializeAsString()}, item.number);
+  db.execute("UPDATE change_request SET body = ? WHERE number = ?", Blob{request->body.SerializeAsString()},
+             item.number);
 }
 
 }  // namespace
 
 Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor) {
-  const std::string document_filter = fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0",
-                                               kEncryptedMagic.size(), to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
+  const std::string document_filter =
+      fmt::format("substr(cell, 1, {}) = x'{}' OR instr(cell, x'{}') > 0", kEncryptedMagic.size(),
+                  to_hex(kEncryptedMagic), to_hex(kEncryptedValuePrefix));
   for (const EncryptedColumn& stored : kEncryptedColumns) {
-    SQLite::Statement select =
-        db.prepare(fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? document_filter : "1"));
+    SQLite::Statement select = db.prepare(
+        fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? document_filter : "1"));
     for (RowCursor rows(select); rows.next();) {
       EncryptedItem item = read_encrypted_item(stored.kind, rows);
       if (stored.is_document || is_encrypted(item.bytes)) TRYV(visitor(item));
@@ -166,7 +169,8 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
   update.exec();
   if (item.kind == ItemKind::proposed_content) update_proposed_content_md5(db, item);
   if (item.kind == ItemKind::release)
-    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key, to_hex(expected_sha256));
+    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key,
+               to_hex(expected_sha256));
 }
 
 }  // namespace cc::state

@@ -4,8 +4,8 @@
 
 #include "model/team.h"
 #include "store/state/tables/environment_rows.h"
-#include "store/state/tables/team_rows.h"
 #include "store/state/tables/record_table.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 
@@ -15,7 +15,8 @@ std::vector<Grant> read_grant_rows(RowCursor rows) {
     const auto role = parse_role(rows.get_string_view(0));
     if (!role) continue;
     grants.push_back(
-        {.role = *role, .scope = {.environment = rows.get_string(1), .application = rows.get_string(2), .team = rows.get_string(3)}});
+        {.role = *role,
+         .scope = {.environment = rows.get_string(1), .application = rows.get_string(2), .team = rows.get_string(3)}});
   }
   return grants;
 }
@@ -60,7 +61,7 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
 }
 
 bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
-                      std::string_view application) {
+                    std::string_view application) {
   return !is_granted(database, load_effective_grants(database, user), permission, environment, application) &&
          database.query("SELECT 1 FROM user WHERE name = ?", user).next();
 }

@@ -26,6 +26,6 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
 
 // Whether there is such a user, who is disabled or lacks the permission for this scope.
 bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
-                      std::string_view application);
+                    std::string_view application);
 
 }  // namespace cc::state

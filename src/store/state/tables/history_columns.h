@@ -22,11 +22,11 @@ inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
 // The state has two tables, each with a part of these columns: store/state/tables/audit_columns.h.
 inline constexpr auto kAuditTable =
     make_table<AuditRecord, 1>("audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time),
-                             column("actor", &AuditRecord::actor), column("address", &AuditRecord::client_ip),
-                             column("request_id", &AuditRecord::request_id), column("action", &AuditRecord::action),
-                             column("target", &AuditRecord::target), column("outcome", &AuditRecord::outcome),
-                             column("message", &AuditRecord::message), column("before", &AuditRecord::before_json),
-                             column("after", &AuditRecord::after_json), column("revision", &AuditRecord::revision),
-                             column("count", &AuditRecord::attempt_count), column("node", &AuditRecord::node));
+                               column("actor", &AuditRecord::actor), column("address", &AuditRecord::client_ip),
+                               column("request_id", &AuditRecord::request_id), column("action", &AuditRecord::action),
+                               column("target", &AuditRecord::target), column("outcome", &AuditRecord::outcome),
+                               column("message", &AuditRecord::message), column("before", &AuditRecord::before_json),
+                               column("after", &AuditRecord::after_json), column("revision", &AuditRecord::revision),
+                               column("count", &AuditRecord::attempt_count), column("node", &AuditRecord::node));
 
 }  // namespace cc::state

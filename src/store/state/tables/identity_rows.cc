@@ -4,26 +4,29 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "store/state/sqlite/table_statements.h"
 #include "store/state/tables/environment_rows.h"
 #include "store/state/tables/grant_rows.h"
-#include "store/state/tables/team_rows.h"
 #include "store/state/tables/record_table.h"
-#include "store/state/sqlite/table_statements.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {
 
 struct RoleCodec {
-  static void read(const RowCursor& rows, int index, Role& value) { value = parse_role(rows.get_string_view(index)).value_or(Role::viewer); }
+  static void read(const RowCursor& rows, int index, Role& value) {
+    value = parse_role(rows.get_string_view(index)).value_or(Role::viewer);
+  }
 };
 
 // Without `grants`.
 constexpr auto kUserTable = make_table<User, 1>(
     "user", column("name", &User::name), column("display_name", &User::display_name),
     column("password_hash", &User::password_hash), column("disabled", &User::disabled),
-    column("created", &User::created_at), column("token_epoch", &User::token_epoch), column("revision", &User::revision),
-    column("account", &User::external_account), column<LineListCodec>("group_names", &User::groups),
-    column("password_reset", &User::password_reset_at), column("disabled_by_directory", &User::disabled_by_directory));
+    column("created", &User::created_at), column("token_epoch", &User::token_epoch),
+    column("revision", &User::revision), column("account", &User::external_account),
+    column<LineListCodec>("group_names", &User::groups), column("password_reset", &User::password_reset_at),
+    column("disabled_by_directory", &User::disabled_by_directory));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
@@ -47,8 +50,8 @@ std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKe
       return !is_granted(database, creator_grants->second, permission, scope.environment, scope.application);
     };
     // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
-    key.paused =
-        is_missing_key_creation_permission(key, is_missing) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
+    key.paused = is_missing_key_creation_permission(key, is_missing) &&
+                 database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
   return keys;
 }
@@ -70,7 +73,8 @@ Result<std::vector<User>> load_users(Database& database) {
     index_by_name.emplace(users[i].name, i);
   RowCursor grants = database.query(CC_GRANT_COLUMNS "ORDER BY user, role, environment, application, team");
   while (grants.next()) {
-    if (const auto user = index_by_name.find(grants.get_string(4)); user != index_by_name.end()) TRYV(add_grant(grants, users[user->second]));
+    if (const auto user = index_by_name.find(grants.get_string(4)); user != index_by_name.end())
+      TRYV(add_grant(grants, users[user->second]));
   }
   return users;
 }
@@ -80,7 +84,8 @@ Result<std::vector<User>> load_users(Database& database, std::span<const std::st
   for (const std::string& name : names) {
     auto user = find_row<kUserTable, "WHERE name = ?">(database, name);
     if (!user) continue;
-    RowCursor grants = database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);
+    RowCursor grants =
+        database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);
     while (grants.next())
       TRYV(add_grant(grants, *user));
     users.push_back(*std::move(user));

@@ -63,7 +63,9 @@ struct ListCodec {
     const auto parts = split(text, Separator);
     return {parts.begin(), parts.end()};
   }
-  static void read(const auto& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_string_view(index)); }
+  static void read(const auto& rows, int index, std::vector<std::string>& value) {
+    value = parse(rows.get_string_view(index));
+  }
   static std::string write(const std::vector<std::string>& value) {
     return fmt::to_string(fmt::join(value, std::string(1, Separator)));
   }

@@ -81,7 +81,8 @@ std::shared_ptr<Release> read_release(Database& db, const RowCursor& rows, std::
   return release;
 }
 
-void read_release(CompressedContentReader& content_reader, const RowCursor& rows, std::string_view address, Release& release) {
+void read_release(CompressedContentReader& content_reader, const RowCursor& rows, std::string_view address,
+                  Release& release) {
   const ConfigAddressParts parts = split_config_address(address);
   release.address.environment = parts.environment;
   release.address.application = parts.application;
@@ -91,7 +92,8 @@ void read_release(CompressedContentReader& content_reader, const RowCursor& rows
   kReleaseTable.read(rows, release);
   release.content = rows.get_string_view(decltype(kReleaseTable)::kColumnCount);
   if (release.content.empty() && release.size_bytes != 0) {
-    if (const std::string* const content = content_reader.read(rows.get_uint(kReleaseIdColumn))) release.content = *content;
+    if (const std::string* const content = content_reader.read(rows.get_uint(kReleaseIdColumn)))
+      release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
@@ -114,7 +116,8 @@ void for_each_release(Database& db, const std::function<bool(const Release&)>& v
   }
 }
 
-ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id, ReleaseRef last_release, Revision revision) {
+ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id, ReleaseRef last_release,
+                                          Revision revision) {
   RowCursor rows = db.query(
       "SELECT id, version, revision FROM release WHERE config = ? AND version < ? ORDER BY version DESC, id DESC",
       config_id, last_release.release_number);
@@ -136,8 +139,8 @@ void delete_old_release(Database& db, std::uint64_t release_id) {
   Revision revision = 0;
   std::string address;
   if (RowCursor rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
-                           "WHERE r.id = ? AND c.release <> r.id",
-                           release_id);
+                                "WHERE r.id = ? AND c.release <> r.id",
+                                release_id);
       rows.next()) {
     revision = rows.get_uint(0);
     address = rows.get_string(1);
@@ -158,14 +161,15 @@ Release make_empty_release(const log::ConfigAddress& address) {
 
 std::string resolve_declared_type(const std::optional<LatestRelease>& previous_release, const Release& release) {
   const std::string_view format = to_string(release.format);
-  const bool inherits = is_published(previous_release) && (previous_release->declared_type == kApolloDeclaredType ||
-                                              (release.declared_type.empty() && previous_release->format == format));
+  const bool inherits =
+      is_published(previous_release) && (previous_release->declared_type == kApolloDeclaredType ||
+                                         (release.declared_type.empty() && previous_release->format == format));
   if (inherits) return previous_release->declared_type;
   return release.declared_type == format ? "" : release.declared_type;
 }
 
-std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release& release,
-                            std::optional<std::uint64_t> flags, const Authorship& authorship) {
+std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
+                                 Release& release, std::optional<std::uint64_t> flags, const Authorship& authorship) {
   const std::uint64_t id = ++context.apply_state.last_release_id;
   const std::uint64_t config_id = previous_release ? previous_release->config_id : id;
   const ReleaseNumber last = previous_release ? previous_release->number : 0;
@@ -190,7 +194,8 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
                             {id, config_id, values..., compressed ? Blob{} : Blob{release.content.unchecked_bytes()}});
   });
   if (compressed) {
-    const bool follows_compressed = previous_release && is_compressible(previous_release->size, previous_release->secret);
+    const bool follows_compressed =
+        previous_release && is_compressible(previous_release->size, previous_release->secret);
     add_compressed_content(context.db, id, release.content.unchecked_bytes(),
                            follows_compressed ? std::optional(previous_release->release_id) : std::nullopt);
   }
@@ -199,8 +204,8 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
         release.address_text, {release.number, release.deleted, id, release.create_revision, release.consul_flags});
   } else {
-    context.db.execute("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.address_text, config_id, release.number,
-                   release.deleted, id, release.create_revision, release.consul_flags);
+    context.db.execute("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.address_text, config_id,
+                       release.number, release.deleted, id, release.create_revision, release.consul_flags);
   }
 
   // Versions that a restore has skipped do not count.
@@ -208,28 +213,30 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
     delete_releases_up_to(context, config_id, release.number - context.options.max_releases_per_config);
 
   context.apply_state.latest_releases.put(release.address_text, {.config_id = config_id,
-                                                .release_id = id,
-                                                .number = release.number,
-                                                .revision = release.revision,
-                                                .created_revision = release.create_revision,
-                                                .deleted = release.deleted,
-                                                .secret = release.secret,
-                                                .format = format,
-                                                .md5 = release.md5,
-                                                .sha256 = release.sha256,
-                                                .size = release.content.size(),
-                                                .flags = release.consul_flags,
-                                                .declared_type = release.declared_type,
-                                                .encrypted_data_key = release.encrypted_data_key});
+                                                                 .release_id = id,
+                                                                 .number = release.number,
+                                                                 .revision = release.revision,
+                                                                 .created_revision = release.create_revision,
+                                                                 .deleted = release.deleted,
+                                                                 .secret = release.secret,
+                                                                 .format = format,
+                                                                 .md5 = release.md5,
+                                                                 .sha256 = release.sha256,
+                                                                 .size = release.content.size(),
+                                                                 .flags = release.consul_flags,
+                                                                 .declared_type = release.declared_type,
+                                                                 .encrypted_data_key = release.encrypted_data_key});
   return id;
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
-                 std::optional<std::uint64_t> flags, Revision promoted_content_id, const std::optional<Authorship>& authorship) {
-  const std::uint64_t id =
-      write_release_rows(context, previous_release, release, flags, authorship.value_or(Authorship{context.author(), context.now()}));
+                 std::optional<std::uint64_t> flags, Revision promoted_content_id,
+                 const std::optional<Authorship>& authorship) {
+  const std::uint64_t id = write_release_rows(context, previous_release, release, flags,
+                                              authorship.value_or(Authorship{context.author(), context.now()}));
   add_release_to_change_log(context, release, id);
-  if (context.apply_state.gray_addresses.contains(release.address_text)) release.gray_releases = update_gray_releases(context, release, promoted_content_id);
+  if (context.apply_state.gray_addresses.contains(release.address_text))
+    release.gray_releases = update_gray_releases(context, release, promoted_content_id);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);

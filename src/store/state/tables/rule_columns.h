@@ -18,7 +18,9 @@ struct FreezesCodec {
     operator Blob() const { return {bytes}; }
     std::string bytes;
   };
-  static void read(const RowCursor& rows, int index, std::vector<FreezeWindow>& value) { value = decode_freezes(rows.get_string_view(index)); }
+  static void read(const RowCursor& rows, int index, std::vector<FreezeWindow>& value) {
+    value = decode_freezes(rows.get_string_view(index));
+  }
   static OwnedBlob write(const std::vector<FreezeWindow>& value) { return {encode_freezes(value)}; }
 };
 
@@ -28,7 +30,9 @@ struct RequiredStepsCodec {
     if (text.empty() || !steps) return std::nullopt;
     return RequiredRolloutSteps::from_gray_steps(*steps);
   }
-  static void read(const RowCursor& rows, int index, std::optional<RequiredRolloutSteps>& value) { value = parse(rows.get_string_view(index)); }
+  static void read(const RowCursor& rows, int index, std::optional<RequiredRolloutSteps>& value) {
+    value = parse(rows.get_string_view(index));
+  }
   static std::string write(const std::optional<RequiredRolloutSteps>& value) {
     return value ? serialize(value->to_gray_steps()) : "";
   }

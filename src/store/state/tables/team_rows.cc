@@ -3,9 +3,9 @@
 #include <map>
 #include <utility>
 
-#include "store/state/tables/rule_columns.h"
-#include "store/state/tables/grant_rows.h"
 #include "store/state/sqlite/table_statements.h"
+#include "store/state/tables/grant_rows.h"
+#include "store/state/tables/rule_columns.h"
 
 namespace cc::state {
 namespace {
@@ -13,7 +13,7 @@ namespace {
 // Without members, groups, grants and rules.
 constexpr auto kTeamTable =
     make_table<Team, 4>("team", column("name", &Team::name), column("description", &Team::description),
-                      column("revision", &Team::revision), column("created", &Team::created_at));
+                        column("revision", &Team::revision), column("created", &Team::created_at));
 
 std::vector<Grant> load_team_grants(Database& database, const std::string& team) {
   return read_grant_rows(database.query(
@@ -24,7 +24,8 @@ void fill_team_details(Database& database, Team& team) {
   for (RowCursor rows = database.query(
            "SELECT is_group, name, admin FROM team_member WHERE team = ? ORDER BY is_group, name", team.name);
        rows.next();) {
-    (rows.get_bool(0) ? team.groups : team.members).push_back({.name = rows.get_string(1), .is_admin = rows.get_bool(2)});
+    (rows.get_bool(0) ? team.groups : team.members)
+        .push_back({.name = rows.get_string(1), .is_admin = rows.get_bool(2)});
   }
   team.grants = load_team_grants(database, team.name);
   team.rules = load_team_rules(database, team.name);
@@ -52,7 +53,8 @@ std::vector<TeamRules> load_team_rules(Database& database, const std::string& te
 std::vector<Team> load_user_teams(Database& database, const User& user) {
   std::map<std::string, Team> found;
   const auto add = [&](bool is_group, const std::string& name) {
-    RowCursor rows = database.query("SELECT team, admin FROM team_member WHERE is_group = ? AND name = ?", is_group, name);
+    RowCursor rows =
+        database.query("SELECT team, admin FROM team_member WHERE is_group = ? AND name = ?", is_group, name);
     while (rows.next()) {
       Team& team = found[rows.get_string(0)];
       (is_group ? team.groups : team.members).push_back({.name = name, .is_admin = rows.get_bool(1)});

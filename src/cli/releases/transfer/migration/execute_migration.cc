@@ -9,29 +9,30 @@
 
 #include "base/system/file.h"
 #include "base/text/table.h"
+#include "cli/i18n.h"
 #include "cli/releases/transfer/import_target.h"
-#include "cli/releases/transfer/migration/migration.h"
+#include "cli/releases/transfer/migration/mapping_migrator.h"
 #include "cli/releases/transfer/migration/migrate_access.h"
 #include "cli/releases/transfer/migration/migrate_configs.h"
-#include "cli/releases/transfer/migration/mapping_migrator.h"
+#include "cli/releases/transfer/migration/migration.h"
 #include "cli/releases/transfer/migration/migration_context.h"
 #include "cli/releases/transfer/verify_import.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "importers/nacos_client.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/migration.h"
 #include "contract/scopes/environments.h"
+#include "importers/nacos_client.h"
 
 namespace cc::cli {
 namespace {
 
 Result<> validate_migration_options(const Session& session, const ImportOptions& options) {
   if (options.as_drafts || options.show_diff || options.change_request.is_set() || options.split_by_application ||
-      options.allow_split || session.no_wait || !options.format_overrides.empty() || !options.read_options.include_glob.empty()) {
+      options.allow_split || session.no_wait || !options.format_overrides.empty() ||
+      !options.read_options.include_glob.empty()) {
     return usage_error(
         tr("a plan cannot be used with --draft, --diff, --change-request, --by-application, --in-parts, "
-                   "--no-wait, --format or --include"));
+           "--no-wait, --format or --include"));
   }
   return {};
 }
@@ -45,8 +46,8 @@ Result<> check_target_rules(MigrationContext& context) {
       if (planned.target != target.name || (target.approvals == 0 && !target.frozen_until)) continue;
       return fail(Code::conflict,
                   tr("{} needs approvals or is frozen, and a migration does not open change requests; nothing "
-                             "was changed. Have the plan reviewed, and add --emergency REASON",
-                             target.name));
+                     "was changed. Have the plan reviewed, and add --emergency REASON",
+                     target.name));
     }
   }
   return {};
@@ -57,15 +58,14 @@ void select_configs(MigrationContext& context, EnvironmentMigration& environment
   std::erase_if(environment.source.configs, [&](const importers::SourceConfig& config) {
     environment.source_addresses.insert(environment.target_address(config).to_string());
     if (is_excluded(context.plan, config)) return true;
-    const bool has_shared_name =
-        context.plan.kind == importers::SourceKind::apollo && config.source_name.starts_with(context.plan.shared_application + "+");
+    const bool has_shared_name = context.plan.kind == importers::SourceKind::apollo &&
+                                 config.source_name.starts_with(context.plan.shared_application + "+");
     const std::string problem =
         has_shared_name ? tr("all applications would read these configs here: add them to `exclude`")
         : context.plan.applications.contains(config.application)
             ? describe_import_problem(config, environment.name, sources)
-            : tr(
-                  "the plan does not include the application {}: add it to `applications`, or its configs to `exclude`",
-                  config.application);
+            : tr("the plan does not include the application {}: add it to `applications`, or its configs to `exclude`",
+                 config.application);
     sources.emplace(config.path(), config.source_name);
     if (!problem.empty()) context.report.problems[problem].insert(config.source_name);
     return !problem.empty();
@@ -96,7 +96,8 @@ class Migrator {
       if (planned.target.empty()) continue;
       const WaitIndicator waiting(tr("reading {}", escape_for_terminal(name)));
       EnvironmentMigration environment{.name = planned.target, .description = planned.description};
-      TRY(environment.source, importers::list_source_environment(plan, name, credentials_, mappings_.planned_mappings()));
+      TRY(environment.source,
+          importers::list_source_environment(plan, name, credentials_, mappings_.planned_mappings()));
       select_configs(context_, environment);
       if (existing_.contains(planned.target)) TRYV(load_target_environment(context_.session, environment));
       TRYV(mappings_.check_conflicts(environment));
@@ -115,7 +116,8 @@ class Migrator {
     for (const auto& [name, environment] : environments_) {
       for (const importers::SourceConfig& config : environment.source.configs) {
         table.add_row({config.source_name, environment.target_address(config).to_string()});
-        configs.push_back({{"source", config.source_name}, {"address", environment.target_address(config).to_string()}});
+        configs.push_back(
+            {{"source", config.source_name}, {"address", environment.target_address(config).to_string()}});
       }
     }
     boost::json::object json = context_.report.to_json();
@@ -128,12 +130,13 @@ class Migrator {
   Result<> execute() {
     for (const auto& [name, environment] : environments_) {
       const EnvironmentUpdate created{.name = environment.name, .description = environment.description};
-      TRY(const bool exists, context_.ensure_exists("environment/" + environment.name, existing_.contains(environment.name),
-                                         context_.make_request_action(contract::kPutEnvironment, created)));
+      TRY(const bool exists,
+          context_.ensure_exists("environment/" + environment.name, existing_.contains(environment.name),
+                                 context_.make_request_action(contract::kPutEnvironment, created)));
       if (!exists) {
         return fail(Code::not_found, tr("the environment {} is missing here: remove it from `to` in the plan, "
-                                                "or restore everything that was deleted with --force",
-                                                escape_for_terminal(environment.name)));
+                                        "or restore everything that was deleted with --force",
+                                        escape_for_terminal(environment.name)));
       }
     }
     TRYV(migrate_ownership(context_, password_hashes_, environments_));
@@ -166,8 +169,8 @@ Result<VerificationReport> verify_plan(const MigrationContext& context, const im
     source.options = context.options.source;
     if (!planned.admin_service_url.empty()) source.options.verify_server_url = planned.config_service_url;
     source.source = {.kind = context.plan.kind,
-                    .options = importers::make_source_options(context.plan, name, credentials),
-                    .exclude_patterns = context.plan.exclude};
+                     .options = importers::make_source_options(context.plan, name, credentials),
+                     .exclude_patterns = context.plan.exclude};
   }
   return verify_migration(context.session, sources, left_behind);
 }
@@ -177,12 +180,11 @@ Result<int> finish_migration(const MigrationContext& context, const importers::S
   Result<VerificationReport> verification = verify_plan(context, credentials);
   boost::json::object json = context.report.to_json();
   if (verification) json["verification"] = verification->json;
-  TRYV(context.session.print(json, [&] { return context.report.to_text() + (verification ? verification->text : ""); }));
-  if (!verification)
-    return fail(std::move(verification).error().with_context(tr("the migration is not verified")));
+  TRYV(
+      context.session.print(json, [&] { return context.report.to_text() + (verification ? verification->text : ""); }));
+  if (!verification) return fail(std::move(verification).error().with_context(tr("the migration is not verified")));
   if (!context.report.problems.empty())
-    return fail(Code::conflict,
-                tr("the migration is not complete: review what was not moved, then run it again"));
+    return fail(Code::conflict, tr("the migration is not complete: review what was not moved, then run it again"));
   return verification->passed ? 0 : 1;
 }
 
@@ -194,7 +196,8 @@ Result<int> execute_migration(Session& session, ImportOptions options) {
   if (!parsed) return usage_error(std::move(parsed).error());
   TRYV(validate_migration_options(session, options));
   importers::MigrationPlan& plan = *parsed;
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(), options.source.exclude_patterns.end());
+  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(),
+                      options.source.exclude_patterns.end());
   options.source.product = plan.product_name();
   options.source.shared_application = plan.shared_application;
   if (options.source.user.empty()) options.source.user = plan.user;

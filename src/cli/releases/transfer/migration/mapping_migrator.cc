@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
-#include "importers/nacos_client.h"
+#include "cli/terminal.h"
 #include "contract/configs/mappings.h"
+#include "importers/nacos_client.h"
 
 namespace cc::cli {
 namespace {
@@ -21,12 +21,13 @@ std::string mapping_mark(const Mapping& mapping) {
 
 }  // namespace
 
-MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current) : context_(context), current_(std::move(current)) {
+MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current)
+    : context_(context), current_(std::move(current)) {
   std::map<std::string, Mapping> result;  // by mark
   for (const Mapping& mapping : current_.list()) {
     const std::string mark = mapping_mark(mapping);
-    const bool was_dropped = mapping.kind == MappingKind::nacos_group && !context.plan.mappings.contains(mapping.name) &&
-                             context.marks.get(mark) == mapping.target;
+    const bool was_dropped = mapping.kind == MappingKind::nacos_group &&
+                             !context.plan.mappings.contains(mapping.name) && context.marks.get(mark) == mapping.target;
     if (was_dropped && context.options.prune) {
       changes_.push_back({{mapping.kind, mapping.name, ""}, mapping.target});
       continue;
@@ -57,14 +58,17 @@ Result<> MappingMigrator::check_conflicts(const EnvironmentMigration& environmen
   if (context_.plan.kind != importers::SourceKind::nacos || context_.options.force) return {};
   for (const importers::SourceConfig& config : environment.source.configs) {
     ConfigAddress address = environment.target_address(config);
-    address.application = current_.resolve_nacos_application(importers::nacos_group(config), importers::nacos_data_id(config));
+    address.application =
+        current_.resolve_nacos_application(importers::nacos_group(config), importers::nacos_data_id(config));
     if (address.application == config.application) continue;
     const std::string address_text = address.to_string();
     const auto imported = environment.migrated_by_address.find(address_text);
-    if (imported == environment.migrated_by_address.end() ? environment.target_md5_by_address.contains(address_text) : imported->second.modified_locally) {
+    if (imported == environment.migrated_by_address.end() ? environment.target_md5_by_address.contains(address_text)
+                                                          : imported->second.modified_locally) {
       return fail(Code::conflict, tr("{} was changed here, and the plan would give its clients the old "
-                                             "server's content in {}. Map it to {} in the plan, or add --force",
-                                             escape_for_terminal(address_text), escape_for_terminal(config.application), escape_for_terminal(address.application)));
+                                     "server's content in {}. Map it to {} in the plan, or add --force",
+                                     escape_for_terminal(address_text), escape_for_terminal(config.application),
+                                     escape_for_terminal(address.application)));
     }
   }
   return {};
@@ -74,7 +78,8 @@ Result<> MappingMigrator::apply() {
   ProgressBar progress(tr("mappings"), changes_.size());
   for (const auto& [desired, current_target] : changes_) {
     if (desired.target != current_target) {
-      if (Result<> sent = put_mapping(desired); !sent) return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
+      if (Result<> sent = put_mapping(desired); !sent)
+        return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
       ++context_.report.other_change_count;
     }
     TRYV(context_.marks.set(mapping_mark(desired), desired.target));
@@ -96,7 +101,8 @@ Result<> MappingMigrator::put_mapping(const Mapping& mapping) {
   TRY(const auto result, api_client::parse_response(contract::kPutMapping, response));
   if (!result.preview.impacts.empty()) {
     TRYV(session.confirm(tr("map {} to {}, although instances read {}", escape_for_terminal(mapping.name),
-                                    escape_for_terminal(mapping.target), escape_for_terminal(result.preview.impacts.front().address))));
+                            escape_for_terminal(mapping.target),
+                            escape_for_terminal(result.preview.impacts.front().address))));
   }
   return context_.make_request_action(contract::kPutMapping, mapping)();
 }

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "cli/terminal.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "contract/identity/access_keys.h"
 #include "contract/identity/teams.h"
 #include "contract/identity/users.h"
@@ -28,7 +28,8 @@ bool has_local_configs(const EnvironmentMigration& environment, const std::strin
   for (auto it = environment.target_md5_by_address.lower_bound(prefix);
        it != environment.target_md5_by_address.end() && it->first.starts_with(prefix); ++it) {
     const auto imported = environment.migrated_by_address.find(it->first);
-    if (imported == environment.migrated_by_address.end() || !is_same_migration_source(imported->second.source, environment.source.source_id))
+    if (imported == environment.migrated_by_address.end() ||
+        !is_same_migration_source(imported->second.source, environment.source.source_id))
       return true;
   }
   return false;
@@ -37,8 +38,9 @@ bool has_local_configs(const EnvironmentMigration& environment, const std::strin
 // Creates users or teams, and returns those that can be used. One that only has the same name here is somebody else.
 // The free names are claimed first, so that a move knows its own ones after an interruption.
 template <class Planned>
-Result<NameSet> create_principals(MigrationContext& context, const std::string& kind, const std::map<std::string, Planned>& planned,
-                             const NameSet& existing, const std::function<Result<>(const std::string&)>& create) {
+Result<NameSet> create_principals(MigrationContext& context, const std::string& kind,
+                                  const std::map<std::string, Planned>& planned, const NameSet& existing,
+                                  const std::function<Result<>(const std::string&)>& create) {
   for (const auto& [name, entry] : planned) {
     if (!entry.use_existing && !existing.contains(name)) TRYV(context.marks.set(claim_mark(kind, name), "yes"));
   }
@@ -54,7 +56,7 @@ Result<NameSet> create_principals(MigrationContext& context, const std::string& 
     } else if (!is_created_by_migration(context.marks, kind, name)) {
       context.report
           .problems[tr("the name is taken here. If it is the same user or team, add `existing: true` in the "
-                               "plan; otherwise remove it there")]
+                       "plan; otherwise remove it there")]
           .insert(mark);
     } else {
       TRY(const bool exists, context.ensure_exists(mark, existing.contains(name), [&] { return create(name); }));
@@ -70,17 +72,19 @@ Result<NameSet> create_principals(MigrationContext& context, const std::string& 
 }
 
 // The verification knows no passwords, so it cannot find these.
-void report_changed_logins(MigrationContext& context, const NameSet& existing, const std::map<std::string, std::string>& password_hashes) {
+void report_changed_logins(MigrationContext& context, const NameSet& existing,
+                           const std::map<std::string, std::string>& password_hashes) {
   for (const auto& [name, hash] : password_hashes) {
     if (!hash.empty() && !existing.contains(name) && !context.plan.users.contains(name))
       context.report.notes[tr("these users are not in the plan, so their clients cannot log in here")].insert(name);
   }
   for (const auto& [name, digest] : context.marks.list_by_prefix("password/")) {
     if (!existing.contains(name) || !context.plan.users.contains(name)) continue;
-    if (const auto current = password_hashes.find(name); current == password_hashes.end() || sha256_hex(current->second) != digest)
+    if (const auto current = password_hashes.find(name);
+        current == password_hashes.end() || sha256_hex(current->second) != digest)
       context.report
           .notes[tr("since these users were migrated, Nacos has deleted them or changed their passwords. Make "
-                            "the same changes here")]
+                    "the same changes here")]
           .insert(name);
   }
 }
@@ -91,8 +95,9 @@ Result<NameSet> migrate_users(MigrationContext& context, const std::map<std::str
   return create_principals(context, "user", context.plan.users, existing, [&](const std::string& name) -> Result<> {
     const auto found = password_hashes.find(name);
     const std::string hash = found == password_hashes.end() ? "" : found->second;
-    TRYV(context.session.call(contract::kPutUser,
-                          {.name = name, .display_name = context.plan.users.at(name).display_name, .password_hash = hash}));
+    TRYV(context.session.call(
+        contract::kPutUser,
+        {.name = name, .display_name = context.plan.users.at(name).display_name, .password_hash = hash}));
     if (!hash.empty()) return context.marks.set("password/" + name, sha256_hex(hash));
     context.report.notes[tr("these users need a password: config-center user password NAME")].insert(name);
     return {};
@@ -114,7 +119,8 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
   for (const auto& [name, planned] : context.plan.applications) {
     progress.advance();
     const std::string mark = "application/" + name;
-    if (existing.contains(name) && context.marks.get(mark).empty() && belongs_to_other_team(context, existing[name], teams)) {
+    if (existing.contains(name) && context.marks.get(mark).empty() &&
+        belongs_to_other_team(context, existing[name], teams)) {
       context.report
           .problems[tr(
               "these applications belong to the team {} here, which would get their configs. If that is intended, make "
@@ -123,14 +129,18 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
           .insert(name);
       continue;
     }
-    TRY(const bool exists, context.ensure_exists(mark, existing.contains(name), context.make_request_action(contract::kPutApplication, {.name = name})));
+    TRY(const bool exists,
+        context.ensure_exists(mark, existing.contains(name),
+                              context.make_request_action(contract::kPutApplication, {.name = name})));
     if (!exists) continue;
     const Application& current = context.applications.emplace(name, existing[name]).first->second;
-    TRYV(context.reconcile(mark + "/description", planned.description, current.description,
-                   context.make_request_action(contract::kPutApplication, {.name = name, .description = planned.description})));
+    TRYV(context.reconcile(
+        mark + "/description", planned.description, current.description,
+        context.make_request_action(contract::kPutApplication, {.name = name, .description = planned.description})));
     if (planned.team.empty() || teams.contains(planned.team))
-      TRYV(context.reconcile(mark + "/team", planned.team, current.team,
-                     context.make_request_action(contract::kPutApplication, {.name = name, .team = planned.team})));
+      TRYV(context.reconcile(
+          mark + "/team", planned.team, current.team,
+          context.make_request_action(contract::kPutApplication, {.name = name, .team = planned.team})));
   }
   return {};
 }
@@ -147,17 +157,21 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Name
   for (const TeamMember& member : team.members)
     existing[member.name] = member.is_admin ? "admin" : "member";
   for (const auto& [user, current] : existing) {
-    const std::string desired = planned.admins.contains(user) ? "admin" : planned.members.contains(user) ? "member" : "";
+    const std::string desired = planned.admins.contains(user)    ? "admin"
+                                : planned.members.contains(user) ? "member"
+                                                                 : "";
     if (!desired.empty() && !users.contains(user)) continue;
-    TRYV(context.reconcile(fmt::format("team/{}/member/{}", team.name, user), desired, current,
-                   context.make_request_action(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
-                          {.team = {team.name}, .user = user, .admin = desired == "admin"})));
+    TRYV(context.reconcile(
+        fmt::format("team/{}/member/{}", team.name, user), desired, current,
+        context.make_request_action(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
+                                    {.team = {team.name}, .user = user, .admin = desired == "admin"})));
   }
   return {};
 }
 
 // Likewise, in the environments that move.
-Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSet& teams, const EnvironmentMigrations& environments) {
+Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSet& teams,
+                       const EnvironmentMigrations& environments) {
   std::set<Grant> desired;
   for (Grant grant : context.plan.teams.at(team.name).roles) {
     Scope& scope = grant.scope;
@@ -174,18 +188,20 @@ Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSe
     const auto target = environments.find(environment);
     if (target == environments.end()) continue;
     const auto change = [&]() -> Result<> {
-      if (!desired.contains(grant)) return context.make_request_action(contract::kRevokeTeamRole, {{team.name}, grant})();
+      if (!desired.contains(grant))
+        return context.make_request_action(contract::kRevokeTeamRole, {{team.name}, grant})();
       if (application.empty() && scope_team.empty() && has_local_configs(target->second, "")) {
         return fail(Code::conflict,
                     tr("these roles would also cover the other configs of the environment. List their "
-                               "applications in the plan, or if that is intended: config-center team grant TEAM ROLE "
-                               "--environment NAME --all-applications"));
+                       "applications in the plan, or if that is intended: config-center team grant TEAM ROLE "
+                       "--environment NAME --all-applications"));
       }
       return context.make_request_action(contract::kGrantTeamRole, {{team.name}, grant})();
     };
     const std::string scope_name = scope_team.empty() ? application : "team/" + scope_team;
-    TRYV(context.reconcile(fmt::format("team/{}/role/{}/{}/{}", team.name, to_string(grant.role), environment, scope_name),
-                   desired.contains(grant) ? "yes" : "", existing.contains(grant) ? "yes" : "", change));
+    TRYV(context.reconcile(
+        fmt::format("team/{}/role/{}/{}/{}", team.name, to_string(grant.role), environment, scope_name),
+        desired.contains(grant) ? "yes" : "", existing.contains(grant) ? "yes" : "", change));
   }
   return {};
 }
@@ -196,22 +212,23 @@ Result<> migrate_shared_configs(MigrationContext& context, const std::string& te
   for (const std::string& config : context.plan.teams.at(team).shared_configs) {
     TRYV(context.reconcile(
         "owner/" + config, team, shared->second.config_teams[config],
-        context.make_request_action(contract::kPutApplication, {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
+        context.make_request_action(contract::kPutApplication,
+                                    {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
   }
   return {};
 }
 
 // The server keeps a secret revoked that was revoked once.
 Result<> migrate_access_keys(MigrationContext& context, const std::string& environment, const std::string& application,
-                          const importers::ClientAuthInfo& access) {
+                             const importers::ClientAuthInfo& access) {
   const std::string prefix = fmt::format("key/{}/{}/", environment, application);
   NameSet valid;
   for (const auto& [id, secret] : access.secrets_by_key_id) {
     const auto add = [&]() -> Result<> {
       TRY(const auto created, context.session.call(contract::kCreateAccessKey, {.application = application,
-                                                                      .environment = environment,
-                                                                      .description = "imported from Apollo",
-                                                                      .apollo_secret = secret}));
+                                                                                .environment = environment,
+                                                                                .description = "imported from Apollo",
+                                                                                .apollo_secret = secret}));
       valid.insert(created.key.id);
       if (created.key.revoked) context.report.add_locally_modified(prefix + created.key.id);
       context.report.other_change_count += context.marks.get(prefix + created.key.id).empty() ? 1 : 0;
@@ -230,22 +247,22 @@ Result<> migrate_access_keys(MigrationContext& context, const std::string& envir
   return {};
 }
 
-Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigration& environment, const std::string& application,
-                             bool allow) {
+Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigration& environment,
+                                const std::string& application, bool allow) {
   const std::vector<std::string>& open = context.applications.at(application).anonymous_read_environments;
   const bool is_open = std::ranges::find(open, environment.name) != open.end();
-  TRYV(context.reconcile(fmt::format("anonymous-read/{}/{}", environment.name, application), allow ? "yes" : "",
-                 is_open ? "yes" : "", [&]() -> Result<> {
-                   if (allow && has_local_configs(environment, application)) {
-                     return fail(
-                         Code::conflict,
-                         tr("anyone could then also read the other configs that the application has here. If "
-                                    "that is intended: config-center app set NAME --anonymous-read ENVIRONMENT"));
-                   }
-                   return context.make_request_action(contract::kPutApplication,
-                                 {.name = application,
-                                  .anonymous_read = std::map<std::string, bool>{{environment.name, allow}}})();
-                 }));
+  TRYV(context.reconcile(
+      fmt::format("anonymous-read/{}/{}", environment.name, application), allow ? "yes" : "", is_open ? "yes" : "",
+      [&]() -> Result<> {
+        if (allow && has_local_configs(environment, application)) {
+          return fail(Code::conflict,
+                      tr("anyone could then also read the other configs that the application has here. If "
+                         "that is intended: config-center app set NAME --anonymous-read ENVIRONMENT"));
+        }
+        return context.make_request_action(
+            contract::kPutApplication,
+            {.name = application, .anonymous_read = std::map<std::string, bool>{{environment.name, allow}}})();
+      }));
   return {};
 }
 
@@ -256,7 +273,7 @@ bool is_created_by_migration(const ImportMarkStore& marks, const std::string& ki
 }
 
 Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,
-                     const EnvironmentMigrations& environments) {
+                           const EnvironmentMigrations& environments) {
   TRY(const NameSet users, migrate_users(context, password_hashes));
   TRY(const NameSet teams_before, list_names(context.session, contract::kListTeams));
   const auto add_team = [&](const std::string& name) {
@@ -282,7 +299,8 @@ Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigra
     progress.advance();
     if (!context.applications.contains(application)) continue;
     TRYV(migrate_access_keys(context, environment.name, application, access));
-    TRYV(migrate_anonymous_read(context, environment, application, context.allows_anonymous_read(environment, application)));
+    TRYV(migrate_anonymous_read(context, environment, application,
+                                context.allows_anonymous_read(environment, application)));
   }
   return context.marks.flush();
 }

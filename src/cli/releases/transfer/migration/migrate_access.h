@@ -14,7 +14,7 @@ bool is_created_by_migration(const ImportMarkStore& marks, const std::string& ki
 
 // Users, teams, applications and roles. Fills MigrationContext::applications.
 Result<> migrate_ownership(MigrationContext& context, const std::map<std::string, std::string>& password_hashes,
-                     const EnvironmentMigrations& environments);
+                           const EnvironmentMigrations& environments);
 
 // Access keys, and reading without one.
 Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigration& environment);

@@ -13,10 +13,10 @@
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
 #include "cli/address.h"
+#include "cli/i18n.h"
 #include "cli/releases/transfer/gray_importer.h"
 #include "cli/releases/transfer/import_request.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 #include "contract/scopes/applications.h"
 #include "net/http/errors.h"
@@ -73,9 +73,11 @@ class ConfigMigrator {
       for (const auto& [name, description] : application.cluster_descriptions) {
         if (name == importers::kDefaultCluster || !context_.applications.contains(application.id)) continue;
         TRY(const bool exists,
-            context_.ensure_exists(fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
-                        existing.contains({application.id, name}),
-                        context_.make_request_action(contract::kPutCluster, {{environment_.name, application.id, name}, description})));
+            context_.ensure_exists(
+                fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
+                existing.contains({application.id, name}),
+                context_.make_request_action(contract::kPutCluster,
+                                             {{environment_.name, application.id, name}, description})));
         if (!exists) missing_clusters_.emplace(application.id, name);
       }
     }
@@ -106,7 +108,8 @@ class ConfigMigrator {
     const std::span released(batch.begin(), unreleased.begin());
     for (importers::SourceConfig& config : released) {
       // Clients without a credential get no secret config, and only they can decrypt this one.
-      if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application)) config.is_secret = false;
+      if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application))
+        config.is_secret = false;
       std::vector<ErrorValue> reason;
       importers::fall_back_to_text_if_invalid(config, reason);
       if (!reason.empty())
@@ -148,8 +151,7 @@ class ConfigMigrator {
   }
 
   void report_truncated_history(const std::string& scope) {
-    context_.report.notes[tr("some earlier releases are not migrated, such as those that are too large")].insert(
-        scope);
+    context_.report.notes[tr("some earlier releases are not migrated, such as those that are too large")].insert(scope);
   }
 
   Result<> send(ConfigTree tree) {
@@ -170,13 +172,11 @@ class ConfigMigrator {
     for (const contract::ImportConflict& conflict : outcome.conflicts) {
       report
           .problems[tr("these have changed on both sides, or have a different origin here. Make them match, "
-                               "add them to `exclude`, or overwrite all changes with --force")]
+                       "add them to `exclude`, or overwrite all changes with --force")]
           .insert(conflict.address);
     }
     for (const std::string& source : outcome.other_sources)
-      report
-          .notes[tr("this environment also has configs from {}: clients get the configs from all sources",
-                            source)]
+      report.notes[tr("this environment also has configs from {}: clients get the configs from all sources", source)]
           .insert(environment_.name);
     return {};
   }
@@ -187,7 +187,8 @@ class ConfigMigrator {
     const std::string address_text = address.to_string();
     for (const Error& error : config.unsupported_features)
       context_.report.problems[localize_error(error)].insert(address_text);
-    const bool is_equal = config.is_released ? synced_addresses_.contains(address_text) : !environment_.target_md5_by_address.contains(address_text);
+    const bool is_equal = config.is_released ? synced_addresses_.contains(address_text)
+                                             : !environment_.target_md5_by_address.contains(address_text);
     if (config.gray_releases && (is_equal || config.gray_releases->empty()))
       TRYV(context_.check_step_result(address_text, grays_.sync(address, *config.gray_releases, config.is_secret)));
     return is_equal || !config.draft_content ? migrate_draft(address, config) : Result<>();
@@ -197,16 +198,20 @@ class ConfigMigrator {
     const auto found = drafts_.find(address.to_string());
     const Draft existing = found == drafts_.end() ? Draft() : found->second;
     const contract::Precondition unchanged = contract::make_precondition(existing.revision);
-    TRYV(
-        context_.reconcile("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "", existing.md5, [&]() -> Result<> {
-          if (!config.draft_content)
-            return context_.make_request_action(contract::kDiscardDraft, {.address = address, .force = true, .if_match = unchanged.if_match})();
-          TRYV(context_.session.call(
-              contract::kSaveDraft,
-              {.address = address, .content = *config.draft_content, .allow_empty = true, .force = true, .precondition = unchanged}));
-          ++counts_.drafts;
-          return {};
-        }));
+    TRYV(context_.reconcile("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "",
+                            existing.md5, [&]() -> Result<> {
+                              if (!config.draft_content)
+                                return context_.make_request_action(
+                                    contract::kDiscardDraft,
+                                    {.address = address, .force = true, .if_match = unchanged.if_match})();
+                              TRYV(context_.session.call(contract::kSaveDraft, {.address = address,
+                                                                                .content = *config.draft_content,
+                                                                                .allow_empty = true,
+                                                                                .force = true,
+                                                                                .precondition = unchanged}));
+                              ++counts_.drafts;
+                              return {};
+                            }));
     return {};
   }
 
@@ -229,27 +234,30 @@ class ConfigMigrator {
     for (const std::string& address : obsolete)
       fmt::print(stderr, "{}", tr("to be deleted: {}\n", escape_for_terminal(address)));
     TRYV(context_.session.confirm(tr_plural(obsolete.size(), "delete {} config that is not in {}",
-                                                "delete {} configs that are not in {}", obsolete.size(),
-                                                escape_for_terminal(environment_.source.source_id))));
+                                            "delete {} configs that are not in {}", obsolete.size(),
+                                            escape_for_terminal(environment_.source.source_id))));
     ConfigTree tree;
     for (const std::string& address_text : obsolete) {
       TRY(const ConfigAddress address, parse_config_address(address_text));
       TRYV(grays_.sync(address, {}, false));
       tree.manifest.configs[address_text.substr(environment_.name.size() + 1)].removed = true;
-      if (tree.manifest.configs.size() == kMaxBatchConfigs || address_text == obsolete.back()) TRYV(send(std::exchange(tree, {})));
+      if (tree.manifest.configs.size() == kMaxBatchConfigs || address_text == obsolete.back())
+        TRYV(send(std::exchange(tree, {})));
     }
     return {};
   }
 
-  std::string format_target_address(const importers::SourceConfig& config) const { return environment_.target_address(config).to_string(); }
+  std::string format_target_address(const importers::SourceConfig& config) const {
+    return environment_.target_address(config).to_string();
+  }
 
   MigrationContext& context_;
   const EnvironmentMigration& environment_;
   MigrationReport::Counts& counts_;
   GrayReleaseImporter grays_;
   ImportOptions options_;
-  std::set<std::string> source_addresses_;                                 // addresses
-  std::set<std::string> synced_addresses_;                                   // the addresses that have the old server's content
+  std::set<std::string> source_addresses_;                          // addresses
+  std::set<std::string> synced_addresses_;                          // the addresses that have the old server's content
   std::set<std::pair<std::string, std::string>> missing_clusters_;  // with their applications
   std::map<std::string, Draft> drafts_;
 };
@@ -257,7 +265,8 @@ class ConfigMigrator {
 }  // namespace
 
 Result<> migrate_configs(MigrationContext& context, const EnvironmentMigration& environment) {
-  TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(context.session, context.marks, environment.name, context.options.force));
+  TRY(GrayReleaseImporter grays,
+      GrayReleaseImporter::create(context.session, context.marks, environment.name, context.options.force));
   return ConfigMigrator(context, environment, std::move(grays)).run();
 }
 

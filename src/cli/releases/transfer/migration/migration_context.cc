@@ -9,8 +9,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
-#include "cli/table_output.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 
 namespace cc::cli {
 namespace {
@@ -24,7 +24,8 @@ std::string format_reasons(const MigrationReport::NamesByReason& names_by_reason
   std::string out;
   std::size_t count = 0;
   for (const auto& [reason, names] : names_by_reason) {
-    if (count++ == kMaxReasons) return out + tr("and {} more; -o json lists all\n", names_by_reason.size() - kMaxReasons);
+    if (count++ == kMaxReasons)
+      return out + tr("and {} more; -o json lists all\n", names_by_reason.size() - kMaxReasons);
     std::vector<std::string> sample;
     std::copy_n(names.begin(), std::min(names.size(), kMaxNames), std::back_inserter(sample));
     out += fmt::format("{}\n  {}{}\n", escape_for_terminal(are_problems ? tr("not moved: {}", reason) : reason),
@@ -49,15 +50,15 @@ void MigrationReport::add_locally_modified(const std::string& name) {
 
 std::string MigrationReport::to_text() const {
   const std::string reasons = format_reasons(problems, true) + format_reasons(notes, false);
-  TextTable table(
-      translate_headers({"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));
+  TextTable table(translate_headers(
+      {"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));
   for (const auto& [name, stats] : counts_by_environment)
     table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.earlier_releases, stats.drafts,
-                    stats.gray_releases));
+                           stats.gray_releases));
   return reasons + (counts_by_environment.empty()
                         ? ""
-                        : table.render() + tr("other changes, such as to users, teams and access keys: {}\n",
-                                                       other_change_count));
+                        : table.render() +
+                              tr("other changes, such as to users, teams and access keys: {}\n", other_change_count));
 }
 
 boost::json::object MigrationReport::to_json() const {
@@ -73,12 +74,14 @@ boost::json::object MigrationReport::to_json() const {
           {"other_changes", other_change_count}};
 }
 
-bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const {
-  return !environment.source.auth_by_application.at(application).needs_credential && plan.applications.at(application).anonymous_read;
+bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environment,
+                                             const std::string& application) const {
+  return !environment.source.auth_by_application.at(application).needs_credential &&
+         plan.applications.at(application).anonymous_read;
 }
 
-Result<bool> MigrationContext::reconcile(const std::string& name, const std::string& desired, const std::string& current,
-                            const std::function<Result<>()>& apply) {
+Result<bool> MigrationContext::reconcile(const std::string& name, const std::string& desired,
+                                         const std::string& current, const std::function<Result<>()>& apply) {
   if (current != desired) {
     if (desired.empty() && marks.get(name).empty()) return false;  // no move has brought it
     if (!options.force && marks.get(name) != mark_digest(current)) {

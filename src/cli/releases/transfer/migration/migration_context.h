@@ -14,8 +14,8 @@
 #include "cli/releases/transfer/import_mark_store.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/session.h"
-#include "importers/migration/source_environment.h"
 #include "importers/migration/plan.h"
+#include "importers/migration/source_environment.h"
 #include "model/migration.h"
 
 namespace cc::cli {
@@ -42,9 +42,9 @@ struct MigrationReport {
 // One environment, in the old server and here before this run.
 struct EnvironmentMigration {
   std::string name, description;
-  importers::SourceEnvironment source{};                   // only the configs that the plan selects
-  std::set<std::string> source_addresses{};                    // the addresses of all its configs
-  std::map<std::string, std::string> target_md5_by_address{};         // of the configs here, by address
+  importers::SourceEnvironment source{};                        // only the configs that the plan selects
+  std::set<std::string> source_addresses{};                     // the addresses of all its configs
+  std::map<std::string, std::string> target_md5_by_address{};   // of the configs here, by address
   std::map<std::string, MigratedConfig> migrated_by_address{};  // by address
 
   ConfigAddress target_address(const importers::SourceConfig& config) const {
@@ -62,10 +62,10 @@ struct MigrationContext {
   MigrationReport report{};
   std::map<std::string, Application> applications{};  // those of the plan that exist here
 
-  // Brings one fact, such as the team of an application, from `current` to `desired`, unless it was changed here since a
-  // move has set it. "" means that it does not exist. Returns whether it is as wanted now.
+  // Brings one fact, such as the team of an application, from `current` to `desired`, unless it was changed here since
+  // a move has set it. "" means that it does not exist. Returns whether it is as wanted now.
   Result<bool> reconcile(const std::string& name, const std::string& desired, const std::string& current,
-                     const std::function<Result<>()>& apply);
+                         const std::function<Result<>()>& apply);
   // The same for a fact that is true or false.
   Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& create) {
     return reconcile(name, "yes", exists ? "yes" : "", create);
@@ -78,7 +78,7 @@ struct MigrationContext {
   // A change for reconcile().
   template <class Request, class Response>
   std::function<Result<>()> make_request_action(const contract::Operation<Request, Response>& operation,
-                               const std::type_identity_t<Request>& request) {
+                                                const std::type_identity_t<Request>& request) {
     return make_request_action(api_client::make_request(operation, request));
   }
   std::function<Result<>()> make_request_action(http::ClientRequest request);
@@ -86,7 +86,8 @@ struct MigrationContext {
 
 // The names of all environments, applications, teams or users.
 template <class Item>
-Result<std::set<std::string>> list_names(Session& session, const contract::Operation<PageRequest, Page<Item>>& operation) {
+Result<std::set<std::string>> list_names(Session& session,
+                                         const contract::Operation<PageRequest, Page<Item>>& operation) {
   TRY(const auto items, session.list_all(operation));
   std::set<std::string> names;
   for (const Item& item : items)

@@ -12,18 +12,18 @@
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "cli/i18n.h"
 #include "cli/releases/transfer/import_target.h"
-#include "cli/releases/transfer/migration/migration.h"
 #include "cli/releases/transfer/migration/migrate_access.h"
+#include "cli/releases/transfer/migration/migration.h"
 #include "cli/releases/transfer/migration/migration_context.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/i18n.h"
-#include "importers/migration/planner.h"
 #include "contract/identity/teams.h"
 #include "contract/identity/users.h"
 #include "contract/scopes/applications.h"
 #include "contract/scopes/environments.h"
+#include "importers/migration/planner.h"
 
 namespace cc::cli {
 namespace {
@@ -36,11 +36,11 @@ Result<> check_plan_options(const ImportOptions& options) {
     return usage_error(tr("--plan needs the URL of a running Apollo or Nacos"));
   const bool has_all_environments = source.product == "nacos" || !source.user.empty();
   if (has_all_environments && !(options.target_scope.empty() && source.environment.empty()))
-    return usage_error(tr(
-        "the plan covers all environments: choose their targets in it, not with --to and --source-environment"));
+    return usage_error(
+        tr("the plan covers all environments: choose their targets in it, not with --to and --source-environment"));
   if (!has_all_environments && options.target_scope.empty() && source.environment.empty())
-    return usage_error(tr(
-        "for the Apollo portal, add --user with a super administrator; for a config service, add --to ENVIRONMENT"));
+    return usage_error(
+        tr("for the Apollo portal, add --user with a super administrator; for a config service, add --to ENVIRONMENT"));
   std::error_code error;
   if (!options.force && std::filesystem::exists(options.plan_file, error))
     return fail(Code::already_exists,
@@ -54,7 +54,7 @@ struct EnvironmentSize {
 
 // Reads each config, so that the plan can name what cannot come along.
 Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string& name,
-                                           const importers::SourceOptions& credentials, const NameMappings& mappings) {
+                                         const importers::SourceOptions& credentials, const NameMappings& mappings) {
   TRY(importers::SourceEnvironment old, importers::list_source_environment(plan, name, credentials, mappings));
   std::erase_if(old.configs, [&](const importers::SourceConfig& config) { return is_excluded(plan, config); });
   EnvironmentSize size;
@@ -73,13 +73,15 @@ Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string&
       size.gray_releases += config.gray_releases ? config.gray_releases->size() : 0;
       for (const Error& error : config.unsupported_features)
         add_skipped(localize_error(error));
-      if (const std::string problem = describe_import_problem(config, plan.environments.at(name).target, sources); !problem.empty())
+      if (const std::string problem = describe_import_problem(config, plan.environments.at(name).target, sources);
+          !problem.empty())
         add_skipped(problem);
-      if (config.is_secret && config.encrypted_data_key.empty() && !old.auth_by_application[config.application].needs_credential)
+      if (config.is_secret && config.encrypted_data_key.empty() &&
+          !old.auth_by_application[config.application].needs_credential)
         add_skipped(tr("reading it without a login. It becomes a secret config, so its clients need an access key"));
       if (config.content.size() > SizeLimits{}.max_content_bytes)
         add_skipped(tr("its size is {}; set server.max_content on the nodes to at least that",
-                         format_size(config.content.size())));
+                       format_size(config.content.size())));
       sources.emplace(config.path(), config.source_name);
     }
     progress.advance(batch.size());
@@ -114,7 +116,8 @@ Result<> annotate_name_conflicts(Session& session, const ImportMarkStore& marks,
 std::string format_apply_command(const ImportOptions& options) {
   const ImportSourceOptions& source = options.source;
   std::string command = "config-center apply " + options.plan_file;
-  if (source.product == "nacos" && !source.password_source.file.empty()) command += " --password-file " + source.password_source.file;
+  if (source.product == "nacos" && !source.password_source.file.empty())
+    command += " --password-file " + source.password_source.file;
   if (!source.token_file.empty()) command += " --token-file " + source.token_file;
   if (!source.ca_file.empty()) command += " --source-ca-file " + source.ca_file;
   return command;
@@ -128,15 +131,18 @@ Result<int> plan_migration(Session& session, const ImportOptions& options) {
   TRYV(marks.load());
   TRY(const std::set<std::string> environments, list_names(session, contract::kListEnvironments));
   TRY(const importers::SourceOptions source,
-      make_importer_options(options.source, options.source_path, make_import_target(session, {.environment = options.target_scope})));
+      make_importer_options(options.source, options.source_path,
+                            make_import_target(session, {.environment = options.target_scope})));
   TRY(const NameMappings mappings, source.target.load_mappings());
   MigrationPlan plan;
   {
     const WaitIndicator waiting(tr("reading {}", escape_for_terminal(options.source_path)));
-    TRY(plan, options.source.product == "nacos" ? importers::plan_nacos_migration(source, mappings, environments)
-                                             : importers::plan_apollo_migration(source, options.source.verify_server_url));
+    TRY(plan, options.source.product == "nacos"
+                  ? importers::plan_nacos_migration(source, mappings, environments)
+                  : importers::plan_apollo_migration(source, options.source.verify_server_url));
   }
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(), options.source.exclude_patterns.end());
+  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(),
+                      options.source.exclude_patterns.end());
   TRYV(annotate_name_conflicts(session, marks, plan));
 
   TextTable table(translate_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
@@ -146,11 +152,13 @@ Result<int> plan_migration(Session& session, const ImportOptions& options) {
       table.add_row({name, tr("stays behind"), "", "", ""});
       continue;
     }
-    TRY(const EnvironmentSize size, scan_environment(plan, name, source, importers::merge_planned_mappings(plan, mappings)));
+    TRY(const EnvironmentSize size,
+        scan_environment(plan, name, source, importers::merge_planned_mappings(plan, mappings)));
     environment.comments.emplace_back(
         tr("configs: {}, drafts: {}, gray releases: {}", size.configs, size.drafts, size.gray_releases));
-    table.add_row(make_row(name, environments.contains(environment.target) ? environment.target : tr("{} (new)", environment.target), size.configs,
-                    size.drafts, size.gray_releases));
+    table.add_row(make_row(
+        name, environments.contains(environment.target) ? environment.target : tr("{} (new)", environment.target),
+        size.configs, size.drafts, size.gray_releases));
     items.push_back({{"source", name}, {"to", environment.target}, {"configs", size.configs}});
   }
   for (const ErrorValue& reason : plan.not_migrated)
@@ -159,9 +167,9 @@ Result<int> plan_migration(Session& session, const ImportOptions& options) {
   TRYV(session.print({{"plan", options.plan_file}, {"environments", items}, {"left_behind", left_behind}}, [&] {
     return table.render() +
            tr("applications: {}, teams: {}, users: {}; nothing was changed\n", plan.applications.size(),
-                      plan.teams.size(), plan.users.size()) +
+              plan.teams.size(), plan.users.size()) +
            tr("Review and edit {}; what stays behind is listed at the end. Then run: {}\n", options.plan_file,
-                      format_apply_command(options));
+              format_apply_command(options));
   }));
   return 0;
 }

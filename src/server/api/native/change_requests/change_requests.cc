@@ -28,32 +28,37 @@ Result<std::optional<Revision>> seen_revision(const http::Request& http) {
 
 // The change request after a change, or the error of that change.
 Task<Result<ChangeRequestReply>> reply_with_request(ServiceContext& services, const RequestContext& ctx,
-                                           Result<service::ChangeRequestResult> result) {
+                                                    Result<service::ChangeRequestResult> result) {
   CO_TRYV(result);
   if (ctx.dry_run) co_return ChangeRequestReply{};
   auto current = co_await service::read_change_request(services, ctx, result->number);
-  if (!current) co_return fail(std::move(current).error().with_advice(errors::ChangeRequestWasChanged{.number = result->number}));
+  if (!current)
+    co_return fail(std::move(current).error().with_advice(errors::ChangeRequestWasChanged{.number = result->number}));
   co_return ChangeRequestReply{*std::move(current), {.replayed = result->replayed}};
 }
 
-Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const RequestContext& ctx, contract::NewChangeRequest params) {
+Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const RequestContext& ctx,
+                                              contract::NewChangeRequest params) {
   service::ChangeRequestUpdate change{.title = std::move(params.title),
                                       .description = std::move(params.description),
                                       .configs = std::move(params.configs)};
   if (!params.reviewers.empty()) change.reviewers = std::move(params.reviewers);
-  CO_TRY(const service::ChangeRequestResult result, co_await service::put_change_request(services, ctx, std::move(change)));
+  CO_TRY(const service::ChangeRequestResult result,
+         co_await service::put_change_request(services, ctx, std::move(change)));
   CO_TRY(ChangeRequestReply reply, co_await reply_with_request(services, ctx, result));
   if (!result.created && !ctx.dry_run) reply.head.status = 200;
   co_return reply;
 }
 
-Task<Result<ChangeRequestReply>> open_for_rollback(ServiceContext& services, const RequestContext& ctx, contract::RollbackProposal params) {
+Task<Result<ChangeRequestReply>> open_for_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                   contract::RollbackProposal params) {
   co_return co_await reply_with_request(services, ctx,
-                                   co_await service::open_rollback_request(services, ctx, std::move(params)));
+                                        co_await service::open_rollback_request(services, ctx, std::move(params)));
 }
 
 Task<Result<contract::ChangeRequestWithContent>> get_request(ServiceContext& services, const RequestContext& ctx,
-                                                             contract::ChangeRequestNumber target, http::Request& http) {
+                                                             contract::ChangeRequestNumber target,
+                                                             http::Request& http) {
   CO_TRY(auto found, co_await service::read_change_request_with_content(services, ctx, target.number));
   std::uint64_t bytes = 0;
   for (const contract::ProposedConfigDetails& config : found.configs) {
@@ -64,8 +69,8 @@ Task<Result<contract::ChangeRequestWithContent>> get_request(ServiceContext& ser
   co_return found;
 }
 
-Task<Result<ChangeRequestReply>> update_request(ServiceContext& services, const RequestContext& ctx, contract::ChangeRequestUpdate update,
-                                            http::Request& http) {
+Task<Result<ChangeRequestReply>> update_request(ServiceContext& services, const RequestContext& ctx,
+                                                contract::ChangeRequestUpdate update, http::Request& http) {
   service::ChangeRequestUpdate change{.number = update.request.number,
                                       .title = std::move(update.edit.title),
                                       .description = std::move(update.edit.description),
@@ -74,19 +79,19 @@ Task<Result<ChangeRequestReply>> update_request(ServiceContext& services, const 
   CO_TRY(change.expected, parse_precondition(http));
   if (change.number == 0) co_return fail(errors::ChangeRequestNotFound{.number = change.number});
   co_return co_await reply_with_request(services, ctx,
-                                   co_await service::put_change_request(services, ctx, std::move(change)));
+                                        co_await service::put_change_request(services, ctx, std::move(change)));
 }
 
-Task<Result<ChangeRequestReply>> review_request(ServiceContext& services, const RequestContext& ctx, contract::ReviewRequest review,
-                                            http::Request& http) {
+Task<Result<ChangeRequestReply>> review_request(ServiceContext& services, const RequestContext& ctx,
+                                                contract::ReviewRequest review, http::Request& http) {
   CO_TRY(const auto seen, seen_revision(http));
-  co_return co_await reply_with_request(services, ctx,
-                                   co_await service::review_change_request(services, ctx, std::move(review), seen));
+  co_return co_await reply_with_request(
+      services, ctx, co_await service::review_change_request(services, ctx, std::move(review), seen));
 }
 
 Task<Result<ChangeRequestReply>> start_gray_request(ServiceContext& services, const RequestContext& ctx,
-                                                service::PublishChangeRequestOptions publish,
-                                                const contract::NamedTargeting& gray) {
+                                                    service::PublishChangeRequestOptions publish,
+                                                    const contract::NamedTargeting& gray) {
   CO_TRY(service::GrayChange change, make_gray_change(gray.name, gray.targeting));
   auto result = co_await service::start_gray_change_request(services, ctx, std::move(publish), std::move(change));
   CO_TRY(ChangeRequestReply started, co_await reply_with_request(services, ctx, std::move(result)));
@@ -94,12 +99,13 @@ Task<Result<ChangeRequestReply>> start_gray_request(ServiceContext& services, co
   addresses.reserve(started.body.configs.size());
   for (const ProposedConfig& config : started.body.configs)
     addresses.push_back(config.address.to_string());
-  started.body.selects_no_instance = co_await service::selects_no_instance(services, ctx, std::move(addresses), gray.name);
+  started.body.selects_no_instance =
+      co_await service::selects_no_instance(services, ctx, std::move(addresses), gray.name);
   co_return started;
 }
 
-Task<Result<http::Response>> publish_request(ServiceContext& services, const RequestContext& ctx, contract::PublishChangeRequest params,
-                                             http::Request& http) {
+Task<Result<http::Response>> publish_request(ServiceContext& services, const RequestContext& ctx,
+                                             contract::PublishChangeRequest params, http::Request& http) {
   CO_TRY(const auto seen, seen_revision(http));
   const service::PublishChangeRequestOptions publish{
       .number = params.request.number, .comment = params.comment, .revision = seen};
@@ -124,7 +130,7 @@ Task<Result<http::Response>> publish_request(ServiceContext& services, const Req
 }
 
 Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, const RequestContext& ctx,
-                                                contract::ChangeRequestNumber target) {
+                                                    contract::ChangeRequestNumber target) {
   auto result = co_await service::schedule_change_request(services, ctx, target.number, std::nullopt, std::nullopt);
   co_return co_await reply_with_request(services, ctx, std::move(result));
 }
@@ -132,7 +138,8 @@ Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, co
 }  // namespace
 
 void add_change_request_routes(RouteRegistry& routes) {
-  const JsonLimits limits{.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10'000};  // for 1,000 configs
+  const JsonLimits limits{.max_bytes = routes.services().limits.max_transfer_bytes,
+                          .max_values = 10'000};  // for 1,000 configs
   routes.add_route(contract::kListChangeRequests, service::list_change_requests);
   routes.add_route(contract::kOpenChangeRequest, open_request, {.json_limits = limits});
   routes.add_route(contract::kOpenRollbackRequest, open_for_rollback);

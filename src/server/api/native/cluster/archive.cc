@@ -8,19 +8,21 @@ namespace cc::api::native {
 namespace {
 
 // Verifies one part after the other; each request starts where the previous one ended.
-Task<Result<contract::VerifyArchiveResponse>> verify_archive_part(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                         contract::VerifyArchiveRequest request) {
+Task<Result<contract::VerifyArchiveResponse>> verify_archive_part(service::ServiceContext& services,
+                                                                  const service::RequestContext& ctx,
+                                                                  contract::VerifyArchiveRequest request) {
   const state::FeedPosition after{.release_id = request.after.release_id, .audit_id = request.after.audit_id};
   CO_TRY(auto found, co_await service::verify_archive(services, ctx, after));
-  co_return contract::VerifyArchiveResponse{.verified_until = {found.end_position.release_id, found.end_position.audit_id},
-                                   .archive_position = {found.archive_position.release_id, found.archive_position.audit_id},
-                                   .compared = {.releases = found.release_count, .audit_records = found.audit_record_count},
-                                   .mismatches = std::move(found.mismatches),
-                                   .complete = found.done};
+  co_return contract::VerifyArchiveResponse{
+      .verified_until = {found.end_position.release_id, found.end_position.audit_id},
+      .archive_position = {found.archive_position.release_id, found.archive_position.audit_id},
+      .compared = {.releases = found.release_count, .audit_records = found.audit_record_count},
+      .mismatches = std::move(found.mismatches),
+      .complete = found.done};
 }
 
-Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty,
-                                              http::Request& request) {
+Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, const service::RequestContext& ctx,
+                                            contract::Empty, http::Request& request) {
   // The sender of a member such as "dry_run" expects something else than a rebuild.
   CO_TRY(const json::object body, parse_json_body(request, {}));
   CO_TRYV(contract::from_json<contract::Empty>(body, contract::DecodeMode::strict));
@@ -31,9 +33,8 @@ Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, c
 }  // namespace
 
 void add_archive_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::read_archive_status(services, ctx);
-  });
+  routes.add_route(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                              contract::Empty) { return service::read_archive_status(services, ctx); });
   routes.add_route(contract::kVerifyArchive, verify_archive_part);
   routes.add_route(contract::kRebuildArchive, start_rebuild);
 }

@@ -10,32 +10,40 @@ namespace {
 
 using MembershipChangeKind = consensus::MembershipChange::Kind;
 
-Task<Result<contract::ClusterStatus>> apply_membership_change(service::ServiceContext& services, const service::RequestContext& ctx,
-                                            consensus::MembershipChange change) {
+Task<Result<contract::ClusterStatus>> apply_membership_change(service::ServiceContext& services,
+                                                              const service::RequestContext& ctx,
+                                                              consensus::MembershipChange change) {
   CO_TRYV(co_await service::change_membership(services, ctx, std::move(change)));
   co_return service::to_cluster_status(services.cluster->status());
 }
 
-auto add_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::AddMemberRequest& member) {
-  return apply_membership_change(services, ctx,
-                       {.kind = member.observer ? MembershipChangeKind::add_observer : MembershipChangeKind::add_voter,
-                        .node_id = member.node,
-                        .address = member.address});
-}
-
-auto change_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::ChangeMembershipRequest& change) {
+auto add_node(service::ServiceContext& services, const service::RequestContext& ctx,
+              const contract::AddMemberRequest& member) {
   return apply_membership_change(
       services, ctx,
-      {.kind = change.membership == "voter" ? MembershipChangeKind::promote : MembershipChangeKind::demote, .node_id = change.node});
+      {.kind = member.observer ? MembershipChangeKind::add_observer : MembershipChangeKind::add_voter,
+       .node_id = member.node,
+       .address = member.address});
 }
 
-auto remove_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::RemoveMemberRequest& member) {
+auto change_node(service::ServiceContext& services, const service::RequestContext& ctx,
+                 const contract::ChangeMembershipRequest& change) {
+  return apply_membership_change(
+      services, ctx,
+      {.kind = change.membership == "voter" ? MembershipChangeKind::promote : MembershipChangeKind::demote,
+       .node_id = change.node});
+}
+
+auto remove_node(service::ServiceContext& services, const service::RequestContext& ctx,
+                 const contract::RemoveMemberRequest& member) {
   return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::remove, .node_id = member.node});
 }
 
 auto transfer_leadership(service::ServiceContext& services, const service::RequestContext& ctx,
                          const contract::TransferLeadershipRequest& transfer) {
-  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::transfer_leadership, .node_id = transfer.target.value_or(NodeId())});
+  return apply_membership_change(
+      services, ctx,
+      {.kind = MembershipChangeKind::transfer_leadership, .node_id = transfer.target.value_or(NodeId())});
 }
 
 Result<http::Response> liveness(service::ServiceContext&, const service::RequestContext&, contract::Empty) {

@@ -98,7 +98,8 @@ TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {
   EXPECT_FALSE(json_body(api.get("/v1/cluster")).contains("checksum"));
   EXPECT_EQ(api.get("/v1/cluster?checksum=yes").status, 400u);
   api.node.create_user("vera", {{.role = Role::viewer, .scope = {}}});
-  EXPECT_EQ(api.get("/v1/cluster?checksum=true", {}, api.node.make_bearer_token("vera")).status, 403u) << "it reads everything";
+  EXPECT_EQ(api.get("/v1/cluster?checksum=true", {}, api.node.make_bearer_token("vera")).status, 403u)
+      << "it reads everything";
 }
 
 TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
@@ -114,10 +115,11 @@ TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
   std::vector<std::pair<Kind, NodeId>> requested;
   for (const auto& change : api.node.cluster().membership_changes)
     requested.emplace_back(change.kind, change.node_id);
-  EXPECT_THAT(requested, testing::ElementsAre(std::pair(Kind::add_voter, NodeId(4)), std::pair(Kind::add_observer, NodeId(5)),
-                                          std::pair(Kind::promote, NodeId(5)), std::pair(Kind::demote, NodeId(5)),
-                                          std::pair(Kind::remove, NodeId(5)), std::pair(Kind::transfer_leadership, NodeId(4)),
-                                          std::pair(Kind::transfer_leadership, NodeId(0))));
+  EXPECT_THAT(requested,
+              testing::ElementsAre(std::pair(Kind::add_voter, NodeId(4)), std::pair(Kind::add_observer, NodeId(5)),
+                                   std::pair(Kind::promote, NodeId(5)), std::pair(Kind::demote, NodeId(5)),
+                                   std::pair(Kind::remove, NodeId(5)), std::pair(Kind::transfer_leadership, NodeId(4)),
+                                   std::pair(Kind::transfer_leadership, NodeId(0))));
 }
 
 TEST_F(Cluster, AcceptsNamesAndNumbersAsNodeIds) {
@@ -125,7 +127,9 @@ TEST_F(Cluster, AcceptsNamesAndNumbersAsNodeIds) {
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/node-d").status, 200u);
   for (const auto& change : api.node.cluster().membership_changes)
     EXPECT_EQ(change.node_id, NodeId::from_unchecked("node-d"));
-  api.node.cluster().status_hook = [](consensus::Status& status) { status.leader_id = NodeId::from_unchecked("node-d"); };
+  api.node.cluster().status_hook = [](consensus::Status& status) {
+    status.leader_id = NodeId::from_unchecked("node-d");
+  };
   const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_EQ(status.at("node_id"), boost::json::value(1)) << "a number stays one";
   EXPECT_EQ(status.at("leader_id"), boost::json::value("node-d"));

@@ -1,14 +1,12 @@
-#include "server/service/storage/edge_copy.h"
-
 #include "contract/cluster/projections.h"
 #include "server/api/native/routes.h"
+#include "server/service/storage/edge_copy.h"
 
 namespace cc::api::native {
 
 void add_edge_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadEdge, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::read_edge_copy_status(services, ctx);
-  });
+  routes.add_route(contract::kReadEdge, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                           contract::Empty) { return service::read_edge_copy_status(services, ctx); });
 }
 
 }  // namespace cc::api::native

@@ -6,13 +6,14 @@
 namespace cc::api::native {
 
 void add_encryption_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadEncryption, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::read_encryption_status(services, ctx);
-  });
+  routes.add_route(contract::kReadEncryption,
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::read_encryption_status(services, ctx);
+                   });
   routes.add_route(contract::kRotateEncryption,
-               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                 return service::rotate_encryption_key(services, ctx);
-               });
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::rotate_encryption_key(services, ctx);
+                   });
 }
 
 }  // namespace cc::api::native

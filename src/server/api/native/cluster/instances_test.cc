@@ -61,7 +61,8 @@ TEST(Instances, AreListedInPages) {
   EXPECT_EQ(rest.at("items").at(0).at("address").as_string(), "dev/shop/default/c");
   EXPECT_FALSE(rest.contains("next"));
   EXPECT_THAT(std::string(api.get("/v1/instances?cursor=*").body()), HasSubstr("cursor"));
-  EXPECT_THAT(std::string(api.get("/v1/instances?address=a&prefix=b").body()), HasSubstr(R"("reason":"key_with_prefix")"));
+  EXPECT_THAT(std::string(api.get("/v1/instances?address=a&prefix=b").body()),
+              HasSubstr(R"("reason":"key_with_prefix")"));
 }
 
 }  // namespace

@@ -18,8 +18,9 @@ json::value sample_to_json(float value) {
                                     : json::value(std::round(double{value} * 1000) / 1000);
 }
 
-Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                     contract::MetricsRequest request) {
+Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContext& services,
+                                                          const service::RequestContext& ctx,
+                                                          contract::MetricsRequest request) {
   const std::size_t samples = request.minutes * std::chrono::minutes(1) / RecentMetrics::kSampleInterval;
   CO_TRY(const service::ClusterMetrics metrics,
          co_await service::query_cluster_metrics(services, ctx, request.node.value_or(NodeId()), samples));

@@ -12,10 +12,10 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/history/history.h"
 #include "server/service/gray/gray.h"
-#include "server/service/secrets/value_encryption.h"
+#include "server/service/history/history.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/secrets/value_encryption.h"
 
 namespace cc::api::native {
 namespace {
@@ -26,11 +26,13 @@ constexpr std::string_view kConfigsPathPrefix = "/v1/configs/";
 ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Request& request) {
   const std::string_view path = request.path();
   if (!path.starts_with(kConfigsPathPrefix) || path.contains('%') || !request.header("Cookie").empty()) return nullptr;
-  return try_fast_read(services, request, path.substr(kConfigsPathPrefix.size()), request.header("Authorization"), kNativeProtocol);
+  return try_fast_read(services, request, path.substr(kConfigsPathPrefix.size()), request.header("Authorization"),
+                       kNativeProtocol);
 }
 
 service::ValueEncryptionMode requested_value_mode(const http::Request& request) {
-  return requests_encrypted_values(request) ? service::ValueEncryptionMode::encrypted : service::ValueEncryptionMode::decrypted;
+  return requests_encrypted_values(request) ? service::ValueEncryptionMode::encrypted
+                                            : service::ValueEncryptionMode::decrypted;
 }
 
 http::Response latest_response(const http::Request& request, std::string_view address, ReleasePtr release) {
@@ -38,7 +40,8 @@ http::Response latest_response(const http::Request& request, std::string_view ad
   return content_response(request, std::move(release));
 }
 
-Result<http::Response> read_latest(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request) {
+Result<http::Response> read_latest(service::ServiceContext& services, const service::RequestContext& ctx,
+                                   const http::Request& request) {
   TRY(const ConfigAddress address, parse_config_address(request));
   TRY(ReleasePtr release, service::read_config(services, ctx, address, requested_value_mode(request)));
   if (release && !release->deleted) record_instance_read(services, request, ctx, *release, kNativeProtocol);
@@ -58,15 +61,17 @@ http::Response read_now(service::ServiceContext& services, const http::Request& 
   return response;
 }
 
-Task<Result<http::Response>> read_with_options(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+Task<Result<http::Response>> read_with_options(service::ServiceContext& services, service::RequestContext ctx,
+                                               http::Request& request) {
   CO_TRY(http::Response full_response, read_latest(services, ctx, request));
   auto dictionary = parse_dictionary_headers(request);
   if (!dictionary) co_return full_response;
   co_return co_await try_encode_as_delta(services, ctx.owner(), ctx.instance, *std::move(dictionary),
-                                   make_ready_task(std::move(full_response)));
+                                         make_ready_task(std::move(full_response)));
 }
 
-Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx,
+                                       http::Request& request) {
   CO_TRYV(validate_read_query_names(request, {"gray"}));
   CO_TRY(const ConfigAddress address, parse_config_address(request));
   const std::string name(request.query_param("gray").value_or(""));
@@ -79,7 +84,8 @@ Task<Result<http::Response>> read_gray(service::ServiceContext& services, servic
   co_return latest_response(request, address.to_string(), std::move(release));
 }
 
-Task<Result<http::Response>> read_by_release_number(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
+Task<Result<http::Response>> read_by_release_number(service::ServiceContext& services, service::RequestContext ctx,
+                                                    http::Request& request) {
   CO_TRY(const ConfigAddress address, parse_config_address(request));
   CO_TRY(const ReleaseNumber release_number, parse_uint(request.query_param("release").value_or(""), "release"));
   CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number));
@@ -105,17 +111,18 @@ Result<WatchParams> parse_watch_query(service::ServiceContext& services, const h
   }
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
   WatchParams watch_params{.session = std::move(ctx.session),
-                  .instance = ctx.instance,
-                  .watch_keys = {},
-                  .deadline = services.clock.now() + wait,
-                  .consistency = consistency,
-                  .is_long_poll = wait.count() != 0};
+                           .instance = ctx.instance,
+                           .watch_keys = {},
+                           .deadline = services.clock.now() + wait,
+                           .consistency = consistency,
+                           .is_long_poll = wait.count() != 0};
   watch_params.watch_keys.push_back({.address = address.to_string(), .is_prefix = false, .after_revision = after});
   TRYV(service::authorize_watch(services, ctx, watch_params.watch_keys));
   return watch_params;
 }
 
-Task<http::Response> build_poll_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
+Task<http::Response> build_poll_response(service::ServiceContext& services, http::Request& request,
+                                         service::Watch& watch) {
   auto changes = watch.collect_changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
@@ -147,62 +154,73 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
 Task<http::Response> wait_for_config(service::ServiceContext& services, http::Request& request) {
   auto dictionary = parse_dictionary_headers(request);  // waiting frees the headers
   auto watch_params = parse_watch_query(services, request);
-  if (!dictionary || !watch_params) return wait_or_stream(services, request, std::move(watch_params), build_poll_response);
+  if (!dictionary || !watch_params)
+    return wait_or_stream(services, request, std::move(watch_params), build_poll_response);
   identity::Owner owner = watch_params->session->owner();
   InstanceIdentity instance = watch_params->instance;
   return try_encode_as_delta(services, std::move(owner), std::move(instance), *std::move(dictionary),
-                       wait_or_stream(services, request, std::move(watch_params), build_poll_response));
+                             wait_or_stream(services, request, std::move(watch_params), build_poll_response));
 }
 
 // --- changing ---
 
-Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                    contract::PublishConfigRequest config, http::Request& request) {
+Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContext& services,
+                                                          const service::RequestContext& ctx,
+                                                          contract::PublishConfigRequest config,
+                                                          http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   if (config.content_source) {
     if (config.format || !request.body.empty()) co_return fail(errors::DraftPublishedWithContent{});
-    CO_TRY(const service::PublishResult change, co_await service::publish_draft(services, ctx,
-                                                                         {.address = std::move(config.address),
-                                                                          .secret = config.secret,
-                                                                          .comment = std::move(config.comment),
-                                                                          .expected_revision = expected,
-                                                                          .expected_draft_revision = config.draft_revision,
-                                                                          .force = config.force}));
+    CO_TRY(const service::PublishResult change,
+           co_await service::publish_draft(services, ctx,
+                                           {.address = std::move(config.address),
+                                            .secret = config.secret,
+                                            .comment = std::move(config.comment),
+                                            .expected_revision = expected,
+                                            .expected_draft_revision = config.draft_revision,
+                                            .force = config.force}));
     co_return make_publish_reply(change);
   }
   CO_TRYV(validate_document_body(request));
   CO_TRY(const service::PublishResult change, co_await service::publish(services, ctx,
-                                                                 {.address = std::move(config.address),
-                                                                  .content = std::move(request.body),
-                                                                  .format = config.format,
-                                                                  .secret = config.secret,
-                                                                  .comment = std::move(config.comment),
-                                                                  .expected_revision = expected,
-                                                                  .force = config.force,
-                                                                  .allow_empty = config.allow_empty}));
+                                                                        {.address = std::move(config.address),
+                                                                         .content = std::move(request.body),
+                                                                         .format = config.format,
+                                                                         .secret = config.secret,
+                                                                         .comment = std::move(config.comment),
+                                                                         .expected_revision = expected,
+                                                                         .force = config.force,
+                                                                         .allow_empty = config.allow_empty}));
   co_return make_publish_reply(change);
 }
 
-Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                     contract::DeleteConfigRequest config, http::Request& request) {
+Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::ServiceContext& services,
+                                                                  const service::RequestContext& ctx,
+                                                                  contract::DeleteConfigRequest config,
+                                                                  http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::PublishResult change,
          co_await service::delete_config(services, ctx, config.address, std::move(config.comment), expected));
-  contract::DeleteConfigResponse deleted{.address = config.address.to_string(), .revision = change.revision, .emergency = change.emergency};
+  contract::DeleteConfigResponse deleted{
+      .address = config.address.to_string(), .revision = change.revision, .emergency = change.emergency};
   if (!change.published.empty()) deleted.release_number = change.published.front().release_number;
   co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_head(change)};
 }
 
-Result<contract::EncryptValueResponse> handle_encrypt_value(service::ServiceContext& services, const service::RequestContext& ctx,
-                                             const contract::EncryptValueRequest& scope, const http::Request& request) {
+Result<contract::EncryptValueResponse> handle_encrypt_value(service::ServiceContext& services,
+                                                            const service::RequestContext& ctx,
+                                                            const contract::EncryptValueRequest& scope,
+                                                            const http::Request& request) {
   TRYV(reject_json_string_body(request));
   TRY(std::string encrypted, service::encrypt_value(services, ctx, scope.environment, scope.application, request.body));
   return contract::EncryptValueResponse{std::move(encrypted)};
 }
 
-Result<contract::DecryptValueResponse> handle_decrypt_value(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                 const contract::DecryptValueRequest& params) {
-  TRY(std::string value, service::decrypt_value(services, ctx, params.environment, params.application, params.ciphertext));
+Result<contract::DecryptValueResponse> handle_decrypt_value(service::ServiceContext& services,
+                                                            const service::RequestContext& ctx,
+                                                            const contract::DecryptValueRequest& params) {
+  TRY(std::string value,
+      service::decrypt_value(services, ctx, params.environment, params.application, params.ciphertext));
   return contract::DecryptValueResponse{std::move(value)};
 }
 
@@ -238,14 +256,17 @@ Result<state::ConfigFilter::SearchTarget> parse_search_target(std::string_view w
   return fail(errors::SearchPlaceInvalid{.value = word});
 }
 
-Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                  contract::ListConfigsRequest search) {
+Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& services,
+                                                      const service::RequestContext& ctx,
+                                                      contract::ListConfigsRequest search) {
   state::ConfigFilter filter = to_config_filter(std::move(search.filter));
   filter.search_text = std::move(search.search_text);
   CO_TRY(filter.search_target, parse_search_target(search.search_in));
   CO_TRY(auto found, co_await service::list_configs(services, ctx, std::move(filter), std::move(search.page)));
-  Page<contract::ConfigInfo> page{
-      .items = {}, .next_cursor = std::move(found.next_cursor), .unscanned_count = found.unscanned_count, .secrets_skipped = found.secrets_skipped};
+  Page<contract::ConfigInfo> page{.items = {},
+                                  .next_cursor = std::move(found.next_cursor),
+                                  .unscanned_count = found.unscanned_count,
+                                  .secrets_skipped = found.secrets_skipped};
   page.items.reserve(found.items.size());
   for (state::ConfigSearchResult& config : found.items)
     page.items.push_back(to_config_record(std::move(config)));
@@ -258,8 +279,10 @@ void add_config_routes(RouteRegistry& routes) {
   service::ServiceContext& services = routes.services();
   routes.add_raw_route(
       contract::kReadConfig,
-      [&services, by_release_number = make_authenticated_handler(services, read_by_release_number), by_gray = make_authenticated_handler(services, read_gray),
-       with_options = make_authenticated_handler(services, read_with_options)](http::Request& request) -> Task<http::Response> {
+      [&services, by_release_number = make_authenticated_handler(services, read_by_release_number),
+       by_gray = make_authenticated_handler(services, read_gray),
+       with_options =
+           make_authenticated_handler(services, read_with_options)](http::Request& request) -> Task<http::Response> {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
@@ -268,10 +291,12 @@ void add_config_routes(RouteRegistry& routes) {
         }
         if (request.query_param("gray")) return by_gray(request);
         if (request.query_param("release")) {
-          if (!events && !request.query_param("after") && !request.query_param("wait")) return by_release_number(request);
+          if (!events && !request.query_param("after") && !request.query_param("wait"))
+            return by_release_number(request);
           return make_ready_task(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }
-        if (events || request.query_param("after") || request.query_param("wait")) return wait_for_config(services, request);
+        if (events || request.query_param("after") || request.query_param("wait"))
+          return wait_for_config(services, request);
         return with_options(request);
       },
       http::HandlerCost::bounded);

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "base/zip.h"
 #include "base/error_matchers.h"
+#include "base/zip.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {
@@ -71,7 +71,8 @@ TEST(Configs, SendsLargeContentWithoutCopying) {
   TestApi api;
   api.put(kConfig, "a: " + std::string(10'000, '1') + "\n");
   const auto read = api.get(kConfig);
-  EXPECT_EQ(read.body().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unchecked_bytes().data());
+  EXPECT_EQ(read.body().data(),
+            api.node.view().find("dev/shop/default/application.yaml")->content.unchecked_bytes().data());
 }
 
 TEST(Configs, Returns304ForTheLatestRevision) {
@@ -91,7 +92,9 @@ TEST(Configs, SendsASecretAgainOnceTheClientMaySeeIt) {
   const Grant viewer{.role = Role::viewer, .scope = {}}, admin{.role = Role::admin, .scope = {}};
   api.node.create_user("ann", {viewer});
   const std::string revision = response_revision(api.put(std::string(kConfig) + "?secret=true", "a: 1\n"));
-  const auto read = [&](const TestApi::Headers& headers) { return api.get(kConfig, headers, api.node.make_bearer_token("ann")); };
+  const auto read = [&](const TestApi::Headers& headers) {
+    return api.get(kConfig, headers, api.node.make_bearer_token("ann"));
+  };
   const std::string masked(read({}).header("ETag"));
   EXPECT_EQ(read({}).header("X-Config-Revision"), revision);
   EXPECT_EQ(read({{"If-None-Match", masked}}).status, 304u);

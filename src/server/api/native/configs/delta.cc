@@ -15,15 +15,18 @@ namespace {
 
 // Null if there is no base, or the difference does not pay.
 Task<service::CachedResponsePtr> compute_delta(service::ServiceContext& services, const identity::Owner& owner,
-                                        const InstanceIdentity& instance, const CompressionDictionary& dictionary,
-                                        const Release& release) {
-  const service::DeltaBaseQuery query{.address = release.address,
-                                   .release_number = dictionary.release_number.value_or(release.number - 1),
-                                   .predicate = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
+                                               const InstanceIdentity& instance,
+                                               const CompressionDictionary& dictionary, const Release& release) {
+  const service::DeltaBaseQuery query{
+      .address = release.address,
+      .release_number = dictionary.release_number.value_or(release.number - 1),
+      .predicate = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
   const ReleasePtr in_view = service::find_delta_base_in_view(services, instance, query);
   // A base in the view can be a gray release, so its difference must not be found by other instances.
   service::ResponseCacheKey key("dcz");
-  key.add_parameter(dictionary.sha256).add_parameter(in_view ? "" : std::to_string(query.release_number)).add_source(&release);
+  key.add_parameter(dictionary.sha256)
+      .add_parameter(in_view ? "" : std::to_string(query.release_number))
+      .add_source(&release);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
     const ReleasePtr base = in_view ? in_view : service::find_delta_base_in_history(services, query);
     if (!base) return service::CachedResponse{};
@@ -54,8 +57,9 @@ std::optional<CompressionDictionary> parse_dictionary_headers(const http::Reques
   return dictionary;
 }
 
-Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner, InstanceIdentity instance,
-                                   CompressionDictionary dictionary, Task<http::Response> full_response) {
+Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner,
+                                         InstanceIdentity instance, CompressionDictionary dictionary,
+                                         Task<http::Response> full_response) {
   http::Response response = co_await std::move(full_response);
   const Release* const release = response.config_release();
   if (release == nullptr || release->content.size() < service::kMinDeltaContentBytes ||
@@ -63,7 +67,8 @@ Task<http::Response> try_encode_as_delta(service::ServiceContext& services, iden
     co_return response;
   service::CachedResponsePtr delta = co_await compute_delta(services, owner, instance, dictionary, *release);
   if (!delta) co_return response;
-  response.add_header("Content-Encoding", http::kDczEncoding).add_header("Vary", "Accept-Encoding, Available-Dictionary");
+  response.add_header("Content-Encoding", http::kDczEncoding)
+      .add_header("Vary", "Accept-Encoding, Available-Dictionary");
   set_cached_body(services, response, std::move(delta));
   co_return response;
 }

@@ -18,9 +18,10 @@ struct CompressionDictionary {
 // Nothing unless the request asks for a difference. Malformed headers are ignored, as RFC 9651 requires.
 std::optional<CompressionDictionary> parse_dictionary_headers(const http::Request& request);
 
-// The result of `full_response`. If that is the content of a release, a difference takes its place where this is possible and
-// pays. `owner`: of the request.
-Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner, InstanceIdentity instance,
-                                   CompressionDictionary dictionary, Task<http::Response> full_response);
+// The result of `full_response`. If that is the content of a release, a difference takes its place where this is
+// possible and pays. `owner`: of the request.
+Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner,
+                                         InstanceIdentity instance, CompressionDictionary dictionary,
+                                         Task<http::Response> full_response);
 
 }  // namespace cc::api::native

@@ -32,34 +32,38 @@ Task<Result<http::Response>> get_draft(service::ServiceContext& services, const 
   co_return response;
 }
 
-Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                    contract::SaveDraftRequest draft, http::Request& request) {
+Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceContext& services,
+                                                           const service::RequestContext& ctx,
+                                                           contract::SaveDraftRequest draft, http::Request& request) {
   CO_TRYV(validate_document_body(request));
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::DraftResult saved, co_await service::save_draft(services, ctx,
-                                                                       {.address = std::move(draft.address),
-                                                                        .content = std::move(request.body),
-                                                                        .format = draft.format,
-                                                                        .expected_revision = expected,
-                                                                        .base_release = draft.base_release,
-                                                                        .force = draft.force,
-                                                                        .allow_empty = draft.allow_empty}));
+                                                                        {.address = std::move(draft.address),
+                                                                         .content = std::move(request.body),
+                                                                         .format = draft.format,
+                                                                         .expected_revision = expected,
+                                                                         .base_release = draft.base_release,
+                                                                         .force = draft.force,
+                                                                         .allow_empty = draft.allow_empty}));
   contract::SaveDraftResponse body{.address = saved.address,
-                            .revision = saved.revision,
-                            .base_release = saved.base_release,
-                            .md5 = saved.md5,
-                            .valid = !saved.validation_error,
-                            .warnings = contract::to_warnings(saved.warnings)};
+                                   .revision = saved.revision,
+                                   .base_release = saved.base_release,
+                                   .md5 = saved.md5,
+                                   .valid = !saved.validation_error,
+                                   .warnings = contract::to_warnings(saved.warnings)};
   if (saved.validation_error) body.problem = contract::ValidationFailure{*saved.validation_error};
   co_return Reply<contract::SaveDraftResponse>{std::move(body), {.replayed = saved.replayed}};
 }
 
-Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                            contract::DiscardDraftRequest draft, http::Request& request) {
+Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::ServiceContext& services,
+                                                                  const service::RequestContext& ctx,
+                                                                  contract::DiscardDraftRequest draft,
+                                                                  http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::DraftResult discarded,
          co_await service::discard_draft(services, ctx, draft.address, expected, draft.force));
-  co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision}, {.replayed = discarded.replayed}};
+  co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision},
+                                                  {.replayed = discarded.replayed}};
 }
 
 Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const service::RequestContext& ctx,

@@ -9,8 +9,9 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                       contract::ExplainKeyRequest params) {
+Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceContext& services,
+                                                              const service::RequestContext& ctx,
+                                                              contract::ExplainKeyRequest params) {
   co_return co_await service::explain_key(
       services, ctx, params,
       params.apollo_namespace.empty() ? service::select_merged_sources : apollo::select_namespace_sources);

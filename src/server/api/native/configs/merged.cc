@@ -4,10 +4,10 @@
 #include "contract/configs/configs.h"
 #include "documents/merge/merged_document.h"
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
-#include "server/api/cached_response.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
 
@@ -21,20 +21,23 @@ Result<std::optional<Format>> document_format(const std::optional<std::string>& 
   return fail(errors::MergedFormatInvalid{});
 }
 
-Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources, bool resolve,
-                                std::optional<Format> output_format, const std::vector<std::string>& omitted) {
+Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources,
+                                bool resolve, std::optional<Format> output_format,
+                                const std::vector<std::string>& omitted) {
   FlatKeyValues unresolved = service::merge_sources(sources);
   FlatKeyValues resolved;
   if (resolve) {
     TRY(resolved, service::resolve_source_placeholders(sources, unresolved));
   }
   FlatKeyValues& keys = resolve ? resolved : unresolved;
-  contract::ReadMergedConfigResponse merged{.revision = service::max_source_revision(sources), .omitted_configs = omitted};
+  contract::ReadMergedConfigResponse merged{.revision = service::max_source_revision(sources),
+                                            .omitted_configs = omitted};
   merged.secret = service::has_secrets(sources);
   for (const service::PropertySource& source : sources)
     merged.sources.emplace_back(source.name);
   if (output_format) {
-    TRY(merged.document, render_merged_document(service::to_merge_inputs(ctx, sources), *output_format, unresolved, keys));
+    TRY(merged.document,
+        render_merged_document(service::to_merge_inputs(ctx, sources), *output_format, unresolved, keys));
   }
   merged.keys.reserve(keys.size());
   for (FlatKeyValue& entry : keys)
@@ -46,22 +49,29 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
                                          contract::ReadMergedConfigRequest params, http::Request& request) {
   CO_TRY(const std::optional<Format> output_format, document_format(params.output_format));
   service::PropertySourcesRequest sources_request{.environment = std::move(params.environment),
-                                .applications = {std::move(params.application)},
-                                .cluster = std::move(params.cluster)};
+                                                  .applications = {std::move(params.application)},
+                                                  .cluster = std::move(params.cluster)};
   if (params.profiles) sources_request.profiles = service::parse_name_list(*params.profiles);
   std::vector<std::string> omitted = service::apply_config_selection(services, ctx, params.configs, sources_request);
-  if (service::is_selection_expensive(services, ctx, sources_request) && request.try_defer_to_background()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, sources_request) && request.try_defer_to_background())
+    co_return http::Response();
   CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
   CO_TRYV(service::authorize_sources(services, ctx, sources_request));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, sources_request));
   record_instance_read(services, request, ctx, *found, kNativeProtocol);
   omitted = service::remove_selected_names(std::move(omitted), found->sources);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),
-                  .owner = ctx.owner(),
-                  // A document needs the configs to be parsed again.
-                  .estimated_bytes = output_format ? service::kLargeResponseBytes : service::estimate_merge_bytes(*found, params.resolve_placeholders),
-                  .build_body = [&] { return merged_json(ctx, found->sources, params.resolve_placeholders, output_format, omitted); }};
-  body.cache_key.add_parameter(params.resolve_placeholders ? "resolved" : "").add_parameter(output_format ? to_string(*output_format) : "").add_sources(found->cache_key);
+                      .owner = ctx.owner(),
+                      // A document needs the configs to be parsed again.
+                      .estimated_bytes = output_format
+                                             ? service::kLargeResponseBytes
+                                             : service::estimate_merge_bytes(*found, params.resolve_placeholders),
+                      .build_body = [&] {
+                        return merged_json(ctx, found->sources, params.resolve_placeholders, output_format, omitted);
+                      }};
+  body.cache_key.add_parameter(params.resolve_placeholders ? "resolved" : "")
+      .add_parameter(output_format ? to_string(*output_format) : "")
+      .add_sources(found->cache_key);
   for (const std::string& name : omitted)
     body.cache_key.add_parameter(name);
   co_return co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body));

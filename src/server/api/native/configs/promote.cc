@@ -10,8 +10,9 @@ namespace {
 
 constexpr std::size_t kMaxPromotedValues = 15'000;
 
-Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext& services, service::RequestContext& ctx,
-                                                 contract::PromotionRequest params) {
+Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext& services,
+                                                         service::RequestContext& ctx,
+                                                         contract::PromotionRequest params) {
   ctx.dry_run = params.dry_run;
   CO_TRY(service::PromotionResult result, co_await service::promote_configs(services, ctx, std::move(params)));
   contract::PromotionResponse& body = result;
@@ -21,12 +22,13 @@ Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext
 }  // namespace
 
 void add_promote_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kPromote, promote,
-               {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
+  routes.add_route(
+      contract::kPromote, promote,
+      {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
   routes.add_route(contract::kReadEnvironmentKeys,
-               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                 return service::read_environment_keys(services, ctx);
-               });
+                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+                     return service::read_environment_keys(services, ctx);
+                   });
   routes.add_route(contract::kPutEnvironmentKeys, service::put_environment_keys);
 }
 

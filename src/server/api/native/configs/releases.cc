@@ -23,8 +23,8 @@ Result<> validate_releases_query(const http::Request& request, std::vector<std::
   return validate_query(request, known);
 }
 
-Task<Result<http::Response>> get_release(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                         ReleaseNumber release_number) {
+Task<Result<http::Response>> get_release(service::ServiceContext& services, const service::RequestContext& ctx,
+                                         const ConfigAddress& address, ReleaseNumber release_number) {
   CO_TRY(const auto found, co_await service::read_release(services, ctx, address, release_number));
   const ReleaseInfo& info = *found.value;
   http::Response response = json_response(
@@ -49,7 +49,8 @@ std::string_view diff_kind_name(DiffLine::Kind kind) {
 class DiffStream {
  public:
   // `unified`: in the format of `get_diff -u`, otherwise JSON.
-  DiffStream(service::DiffContents sides, std::string_view address, const service::DiffSide& from, const service::DiffSide& to, bool unified)
+  DiffStream(service::DiffContents sides, std::string_view address, const service::DiffSide& from,
+             const service::DiffSide& to, bool unified)
       : sides_(std::move(sides)),
         diff_(sides_.before, sides_.after),
         unified_(diff_, fmt::format("{} {}", address, from.to_string()), fmt::format("{} {}", address, to.to_string())),
@@ -86,8 +87,8 @@ class DiffStream {
   // Writes a contract::DiffResponseLine directly: its table would be too slow for a million lines.
   void add(std::string& out, DiffLine line) {
     if (line.text.ends_with('\n')) line.text.remove_suffix(1);
-    out += fmt::format(R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",", diff_kind_name(line.kind),
-                       json::serialize(line.text));
+    out += fmt::format(R"({}{{"kind":"{}","text":{})", std::exchange(first_, false) ? "" : ",",
+                       diff_kind_name(line.kind), json::serialize(line.text));
     if (line.old_line != 0) out += fmt::format(R"(,"old_line":{})", line.old_line);
     if (line.new_line != 0) out += fmt::format(R"(,"new_line":{})", line.new_line);
     out += '}';
@@ -102,8 +103,9 @@ class DiffStream {
   std::string head_;
 };
 
-Task<Result<http::Response>> get_diff(service::ServiceContext& services, const service::RequestContext& ctx, http::Request& request,
-                                  const ConfigAddress& address, std::string span, std::string output) {
+Task<Result<http::Response>> get_diff(service::ServiceContext& services, const service::RequestContext& ctx,
+                                      http::Request& request, const ConfigAddress& address, std::string span,
+                                      std::string output) {
   const auto dots = span.find("..");
   if (dots == std::string::npos) co_return fail(errors::InvalidDiffRange{.range = span});
   CO_TRY(const service::DiffSide from, service::DiffSide::parse(std::string_view(span).substr(0, dots)));
@@ -114,20 +116,22 @@ Task<Result<http::Response>> get_diff(service::ServiceContext& services, const s
   const ReleasePtr published = services.view.find(name);
   CO_TRYV(request.reserve_response_memory(http::Chunk::kTargetBytes + (published ? 2 * published->content.size() : 0)));
   CO_TRY(service::DiffContents sides, co_await service::load_diff_contents(services, ctx, address, from, to));
-  CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + sides.before.capacity() + sides.after.capacity()));
+  CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + sides.before.capacity() +
+                                          sides.after.capacity()));
   const bool unified = output == "unified";
   using DiffPtr = std::shared_ptr<DiffStream>;
-  CO_TRY(const DiffPtr text,
-         co_await service::run_on_worker(services, ctx, service::WorkKind::parse, [&](const Deadline&) -> Result<DiffPtr> {
-           return std::make_shared<DiffStream>(std::move(sides), name, from, to, unified);
-         }));
+  CO_TRY(const DiffPtr text, co_await service::run_on_worker(
+                                 services, ctx, service::WorkKind::parse, [&](const Deadline&) -> Result<DiffPtr> {
+                                   return std::make_shared<DiffStream>(std::move(sides), name, from, to, unified);
+                                 }));
   http::Response response(200);
   response.add_header("Content-Type", unified ? "text/plain; charset=utf-8" : "application/json");
-  co_return co_await http::make_chunked_response(std::move(response), [text] { return http::make_ready_chunk(text->next()); });
+  co_return co_await http::make_chunked_response(std::move(response),
+                                                 [text] { return http::make_ready_chunk(text->next()); });
 }
 
-Task<Result<http::Response>> history_page(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
-                                          PageRequest page) {
+Task<Result<http::Response>> history_page(service::ServiceContext& services, const service::RequestContext& ctx,
+                                          const ConfigAddress& address, PageRequest page) {
   CO_TRY(auto found, co_await service::list_releases(services, ctx, address, std::move(page)));
   Page<contract::HistoryEntry> entries{.next_cursor = std::move(found.value.next_cursor)};
   CO_TRY(const auto gray_contents, co_await service::list_gray_contents(services, ctx, address, found.value.items));
@@ -151,17 +155,21 @@ Task<Result<http::Response>> get_releases(service::ServiceContext& services, con
   }
   if (query.diff_range) {
     CO_TRYV(validate_releases_query(request, {"diff", "output"}));
-    co_return co_await get_diff(services, ctx, request, query.address, *query.diff_range, query.output_format.value_or("unified"));
+    co_return co_await get_diff(services, ctx, request, query.address, *query.diff_range,
+                                query.output_format.value_or("unified"));
   }
   CO_TRYV(validate_releases_query(request, {"limit", "cursor"}));
   co_return co_await history_page(services, ctx, query.address, query.page);
 }
 
-Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                          contract::RollBackConfigRequest params, http::Request& request) {
+Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::ServiceContext& services,
+                                                                const service::RequestContext& ctx,
+                                                                contract::RollBackConfigRequest params,
+                                                                http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::PublishResult change,
-         co_await service::roll_back_config(services, ctx, params.address, params.release_number, params.comment, expected));
+         co_await service::roll_back_config(services, ctx, params.address, params.release_number, params.comment,
+                                            expected));
   co_return make_publish_reply(change);
 }
 

@@ -15,14 +15,16 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<Reply<contract::CommitResponse>>> roll_back(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                   contract::RollBackRevisionRequest params) {
+Task<Result<Reply<contract::CommitResponse>>> roll_back(service::ServiceContext& services,
+                                                        const service::RequestContext& ctx,
+                                                        contract::RollBackRevisionRequest params) {
   CO_TRY(const service::PublishResult change, co_await service::roll_back_revision(services, ctx, std::move(params)));
   co_return make_commit_reply(change);
 }
 
-Task<Result<Reply<contract::CommitResponse>>> roll_back_target(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                          contract::RollbackRequest params) {
+Task<Result<Reply<contract::CommitResponse>>> roll_back_target(service::ServiceContext& services,
+                                                               const service::RequestContext& ctx,
+                                                               contract::RollbackRequest params) {
   CO_TRY(const service::PublishResult change, co_await service::roll_back_configs(services, ctx, std::move(params)));
   co_return make_commit_reply(change);
 }
@@ -41,7 +43,8 @@ Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& servic
   contract::WatchRevisionsRequest params;
   TRYV(decode_request(contract::kWatchRevisions, request, {}, &params, ctx));
   TRYV(service::require_login(services, ctx, AuditAction::revision_watch));
-  RevisionWatchParams watch_params{.session = std::move(ctx.session), .deadline = services.clock.now(), .consistency = {}};
+  RevisionWatchParams watch_params{
+      .session = std::move(ctx.session), .deadline = services.clock.now(), .consistency = {}};
   watch_params.after = params.after_revision.value_or(0);
   if (params.wait_timeout) {
     if (!params.after_revision) return fail(errors::WaitWithoutAfter{});
@@ -53,7 +56,7 @@ Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& servic
 }
 
 http::Response revision_response(const service::ServiceContext& services, const http::Request& request,
-                               const Result<contract::WatchRevisionsResponse>& revision) {
+                                 const Result<contract::WatchRevisionsResponse>& revision) {
   http::Response response = revision ? json_response(200, contract::to_json(*revision))
                                      : http::Response::error(revision.error(), request.request_id);
   mark_if_stale(services, response);
@@ -61,8 +64,8 @@ http::Response revision_response(const service::ServiceContext& services, const 
 }
 
 // The frame of this coroutine is the memory cost of a waiting client.
-Task<http::Response> wait_for_revision(service::ServiceContext& services, http::Request& request, service::SessionPtr session,
-                                     Revision after, SteadyTime deadline) {
+Task<http::Response> wait_for_revision(service::ServiceContext& services, http::Request& request,
+                                       service::SessionPtr session, Revision after, SteadyTime deadline) {
   service::RevisionWatch watch(services, std::move(session), after);
   while (watch.prepare_wait(deadline))
     co_await watch.async_wait();
@@ -74,17 +77,22 @@ Task<http::Response> wait_for_revision(service::ServiceContext& services, http::
 Task<http::Response> catch_up_with_revision(service::ServiceContext& services, http::Request& request,
                                             RevisionWatchParams watch_params) {
   const SteadyTime deadline = services.clock.now() + services.request_timeout;
-  if (auto caught_up = co_await service::await_consistency(services, watch_params.session, deadline, watch_params.consistency); !caught_up)
+  if (auto caught_up =
+          co_await service::await_consistency(services, watch_params.session, deadline, watch_params.consistency);
+      !caught_up)
     co_return revision_response(services, request, fail(std::move(caught_up).error()));
-  co_return co_await wait_for_revision(services, request, std::move(watch_params.session), watch_params.after, watch_params.deadline);
+  co_return co_await wait_for_revision(services, request, std::move(watch_params.session), watch_params.after,
+                                       watch_params.deadline);
 }
 
 Task<http::Response> watch_revisions(service::ServiceContext& services, http::Request& request) {
   auto watch_params = parse_revision_watch(services, request);
   if (!watch_params) return make_ready_task(http::Response::error(watch_params.error(), request.request_id));
   watch_params->deadline = request.start_long_poll(watch_params->deadline);
-  if (watch_params->consistency.is_requested()) return catch_up_with_revision(services, request, *std::move(watch_params));
-  return wait_for_revision(services, request, std::move(watch_params->session), watch_params->after, watch_params->deadline);
+  if (watch_params->consistency.is_requested())
+    return catch_up_with_revision(services, request, *std::move(watch_params));
+  return wait_for_revision(services, request, std::move(watch_params->session), watch_params->after,
+                           watch_params->deadline);
 }
 
 }  // namespace

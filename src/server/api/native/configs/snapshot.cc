@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/routes.h"
 #include "server/api/session_cookie.h"
-#include "server/api/cached_response.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/cluster/propagation.h"
 #include "server/service/response_queue.h"
@@ -25,13 +25,15 @@ class SnapshotPoll {
   Task<Result<http::Response>> run() {
     CO_TRY(ctx_, authenticate(services_, request_, FingerprintSource::handler));
     CO_TRYV(decode_request(contract::kFollowConfigs, request_, {}, &params_, ctx_));
-    CO_TRY(const std::chrono::milliseconds wait, parse_wait_duration(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
+    CO_TRY(const std::chrono::milliseconds wait,
+           parse_wait_duration(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
     const SteadyTime deadline = services_.clock.now() + wait;
     if (service::is_selection_expensive(services_, ctx_, service::make_sources_request(services_, ctx_, params_)) &&
         request_.try_defer_to_background())
       co_return http::Response();
     // Only a node that has all changes can tell that the program's snapshot is not newer than its own.
-    if (!params_.after_cursor.empty() && !service::parse_snapshot_cursor(services_, params_.after_cursor)) CO_TRYV(co_await catch_up());
+    if (!params_.after_cursor.empty() && !service::parse_snapshot_cursor(services_, params_.after_cursor))
+      CO_TRYV(co_await catch_up());
     const auto client_cursor = service::parse_snapshot_cursor(services_, params_.after_cursor);
 
     CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
@@ -54,9 +56,10 @@ class SnapshotPoll {
     co_return Result<>();
   }
 
-  // Leaves the newest snapshot in snapshot_.
+  // Leaves the latest snapshot in snapshot_.
   Task<Result<bool>> wait_for_change(const service::SnapshotCursor& client_cursor, SteadyTime deadline) {
-    deadline = request_.start_long_poll(deadline, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
+    deadline =
+        request_.start_long_poll(deadline, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
     service::InstanceWait instance;
     {
       std::vector<view::WatchKey> configs;
@@ -81,7 +84,8 @@ class SnapshotPoll {
         if (snapshot_.cursor.release_hashes != client_cursor.release_hashes) co_return true;
         watch.advance_to(snapshot_.view_revision);
       }
-      if (services_.clock.now() >= deadline || services_.cluster->is_stale() || services_.timeline != client_cursor.timeline)
+      if (services_.clock.now() >= deadline || services_.cluster->is_stale() ||
+          services_.timeline != client_cursor.timeline)
         co_return false;
     }
   }
@@ -89,18 +93,23 @@ class SnapshotPoll {
   Task<Result<http::Response>> respond() {
     const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
     service::record_instance_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
-    CachedBodySpec body{.cache_key = service::ResponseCacheKey("snapshot"),
-                    .owner = ctx_.owner(),
-                    .estimated_bytes = kParseCostFactor * service::estimate_merge_bytes(*snapshot_.selection, params_.resolve_placeholders),
-                    .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
-    body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "").add_sources(snapshot_.selection->cache_key);
+    CachedBodySpec body{
+        .cache_key = service::ResponseCacheKey("snapshot"),
+        .owner = ctx_.owner(),
+        .estimated_bytes =
+            kParseCostFactor * service::estimate_merge_bytes(*snapshot_.selection, params_.resolve_placeholders),
+        .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
+    body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "")
+        .add_sources(snapshot_.selection->cache_key);
     body.cache_key.add_version(snapshot_.cursor.to_string());
     auto response = co_await make_cached_response(services_, request_, http::Response::json(200, {}), std::move(body));
-    if (!service::is_fully_propagated(services_)) co_await service::await_propagation(services_, snapshot_.cursor.revision);
+    if (!service::is_fully_propagated(services_))
+      co_await service::await_propagation(services_, snapshot_.cursor.revision);
     co_return response;
   }
 
-  static constexpr std::uint64_t kParseCostFactor = 16;  // against copying: the types need the configs to be parsed again
+  static constexpr std::uint64_t kParseCostFactor =
+      16;  // against copying: the types need the configs to be parsed again
 
   service::ServiceContext& services_;
   http::Request& request_;

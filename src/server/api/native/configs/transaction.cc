@@ -10,11 +10,13 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                   contract::WriteConfigsRequest writes) {
+Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::ServiceContext& services,
+                                                                   const service::RequestContext& ctx,
+                                                                   contract::WriteConfigsRequest writes) {
   service::Transaction transaction{.writes = {}, .comment = std::move(writes.comment), .read_set = {}};
   for (contract::ConfigWrite& write : writes.configs) {
-    if (write.remove && ctx.caller->has_permission(Permission::read, write.address.environment, write.address.application)) {
+    if (write.remove &&
+        ctx.caller->has_permission(Permission::read, write.address.environment, write.address.application)) {
       const std::string address = write.address.to_string();
       const view::PackedRelease* const release = services.view.find_packed(address);
       if (release == nullptr || release->deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
@@ -28,7 +30,8 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
                                   .draft_revision = write.draft_revision,
                                   .allow_empty = write.allow_empty.value_or(false)});
   }
-  CO_TRY(const service::PublishResult change, co_await service::commit_transaction(services, ctx, std::move(transaction)));
+  CO_TRY(const service::PublishResult change,
+         co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return make_commit_reply(change);
 }
 
@@ -36,7 +39,8 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
 
 void add_transaction_routes(RouteRegistry& routes) {
   routes.add_route(contract::kWriteConfigs, handle_write_configs,
-               {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10 * contract::WriteConfigsRequest::kMaxWrites}});
+                   {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes,
+                                    .max_values = 10 * contract::WriteConfigsRequest::kMaxWrites}});
 }
 
 }  // namespace cc::api::native

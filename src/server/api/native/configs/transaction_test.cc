@@ -95,8 +95,8 @@ class SeveralDrafts : public testing::Test {
 
 TEST_F(SeveralDrafts, ArePublishedInOneCommit) {
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n");
-  const auto response = publish(
-      {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"address": "dev/shop/default/c", "content": "beside them"})"});
+  const auto response = publish({save("a.yaml", "a: 2\n"), save("b.json", "{}"),
+                                 R"({"address": "dev/shop/default/c", "content": "beside them"})"});
   ASSERT_EQ(response.status, 200u) << response.body();
   for (const auto& config : json_body(response).at("published").as_array())
     EXPECT_EQ(config.at("revision").to_number<Revision>(), commit_revision(response));

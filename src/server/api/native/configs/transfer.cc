@@ -13,8 +13,10 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::Owner owner, service::ExportStreamPtr exporter) {
-  CO_TRY(std::string bytes, co_await service::read_export_chunk(services, std::move(owner), *exporter, http::Chunk::kTargetBytes));
+Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::Owner owner,
+                                            service::ExportStreamPtr exporter) {
+  CO_TRY(std::string bytes,
+         co_await service::read_export_chunk(services, std::move(owner), *exporter, http::Chunk::kTargetBytes));
   co_return http::Chunk{.bytes = std::move(bytes), .is_last = exporter->is_finished()};
 }
 
@@ -26,8 +28,9 @@ Task<Result<http::Response>> send_export(service::ServiceContext& services, cons
   CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->max_config_bytes()));
   http::Response response(200);
   response.add_header("Content-Type", "application/zip");
-  co_return co_await http::make_chunked_response(
-      std::move(response), [&services, owner = ctx.owner(), exporter] { return next_export_chunk(services, owner, exporter); });
+  co_return co_await http::make_chunked_response(std::move(response), [&services, owner = ctx.owner(), exporter] {
+    return next_export_chunk(services, owner, exporter);
+  });
 }
 
 std::vector<std::string> printable_names(std::vector<std::string> names) {
@@ -37,31 +40,32 @@ std::vector<std::string> printable_names(std::vector<std::string> names) {
 }
 
 contract::ImportResponse to_import_response(const service::ImportResult& result, bool is_migration) {
-  contract::ImportResponse response{.revision = result.revision,
-                           .published = {},
-                           .deleted = printable_names(result.deleted_addresses),
-                           .skipped_files = printable_names(result.ignored_files),
-                           .imported_as_text = printable_names(result.imported_as_text),
-                           .revisions_compared = result.revisions_compared,
-                           .retained = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
-                           .rejection = result.rejection,
-                           .emergency = result.emergency,
-                           .rollout = result.rollout,
-                           .conflicts = result.conflicts,
-                           .other_sources = {result.other_sources.begin(), result.other_sources.end()},
-                           .imported_history_count = result.imported_history_count,
-                           .skipped_history_count = result.omitted_history_count};
+  contract::ImportResponse response{
+      .revision = result.revision,
+      .published = {},
+      .deleted = printable_names(result.deleted_addresses),
+      .skipped_files = printable_names(result.ignored_files),
+      .imported_as_text = printable_names(result.imported_as_text),
+      .revisions_compared = result.revisions_compared,
+      .retained = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
+      .rejection = result.rejection,
+      .emergency = result.emergency,
+      .rollout = result.rollout,
+      .conflicts = result.conflicts,
+      .other_sources = {result.other_sources.begin(), result.other_sources.end()},
+      .imported_history_count = result.imported_history_count,
+      .skipped_history_count = result.omitted_history_count};
   for (const service::PublishedConfig& published : result.published) {
     response.published.push_back({.address = published.address,
-                               .release_number = published.release_number,
-                               .revision = published.revision,
-                               .md5 = published.md5,
-                               .sha256 = published.sha256,
-                               .warnings = contract::to_warnings(published.warnings),
-                               .gray_releases = published.gray_releases,
-                               .unchanged = published.unchanged,
-                               .format = published.format,
-                               .rollout_skip_reason = published.rollout_skip_reason});
+                                  .release_number = published.release_number,
+                                  .revision = published.revision,
+                                  .md5 = published.md5,
+                                  .sha256 = published.sha256,
+                                  .warnings = contract::to_warnings(published.warnings),
+                                  .gray_releases = published.gray_releases,
+                                  .unchanged = published.unchanged,
+                                  .format = published.format,
+                                  .rollout_skip_reason = published.rollout_skip_reason});
     if (const auto found = result.plaintext_secrets.find(published.address); found != result.plaintext_secrets.end())
       response.published.back().plaintext_secrets = found->second;
   }
@@ -69,19 +73,22 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
 }
 
 template <class Request>
-Task<Result<Reply<contract::ImportResponse>>> receive_import(service::ServiceContext& services, service::RequestContext& ctx, Request params,
-                                                       http::Request& request) {
+Task<Result<Reply<contract::ImportResponse>>> receive_import(service::ServiceContext& services,
+                                                             service::RequestContext& ctx, Request params,
+                                                             http::Request& request) {
   CO_TRYV(validate_zip_body(request));
   ctx.dry_run = params.dry_run;
   params.params.zip = std::exchange(request.body, {});
   set_fingerprints(ctx, services, request);  // without the zip: the service adds its files
   const bool is_migration = params.params.migration;
   CO_TRY(const service::ImportResult result, co_await service::import_configs(services, ctx, std::move(params.params)));
-  co_return Reply{to_import_response(result, is_migration), ctx.dry_run ? ReplyHead{} : make_publish_reply_head(result)};
+  co_return Reply{to_import_response(result, is_migration),
+                  ctx.dry_run ? ReplyHead{} : make_publish_reply_head(result)};
 }
 
-Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                         contract::PutImportMarksRequest marks) {
+Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& services,
+                                                       const service::RequestContext& ctx,
+                                                       contract::PutImportMarksRequest marks) {
   CO_TRY(const auto result, co_await service::put_import_marks(services, ctx, std::move(marks)));
   co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
 }
@@ -89,18 +96,19 @@ Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& 
 }  // namespace
 
 void add_transfer_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
-                                                contract::EnvironmentRef target, http::Request& request) {
-    return send_export(services, ctx, {.environment = std::move(target.name), .application = {}}, request);
-  });
+  routes.add_route(
+      contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                       contract::EnvironmentRef target, http::Request& request) {
+        return send_export(services, ctx, {.environment = std::move(target.name), .application = {}}, request);
+      });
   routes.add_route(contract::kExportApplication, send_export);
   routes.add_route(contract::kListMigratedConfigs, service::list_migrated_configs);
   routes.add_route(contract::kListImportMarks, service::list_import_marks);
   routes.add_route(contract::kPutImportMarks, mark_import_steps);
   routes.add_route(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
-               {.fingerprint_source = FingerprintSource::handler});
+                   {.fingerprint_source = FingerprintSource::handler});
   routes.add_route(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
-               {.fingerprint_source = FingerprintSource::handler});
+                   {.fingerprint_source = FingerprintSource::handler});
 }
 
 }  // namespace cc::api::native

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "server/api/authentication.h"
+#include "server/api/cached_response.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/api/cached_response.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::native {
@@ -31,20 +31,21 @@ Result<WatchParams> parse_watch_body(service::ServiceContext& services, const ht
   }
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
   WatchParams watch_params{.session = std::move(ctx.session),
-                  .instance = ctx.instance,
-                  .watch_keys = {},
-                  .deadline = services.clock.now() + wait,
-                  .consistency = consistency,
-                  .is_long_poll = wait.count() != 0};
+                           .instance = ctx.instance,
+                           .watch_keys = {},
+                           .deadline = services.clock.now() + wait,
+                           .consistency = consistency,
+                           .is_long_poll = wait.count() != 0};
   watch_params.watch_keys.reserve(params.items.size());
   for (contract::WatchItem& item : params.items) {
     watch_params.watch_keys.push_back({.address = std::move(item.prefix ? *item.prefix : item.address.value()),
-                                 .is_prefix = item.prefix.has_value(),
-                                 .after_revision = std::max(item.revision, params.last_event_id)});
+                                       .is_prefix = item.prefix.has_value(),
+                                       .after_revision = std::max(item.revision, params.last_event_id)});
   }
   TRYV(service::authorize_watch(services, ctx, watch_params.watch_keys));
   if (params.timeline == services.timeline) {
-    watch_params.required_revision = std::ranges::min(watch_params.watch_keys, {}, &view::WatchKey::after_revision).after_revision;
+    watch_params.required_revision =
+        std::ranges::min(watch_params.watch_keys, {}, &view::WatchKey::after_revision).after_revision;
   } else if (params.timeline) {  // the client's revisions mean nothing here: do not wait for them
     watch_params.deadline = services.clock.now();
     watch_params.consistency.min_revision = 0;
@@ -72,7 +73,8 @@ service::ResponseCacheKey changes_cache_key(const service::Watch::Changes& found
   return key;
 }
 
-Task<http::Response> build_changes_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
+Task<http::Response> build_changes_response(service::ServiceContext& services, http::Request& request,
+                                            service::Watch& watch) {
   const auto found = watch.collect_changes(kChangesPerResponse);
   if (std::ranges::any_of(found.releases, service::exposes_secret)) {
     service::RequestContext ctx = make_unauthenticated_context(services, request);
@@ -85,11 +87,12 @@ Task<http::Response> build_changes_response(service::ServiceContext& services, h
   set_purged_revision_header(services, head);
   head.add_header("X-Config-Revision", std::to_string(services.view.revision()));
   if (!is_shared) co_return head;
-  auto response = co_await make_cached_response(services, request, std::move(head),
-                                           {.cache_key = changes_cache_key(found),
-                                            .owner = watch.caller()->owner(request.remote_address),
-                                            .estimated_bytes = found.releases.size() * service::kResponseBytesPerItem,
-                                            .build_body = [&] { return changes_json(found); }});
+  auto response =
+      co_await make_cached_response(services, request, std::move(head),
+                                    {.cache_key = changes_cache_key(found),
+                                     .owner = watch.caller()->owner(request.remote_address),
+                                     .estimated_bytes = found.releases.size() * service::kResponseBytesPerItem,
+                                     .build_body = [&] { return changes_json(found); }});
   co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
 }
 
@@ -101,7 +104,9 @@ void add_watch_routes(RouteRegistry& routes) {
       contract::kWatch,
       [&services](http::Request& request) {
         auto watch_params = parse_watch_body(services, request);
-        if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) && request.try_defer_to_background()) return make_ready_task({});
+        if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) &&
+            request.try_defer_to_background())
+          return make_ready_task({});
         return wait_or_stream(services, request, std::move(watch_params), build_changes_response);
       },
       http::HandlerCost::bounded);

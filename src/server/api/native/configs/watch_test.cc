@@ -122,8 +122,8 @@ TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
 
 TEST_F(Watch, WaitsForTheFirstChangeOfSeveralConfigs) {
   const auto at = publish("a");
-  auto watch =
-      api.start_request(Method::post, "/v1/watch", R"({"wait":"30s","items":[{"prefix":"dev/shop/","revision":)" + at + "}]}");
+  auto watch = api.start_request(Method::post, "/v1/watch",
+                                 R"({"wait":"30s","items":[{"prefix":"dev/shop/","revision":)" + at + "}]}");
   EXPECT_FALSE(watch->done());
   publish("new");
   const auto response = json_body(watch->wait_for_result());
@@ -273,7 +273,8 @@ TEST_F(Watch, FreesTheRequestBodyWhileWaiting) {
     for (const auto& [name, value] : headers)
       request.add_header(name, value);
     request.body = R"({"wait":"30s","items":[{"prefix":"dev/none/"}]})";
-    ASSERT_TRUE(request.body_reservation.try_grow_to(usage.request_memory, request.body.size(), usage.request_memory.max_bytes));
+    ASSERT_TRUE(request.body_reservation.try_grow_to(usage.request_memory, request.body.size(),
+                                                     usage.request_memory.max_bytes));
     auto response = api.start_request(request);
     EXPECT_EQ(response->done(), !headers.empty()) << "a stream's head is sent at once";
     EXPECT_EQ(request.body, "");

@@ -9,8 +9,8 @@
 #include "server/api/native/gray/targeting.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/instances/instance_queries.h"
 #include "server/service/gray/gray_preview.h"
+#include "server/service/instances/instance_queries.h"
 
 namespace cc::api::native {
 namespace {
@@ -22,7 +22,7 @@ using service::ServiceContext;
 // With the numbers of their instances. If these cannot be counted, all nodes are missing: the gray releases matter
 // more.
 Task<std::vector<GrayReleaseResponse>> with_instances(ServiceContext& services, const RequestContext& ctx,
-                                                   std::vector<GrayRelease> releases) {
+                                                      std::vector<GrayRelease> releases) {
   std::vector<std::string> addresses;
   addresses.reserve(releases.size());
   for (const GrayRelease& item : releases)
@@ -48,8 +48,8 @@ Task<std::vector<GrayReleaseResponse>> with_instances(ServiceContext& services, 
   co_return response;
 }
 
-Task<Result<Reply<GrayReleaseResponse>>> put_gray(ServiceContext& services, const RequestContext& ctx, contract::PutGrayReleaseRequest params,
-                                               http::Request& http) {
+Task<Result<Reply<GrayReleaseResponse>>> put_gray(ServiceContext& services, const RequestContext& ctx,
+                                                  contract::PutGrayReleaseRequest params, http::Request& http) {
   CO_TRY(service::GrayChange change, make_gray_change(params.gray.name, params.targeting));
   CO_TRY(change.expected, parse_precondition(http));
   change.address = params.gray.address;
@@ -64,29 +64,33 @@ Task<Result<Reply<GrayReleaseResponse>>> put_gray(ServiceContext& services, cons
   const RequestContext brief = service::with_short_deadline(services, ctx);
   GrayReleaseResponse response = (co_await with_instances(services, brief, {changed.release})).front();
   response.warnings = contract::to_warnings(changed.warnings);
-  response.selects_no_instance = co_await service::selects_no_instance(services, brief, {response.address}, params.gray.name);
+  response.selects_no_instance =
+      co_await service::selects_no_instance(services, brief, {response.address}, params.gray.name);
   co_return Reply{std::move(response), make_reply_head(changed)};
 }
 
-Task<Result<Reply<contract::PublishResponse>>> promote_gray(ServiceContext& services, const RequestContext& ctx, contract::EndGrayReleaseRequest end,
-                                                      http::Request& http) {
+Task<Result<Reply<contract::PublishResponse>>> promote_gray(ServiceContext& services, const RequestContext& ctx,
+                                                            contract::EndGrayReleaseRequest end, http::Request& http) {
   CO_TRY(const auto expected, parse_precondition(http));
   CO_TRY(const service::PublishResult change,
          co_await service::promote_gray_release(services, ctx, end.gray.address, end.gray.name, end.comment, expected));
   co_return make_publish_reply(change);
 }
 
-Task<Result<Reply<contract::AbandonGrayReleaseResponse>>> abandon_gray(ServiceContext& services, const RequestContext& ctx, contract::EndGrayReleaseRequest end,
-                                                          http::Request& http) {
+Task<Result<Reply<contract::AbandonGrayReleaseResponse>>> abandon_gray(ServiceContext& services,
+                                                                       const RequestContext& ctx,
+                                                                       contract::EndGrayReleaseRequest end,
+                                                                       http::Request& http) {
   CO_TRY(const auto expected, parse_precondition(http));
   CO_TRY(const service::PublishResult change,
          co_await service::abandon_gray_release(services, ctx, end.gray.address, end.gray.name, end.comment, expected));
-  co_return Reply{
-      contract::AbandonGrayReleaseResponse{end.gray.address.to_string(), end.gray.name, change.revision, change.gray_group_configs},
-      {.replayed = change.replayed}};
+  co_return Reply{contract::AbandonGrayReleaseResponse{end.gray.address.to_string(), end.gray.name, change.revision,
+                                                       change.gray_group_configs},
+                  {.replayed = change.replayed}};
 }
 
-Task<Result<contract::ListGrayReleasesResponse>> list_gray(ServiceContext& services, const RequestContext& ctx, contract::GrayFilter filter) {
+Task<Result<contract::ListGrayReleasesResponse>> list_gray(ServiceContext& services, const RequestContext& ctx,
+                                                           contract::GrayFilter filter) {
   const std::string address_or_prefix = filter.address.value_or(filter.prefix.value_or(""));
   CO_TRY(auto found, co_await service::list_gray_releases(services, ctx, address_or_prefix, !filter.address));
   co_return contract::ListGrayReleasesResponse{co_await with_instances(services, ctx, std::move(found))};
@@ -118,7 +122,7 @@ void add_gray_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListGrayReleases, list_gray);
   routes.add_route(contract::kPutGrayRelease, put_gray, {.json_limits = limits});
   routes.add_route(contract::kPreviewGrayRelease, service::preview_gray_release,
-               {.json_limits = {.max_bytes = 1U << 20, .max_values = 3000}});
+                   {.json_limits = {.max_bytes = 1U << 20, .max_values = 3000}});
   routes.add_route(contract::kPromoteGrayRelease, promote_gray);
   routes.add_route(contract::kAbandonGrayRelease, abandon_gray);
 }

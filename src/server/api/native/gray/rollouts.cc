@@ -8,10 +8,10 @@
 namespace cc::api::native {
 
 void add_rollout_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadRollout,
-               [](service::ServiceContext& services, const service::RequestContext& ctx, contract::ReadRolloutRequest target) {
-                 return service::read_rollout(services, ctx, std::move(target.name));
-               });
+  routes.add_route(contract::kReadRollout, [](service::ServiceContext& services, const service::RequestContext& ctx,
+                                              contract::ReadRolloutRequest target) {
+    return service::read_rollout(services, ctx, std::move(target.name));
+  });
 }
 
 }  // namespace cc::api::native

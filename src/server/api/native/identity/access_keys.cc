@@ -2,8 +2,8 @@
 #include "contract/identity/access_keys.h"
 
 #include "server/api/native/routes.h"
-#include "server/service/access/access_report.h"
 #include "server/service/access/access_keys.h"
+#include "server/service/access/access_report.h"
 
 namespace cc::api::native {
 namespace {
@@ -11,18 +11,21 @@ namespace {
 using service::RequestContext;
 using service::ServiceContext;
 
-Task<Result<Page<contract::AccessKeyResponse>>> list_keys(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+Task<Result<Page<contract::AccessKeyResponse>>> list_keys(ServiceContext& services, const RequestContext& ctx,
+                                                          PageRequest page) {
   CO_TRY(auto found, service::list_access_keys(services, ctx, page));
   CO_TRY(auto items, co_await service::describe_access_keys(services, ctx, std::move(found.items)));
   co_return Page<contract::AccessKeyResponse>{.items = std::move(items), .next_cursor = std::move(found.next_cursor)};
 }
 
-Task<Result<Reply<contract::CreateAccessKeyResponse>>> create_key(ServiceContext& services, const RequestContext& ctx, contract::CreateAccessKeyRequest request) {
+Task<Result<Reply<contract::CreateAccessKeyResponse>>> create_key(ServiceContext& services, const RequestContext& ctx,
+                                                                  contract::CreateAccessKeyRequest request) {
   CO_TRY(const auto created, co_await service::create_access_key(services, ctx, std::move(request)));
   co_return Reply{created, {.replayed = created.replayed, .headers = {{"Cache-Control", "no-store"}}}};
 }
 
-Task<Result<Reply<contract::AccessKeyResponse>>> revoke_key(ServiceContext& services, const RequestContext& ctx, contract::RevokeAccessKeyRequest target) {
+Task<Result<Reply<contract::AccessKeyResponse>>> revoke_key(ServiceContext& services, const RequestContext& ctx,
+                                                            contract::RevokeAccessKeyRequest target) {
   CO_TRY(const auto revoked, co_await service::revoke_access_key(services, ctx, target.id));
   co_return Reply{revoked.item, {.replayed = revoked.replayed, .send_body_on_dry_run = true}};
 }

@@ -28,10 +28,12 @@ struct AuditExport {
 
 // The time limit of a request applies to each chunk. The caller's permissions may change during a long export.
 Task<Result<Page<AuditRecord>>> next_records(AuditExport& audit_export) {
-  CO_TRY(audit_export.ctx.caller, audit_export.ctx.session->resolve_caller(audit_export.services.user_directory, audit_export.services.clock.wall_time()));
+  CO_TRY(audit_export.ctx.caller, audit_export.ctx.session->resolve_caller(audit_export.services.user_directory,
+                                                                           audit_export.services.clock.wall_time()));
   audit_export.ctx.deadline = audit_export.services.clock.now() + audit_export.services.request_timeout;
-  CO_TRY(auto found, co_await service::list_audit_records(audit_export.services, audit_export.ctx, audit_export.filter,
-                                                     {.limit = kRecordsPerChunk, .cursor = audit_export.page.next_cursor}));
+  CO_TRY(auto found,
+         co_await service::list_audit_records(audit_export.services, audit_export.ctx, audit_export.filter,
+                                              {.limit = kRecordsPerChunk, .cursor = audit_export.page.next_cursor}));
   co_return std::move(found.value);
 }
 
@@ -51,13 +53,16 @@ Task<> stream_audit_export(std::shared_ptr<AuditExport> audit_export, http::Stre
   }
 }
 
-Task<Result<http::Response>> export_audit_log(service::ServiceContext& services, service::RequestContext ctx, AuditFilter filter) {
-  CO_TRY(auto page, co_await service::list_audit_records(services, ctx, filter, {.limit = kRecordsPerChunk, .cursor = {}}));
+Task<Result<http::Response>> export_audit_log(service::ServiceContext& services, service::RequestContext ctx,
+                                              AuditFilter filter) {
+  CO_TRY(auto page,
+         co_await service::list_audit_records(services, ctx, filter, {.limit = kRecordsPerChunk, .cursor = {}}));
   auto audit_export = std::make_shared<AuditExport>(services, std::move(ctx), std::move(filter), std::move(page.value));
   http::Response response(200);
   set_result_source_header(page.source, response);
   response.add_header("Content-Type", contract::kAuditExportMediaType);
-  response.set_body_producer([audit_export](http::StreamWriter& writer) { return stream_audit_export(audit_export, writer); });
+  response.set_body_producer(
+      [audit_export](http::StreamWriter& writer) { return stream_audit_export(audit_export, writer); });
   co_return response;
 }
 

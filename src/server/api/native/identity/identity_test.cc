@@ -80,7 +80,8 @@ TEST_F(IdentityApi, Returns401ForAWrongPasswordAnd429ForALockedUser) {
 }
 
 TEST_F(IdentityApi, EndsTheTokenAtLogout) {
-  const std::string token = "Bearer " + std::string(json_body(log_in("ann", "password of ann")).at("token").as_string());
+  const std::string token =
+      "Bearer " + std::string(json_body(log_in("ann", "password of ann")).at("token").as_string());
   EXPECT_EQ(api.send(Method::post, "/v1/logout", {}, {}, token).status, 204u);
   EXPECT_EQ(api.get("/v1/whoami", {}, token).status, 401u);
   EXPECT_EQ(api.get("/v1/whoami", {}, "").status, 401u);
@@ -167,7 +168,7 @@ TEST_F(IdentityApi, GrantsAndRevokesRoles) {
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"role":"king"})").status, 400u);
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"environment":"dev"})").status, 400u);
   EXPECT_THAT(item_names(api.get("/v1/roles")), ElementsAre("admin", "publisher", "developer", "operator", "auditor",
-                                                          "viewer", "emergency", "secrets", "keys"));
+                                                            "viewer", "emergency", "secrets", "keys"));
 }
 
 TEST_F(IdentityApi, ChangesTheOwnPassword) {
@@ -254,7 +255,8 @@ TEST_F(IdentityApi, ListsFiltersAndExportsAuditRecords) {
   EXPECT_THAT(std::string(record.at("message").as_string()),
               HasReason("user_lacks_permission", {{"name", "ann"}, {"action", errors::ActionManageUsers{}}}));
 
-  const json::object created = json_body(api.get("/v1/audit?action=user.create&target=ann")).at("items").at(0).as_object();
+  const json::object created =
+      json_body(api.get("/v1/audit?action=user.create&target=ann")).at("items").at(0).as_object();
   EXPECT_EQ(created.at("after").at("display_name").as_string(), "Ann");
   EXPECT_FALSE(created.contains("before"));
   const std::string time(created.at("time").as_string());
@@ -266,7 +268,8 @@ TEST_F(IdentityApi, ListsFiltersAndExportsAuditRecords) {
 TEST_F(IdentityApi, ExportsAllAuditRecordsAsLines) {
   for (int i = 0; i < 600; ++i) {
     api.get("/v1/users/user" + std::to_string(i), {}, user_token("ann"));  // refused, each with its own record
-    if (i % 50 == 0) api.node.audit_records();  // ends the batch, in which only 100 refusals of a user have their own record
+    if (i % 50 == 0)
+      api.node.audit_records();  // ends the batch, in which only 100 refusals of a user have their own record
   }
   const TestApi::Headers lines = {{"Accept", "application/x-ndjson"}};
   EXPECT_EQ(api.get("/v1/audit?limit=5", lines).status, 400u);

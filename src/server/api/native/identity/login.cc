@@ -11,7 +11,8 @@ namespace {
 using service::RequestContext;
 using service::ServiceContext;
 
-Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, const RequestContext& ctx, contract::LoginRequest request) {
+Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, const RequestContext& ctx,
+                                                    contract::LoginRequest request) {
   CO_TRY(const auto login,
          co_await service::log_in(services, ctx, std::move(request.username), std::move(request.password)));
   co_return Reply{login, {.headers = {{"Cache-Control", "no-store"}}}};
@@ -19,11 +20,13 @@ Task<Result<Reply<contract::LoginResponse>>> log_in(ServiceContext& services, co
 
 // A client that is logged in at another node calls this before it sends its token here. A man in the middle cannot
 // reuse the response as its own: the proof includes the connection.
-Result<contract::ClusterProofResponse> prove(ServiceContext& services, const RequestContext&, const contract::ClusterProofRequest& params, http::Request& request) {
+Result<contract::ClusterProofResponse> prove(ServiceContext& services, const RequestContext&,
+                                             const contract::ClusterProofRequest& params, http::Request& request) {
   const std::string& secret = identity::key_id_matches_secret(params.claims, services.previous_jwt_secret)
                                   ? services.previous_jwt_secret
                                   : services.jwt_secret;
-  TRY(std::string proof, identity::compute_secret_proof(params.claims, secret, params.challenge + "\n" + request.channel_binding()));
+  TRY(std::string proof,
+      identity::compute_secret_proof(params.claims, secret, params.challenge + "\n" + request.channel_binding()));
   return contract::ClusterProofResponse{std::move(proof)};
 }
 
@@ -47,10 +50,10 @@ Result<contract::WhoAmIResponse> who_am_i(ServiceContext& services, const Reques
   TRYV(service::require_login(services, ctx, AuditAction::whoami));
   const identity::Caller& caller = *ctx.caller;
   return contract::WhoAmIResponse{.name = caller.name,
-                                 .kind = std::string(caller_kind_name(caller.kind)),
-                                 .expires_at = caller.expires_at,
-                                 .grants = caller.grants,
-                                 .workload = caller.workload_description};
+                                  .kind = std::string(caller_kind_name(caller.kind)),
+                                  .expires_at = caller.expires_at,
+                                  .grants = caller.grants,
+                                  .workload = caller.workload_description};
 }
 
 }  // namespace

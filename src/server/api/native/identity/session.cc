@@ -24,7 +24,8 @@ SessionReply session_reply(const ServiceContext& services, const User* user, Tim
   if (!services.sso_name.empty()) session.sso = {.name = services.sso_name, .url = services.sso_url};
   if (user != nullptr) {
     session.ldap_enabled = services.has_ldap;
-    const identity::CallerPtr caller = services.user_directory->find_caller_by_name(user->name, services.clock.wall_time());
+    const identity::CallerPtr caller =
+        services.user_directory->find_caller_by_name(user->name, services.clock.wall_time());
     session.user = {.name = user->name,
                     .display_name = user->display_name,
                     .expires_at = expires,
@@ -34,7 +35,8 @@ SessionReply session_reply(const ServiceContext& services, const User* user, Tim
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
 }
 
-SessionReply login_reply(const ServiceContext& services, const http::Request& request, const contract::LoginResponse& login) {
+SessionReply login_reply(const ServiceContext& services, const http::Request& request,
+                         const contract::LoginResponse& login) {
   const auto lifetime = std::chrono::ceil<std::chrono::seconds>(login.expires_at - services.clock.wall_time());
   SessionReply reply = session_reply(services, services.user_directory->find_user(login.user), login.expires_at);
   reply.head.headers.emplace_back("Set-Cookie", make_session_cookie(services, request, login.token, lifetime));
@@ -48,7 +50,8 @@ Result<RequestContext> authenticate_or_anonymous(ServiceContext& services, const
   return make_anonymous_context(services, request);
 }
 
-Task<Result<http::Response>> get_session(ServiceContext& services, const RequestContext&, contract::Empty, http::Request& request) {
+Task<Result<http::Response>> get_session(ServiceContext& services, const RequestContext&, contract::Empty,
+                                         http::Request& request) {
   CO_TRY(const service::ReadConsistency consistency, parse_consistency(request));
   CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
   if (consistency.is_requested() && ctx.caller->kind != identity::Caller::Kind::anonymous) {
@@ -66,11 +69,11 @@ Task<Result<http::Response>> get_session(ServiceContext& services, const Request
   co_return response;
 }
 
-Task<Result<SessionReply>> create_session(ServiceContext& services, const RequestContext& ctx, contract::LoginRequest credentials,
-                                         http::Request& request) {
+Task<Result<SessionReply>> create_session(ServiceContext& services, const RequestContext& ctx,
+                                          contract::LoginRequest credentials, http::Request& request) {
   std::string device_token(extract_device_token(services, request));
-  CO_TRY(const auto login, co_await service::log_in(services, ctx, std::move(credentials.username), std::move(credentials.password),
-                                                    std::move(device_token)));
+  CO_TRY(const auto login, co_await service::log_in(services, ctx, std::move(credentials.username),
+                                                    std::move(credentials.password), std::move(device_token)));
   SessionReply reply = login_reply(services, request, login);
   reply.head.headers.emplace_back("Set-Cookie", make_device_cookie(services, request, login.device_token));
   co_return reply;
@@ -83,8 +86,8 @@ Result<SessionReply> renew_session(ServiceContext& services, const RequestContex
 }
 
 // Removes the cookie also if the session has already ended.
-Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const RequestContext& anonymous, contract::ConsoleRequest,
-                                                   http::Request& request) {
+Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const RequestContext& anonymous,
+                                                 contract::ConsoleRequest, http::Request& request) {
   CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
   ctx.freshness = anonymous.freshness;
   if (ctx.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(services, ctx));

@@ -135,7 +135,8 @@ TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
   content.users.assign(services.user_directory->users().begin(), services.user_directory->users().end());
   identity::AuthPolicy policy = services.user_directory->policy();
   policy.allow_anonymous_read = true;
-  service::replace_user_directory(services, std::make_shared<const identity::UserDirectory>(std::move(content), policy));
+  service::replace_user_directory(services,
+                                  std::make_shared<const identity::UserDirectory>(std::move(content), policy));
   api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "published").status, 201u);
   ASSERT_EQ(api.put("/v1/gray/dev/a/b/c.txt?gray=canary", R"({"content":"gray"})", kSentAsJson).status, 201u);
@@ -212,7 +213,8 @@ TEST_F(SessionApi, AcceptsTheCookieOnlyForThisApi) {
   request.add_header("Cookie", log_in());
   for (const auto& [target, taken] : {std::pair{"/v1/whoami", true}, {"/apollo/dev/configs", false}, {"/", false}}) {
     request.target = target;
-    EXPECT_EQ(extract_authorization(api.node.services(), request).value().view().starts_with("Bearer ey"), taken) << target;
+    EXPECT_EQ(extract_authorization(api.node.services(), request).value().view().starts_with("Bearer ey"), taken)
+        << target;
   }
 }
 

@@ -17,7 +17,7 @@ using TeamReply = Reply<contract::TeamResponse>;
 
 // The team after a change. A dry run has a body only if there are dependents; then the team is unchanged.
 Result<TeamReply> team_reply(const ServiceContext& services, const RequestContext& ctx, const std::string& name,
-                               const service::CommitResult& result) {
+                             const service::CommitResult& result) {
   if (ctx.dry_run && result.dependents.empty()) return TeamReply{};
   TRY(contract::TeamResponse response, service::describe_team(services, ctx, name));
   response.dependents = result.dependents;
@@ -30,26 +30,28 @@ Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext&
   co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<Reply<contract::DeleteResponse>>> delete_team(ServiceContext& services, const RequestContext& ctx, contract::TeamRef target) {
+Task<Result<Reply<contract::DeleteResponse>>> delete_team(ServiceContext& services, const RequestContext& ctx,
+                                                          contract::TeamRef target) {
   CO_TRY(const auto result, co_await service::delete_team(services, ctx, target.name));
   co_return Reply{contract::DeleteResponse{target.name, result.revision}, make_reply_head(result)};
 }
 
-Task<Result<TeamReply>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest change,
-                                           http::Request& request) {
+Task<Result<TeamReply>> change_team_member(ServiceContext& services, const RequestContext& ctx,
+                                           contract::TeamMemberRequest change, http::Request& request) {
   const bool remove = request.method == http::Method::delete_;
   CO_TRY(const auto result, co_await service::change_team_member(services, ctx, change, remove));
   co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<TeamReply>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest change,
-                                          http::Request& request) {
+Task<Result<TeamReply>> change_team_grant(ServiceContext& services, const RequestContext& ctx,
+                                          contract::TeamGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
   CO_TRY(const auto result, co_await service::change_team_grant(services, ctx, change, revoke));
   co_return team_reply(services, ctx, change.team.name, result);
 }
 
-Task<Result<TeamReply>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest change) {
+Task<Result<TeamReply>> put_team_rules(ServiceContext& services, const RequestContext& ctx,
+                                       contract::PutTeamRulesRequest change) {
   CO_TRY(const auto result, co_await service::put_team_rules(services, ctx, change));
   co_return team_reply(services, ctx, change.team.name, result);
 }

@@ -17,23 +17,25 @@ namespace {
 using service::RequestContext;
 using service::ServiceContext;
 
-using contract::UserResponse;
 using contract::UserRef;
+using contract::UserResponse;
 
 UserResponse to_user_response(const ServiceContext& services, const RequestContext& ctx, const User& user) {
   const identity::Lockout::Status status = services.lockout.get_status(user.name);
   UserResponse response{user};
   response.grants = service::visible_grants(*ctx.caller, user);
   response.teams = service::visible_teams(services, *ctx.caller, user);
-  if (!ctx.caller->has_permission(Permission::inspect) && !ctx.caller->matches_actor(user.name)) response.groups.clear();
+  if (!ctx.caller->has_permission(Permission::inspect) && !ctx.caller->matches_actor(user.name))
+    response.groups.clear();
   response.failed_logins = status.failure_count;
   if (status.lock_remaining.count() > 0) response.locked_until = services.clock.wall_time() + status.lock_remaining;
   return response;
 }
 
 // The user after a change. A dry run has a body only if there are dependents; then the user is unchanged.
-Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const RequestContext& ctx, const std::string& name,
-                                      const service::CommitResult& result, unsigned status = 200) {
+Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const RequestContext& ctx,
+                                       const std::string& name, const service::CommitResult& result,
+                                       unsigned status = 200) {
   if (ctx.dry_run && result.dependents.empty()) return Reply<UserResponse>{};
   const User* user = services.user_directory->find_user(name);
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
@@ -55,12 +57,14 @@ Result<UserResponse> read_user(ServiceContext& services, const RequestContext& c
   return to_user_response(services, ctx, user);
 }
 
-Task<Result<Reply<UserResponse>>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest change) {
+Task<Result<Reply<UserResponse>>> put_user(ServiceContext& services, const RequestContext& ctx,
+                                           contract::PutUserRequest change) {
   CO_TRY(const auto result, co_await service::put_user(services, ctx, change));
   co_return user_reply(services, ctx, change.name, result, result.created ? 201 : 200);
 }
 
-Task<Result<Reply<contract::DeleteUserResponse>>> delete_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
+Task<Result<Reply<contract::DeleteUserResponse>>> delete_user(ServiceContext& services, const RequestContext& ctx,
+                                                              UserRef target) {
   CO_TRY(const auto result, co_await service::delete_user(services, ctx, target.name));
   co_return Reply{contract::DeleteUserResponse{target.name, result.revision, result.dependents},
                   {.replayed = result.replayed, .send_body_on_dry_run = true}};
@@ -72,14 +76,14 @@ Task<Result<Reply<UserResponse>>> unlock_user(ServiceContext& services, const Re
 }
 
 Task<Result<Reply<contract::Empty>>> set_password(ServiceContext& services, const RequestContext& ctx,
-                                                    contract::SetPasswordRequest change) {
+                                                  contract::SetPasswordRequest change) {
   CO_TRY(const auto result, co_await service::set_password(services, ctx, change.user.name, std::move(change.password),
-                                                         std::move(change.current_password)));
+                                                           std::move(change.current_password)));
   co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
 }
 
-Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx, contract::UserGrantRequest change,
-                                            http::Request& request) {
+Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx,
+                                               contract::UserGrantRequest change, http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
   CO_TRY(const auto result, co_await service::change_grant(services, ctx, change.user.name, change.grant, revoke));
   co_return user_reply(services, ctx, change.user.name, result);

@@ -28,19 +28,22 @@ Result<http::Response> read_schema(service::ServiceContext& services, const serv
   return response;
 }
 
-Task<Result<Reply<contract::PutSchemaResponse>>> put_schema(service::ServiceContext& services, service::RequestContext& ctx,
-                                                      contract::PutSchemaRequest params, http::Request& request) {
+Task<Result<Reply<contract::PutSchemaResponse>>> put_schema(service::ServiceContext& services,
+                                                            service::RequestContext& ctx,
+                                                            contract::PutSchemaRequest params, http::Request& request) {
   ctx.dry_run = params.dry_run;
   CO_TRY(const auto expected, parse_precondition(request));
-  CO_TRY(const contract::PutSchemaResponse saved,
-         co_await service::put_schema(
-             services, ctx,
-             {.pattern = std::move(params.pattern), .content = std::move(request.body), .expected_revision = expected}));
+  CO_TRY(const contract::PutSchemaResponse saved, co_await service::put_schema(services, ctx,
+                                                                               {.pattern = std::move(params.pattern),
+                                                                                .content = std::move(request.body),
+                                                                                .expected_revision = expected}));
   co_return Reply{saved, make_reply_head(saved)};
 }
 
-Task<Result<Reply<contract::DeleteSchemaResponse>>> delete_schema(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                           contract::DeleteSchemaRequest target, http::Request& request) {
+Task<Result<Reply<contract::DeleteSchemaResponse>>> delete_schema(service::ServiceContext& services,
+                                                                  const service::RequestContext& ctx,
+                                                                  contract::DeleteSchemaRequest target,
+                                                                  http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::CommitResult result, co_await service::delete_schema(services, ctx, target.pattern, expected));
   co_return Reply{contract::DeleteSchemaResponse{target.pattern, result.revision}, make_reply_head(result)};

@@ -13,20 +13,23 @@ using service::ServiceContext;
 using contract::DeleteResponse;
 using contract::SubscriptionRef;
 
-Task<Result<Reply<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
-                                                                    contract::PutSubscriptionRequest change) {
+Task<Result<Reply<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services,
+                                                                        const RequestContext& ctx,
+                                                                        contract::PutSubscriptionRequest change) {
   CO_TRY(const auto put, co_await service::put_subscription(services, ctx, std::move(change)));
   Reply reply{put.item, make_reply_head(put)};
   reply.head.headers.emplace_back("Cache-Control", "no-store");
   co_return reply;
 }
 
-Task<Result<Reply<DeleteResponse>>> delete_subscription(ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+Task<Result<Reply<DeleteResponse>>> delete_subscription(ServiceContext& services, const RequestContext& ctx,
+                                                        SubscriptionRef target) {
   CO_TRY(const auto result, co_await service::delete_subscription(services, ctx, target.name));
   co_return Reply{DeleteResponse{target.name, result.revision}, {.replayed = result.replayed}};
 }
 
-Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, contract::RetryDeliveriesRequest retried) {
+Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,
+                                                     contract::RetryDeliveriesRequest retried) {
   const std::string& name = retried.subscription.name;
   CO_TRY(const auto result, co_await service::retry_deliveries(services, ctx, name, std::move(retried.delivery_ids)));
   co_return Reply{DeleteResponse{name, result.revision}, {.replayed = result.replayed}};
@@ -36,18 +39,20 @@ Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, c
 
 void add_subscription_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListSubscriptions, service::list_subscriptions);
-  routes.add_route(contract::kReadSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
-    return service::read_subscription(services, ctx, std::move(target.name));
-  });
+  routes.add_route(contract::kReadSubscription,
+                   [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+                     return service::read_subscription(services, ctx, std::move(target.name));
+                   });
   routes.add_route(contract::kPutSubscription, put_subscription);
   routes.add_route(contract::kDeleteSubscription, delete_subscription);
-  routes.add_route(contract::kTestSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
-    return service::test_subscription(services, ctx, std::move(target.name));
+  routes.add_route(contract::kTestSubscription,
+                   [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+                     return service::test_subscription(services, ctx, std::move(target.name));
+                   });
+  routes.add_route(contract::kListDeliveries, [](ServiceContext& services, const RequestContext& ctx,
+                                                 const contract::ListDeliveriesRequest& filter) {
+    return service::list_deliveries(services, ctx, filter.subscription.name, filter.state, filter.page);
   });
-  routes.add_route(contract::kListDeliveries,
-               [](ServiceContext& services, const RequestContext& ctx, const contract::ListDeliveriesRequest& filter) {
-                 return service::list_deliveries(services, ctx, filter.subscription.name, filter.state, filter.page);
-               });
   routes.add_route(contract::kRetryDeliveries, retry_deliveries);
 }
 
