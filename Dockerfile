@@ -1,6 +1,6 @@
 # The images of the server and of the agent. They have no shell and no package manager: docs/operators/containers.md.
 #
-#   docker build -t config-center .                        compiles the source in this folder
+#   docker build -t config-center .                        compiles the source in this directory
 #   docker build -t config-center-agent --target agent .
 #   docker build -t config-center - < config-center-images-VERSION-ARCHITECTURE.tgz      from a release, in seconds
 #

@@ -1,6 +1,6 @@
 # Settings of this node. Nothing needs to be set: without any it serves on 127.0.0.1:8848, alone, and makes its secrets
 # itself. `config-center node settings reference` lists all settings; `config-center node settings check FILE` says what is wrong with
-# a file. The service's data folder is /var/lib/config-center.
+# a file. The service's data directory is /var/lib/config-center.
 
 # app_env: production        # refuses to start without secrets that it is given
 #
@@ -10,7 +10,7 @@
 #     certificate_file: /etc/config-center/server.pem
 #     key_file: /etc/config-center/server.key
 #
-# raft:                      # the same peers and secret on all nodes of a group
+# raft:                      # the same peers and secret on all nodes of a cluster
 #   node_id: 1
 #   peers:
 #     - 1@10.0.0.1:7848

@@ -28,7 +28,7 @@ DEVELOPER_PAGES = {
 CODE_SUFFIXES = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po", ".toml")
 FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE_SUFFIXES))}|\.md|\.json|\.toml|\.txt)")
 STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
-# Retired words, and what replaces them: the table Words in docs/ARCHITECTURE.md.
+# Retired words, and what replaces them: the glossary in docs/ARCHITECTURE.md.
 RETIRED_TERMS = {
     r"[Cc]onfig keys?\b|配置键": "config, or its address",
     r"\bCONFIG_CENTER_KEY\b": "CONFIG_CENTER_TOKEN, or CONFIG_CENTER_CONFIG",
@@ -110,8 +110,8 @@ def exists(name, page):
     if FILE_NAME.fullmatch(name) or ("/" in name and any((root / first).is_dir() for root in (page.parent, SRC, ROOT))):
         return find_files(name, page)
     settings = read_code(SRC / "server/node/settings/settings_table.cc")
-    if re.fullmatch(r"\w+(\.\w+)+", name) and f'("{name.split(".")[0]}.' in settings:
-        return f'("{name}"' in settings
+    if re.fullmatch(r"\w+(\.\w+)+", name) and f'"{name.split(".")[0]}.' in settings:
+        return re.search(rf'\(\s*"{re.escape(name)}"', settings)
     if any((start / name).exists() or (start / f"{name}.h").exists() for start in (page.parent, SRC, ROOT)):
         return True
     return any(has_name(code, name) for code in read_sources(DEVELOPER_PAGES[page]))
@@ -223,7 +223,12 @@ def user_facing_texts():
     ]
     readmes = [*ROOT.glob("README*.md"), *ROOT.glob("clients/*/README*.md")]
     pages = [*readmes, *(page for directory in directories for page in directory.glob("*.md"))]
-    for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[mM]essages.ts"), *ROOT.glob("po/*.po")]:
+    for file in [
+        *pages,
+        *SRC.rglob("errors.toml"),
+        *ROOT.glob("console/src/**/*[mM]essages.ts"),
+        *ROOT.glob("po/*.po"),
+    ]:
         yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
     # Small components and notifications have their texts among the code. Only the Chinese ones can be told from it.
     for file in [*ROOT.glob("console/src/**/*.ts*"), *SRC.glob("server/notifications/*.cc")]:

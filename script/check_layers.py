@@ -142,7 +142,7 @@ def main():
         if path.parent == ROOT / "src":  # the programs
             continue
         if directory is None:
-            problems.append(f"{name}: its folder is not in cmake/Layers.cmake")
+            problems.append(f"{name}: its directory is not in cmake/Layers.cmake")
             continue
         is_test = name.endswith("_test.cc")
         for number, line in enumerate(path.read_text().splitlines(), 1):

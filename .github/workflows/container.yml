@@ -17,7 +17,7 @@ on:
         type: string
         required: true
       keep:
-        description: Folder that becomes the artifact "kept-ARCHITECTURE"
+        description: Directory that becomes the artifact "kept-ARCHITECTURE"
         type: string
         default: ""
 

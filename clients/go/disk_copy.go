@@ -23,7 +23,7 @@ func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
 		if cache == "" {
 			home, err := os.UserHomeDir()
 			if err != nil {
-				log.Warn("config-center: no folder for the copy on disk; set CONFIG_CENTER_COPIES", "error", err)
+				log.Warn("config-center: no directory for the copy on disk; set CONFIG_CENTER_COPIES", "error", err)
 				return diskCopy{}
 			}
 			cache = filepath.Join(home, ".cache")

@@ -5,7 +5,7 @@
 //     const page = await console.open("/apps", { language: "zh" });
 //
 // With CONSOLE=vite the pages come from the sources, not from the program; with CONSOLE=built or
-// CONSOLE=FOLDER they are as shipped, built from the sources now or before: that draws quicker.
+// CONSOLE=DIR they are as shipped, built from the sources now or before: that draws quicker.
 //
 // With CLUSTER=1 every test file gets what `cluster: true` gives.
 import { after, afterEach, before } from "node:test";

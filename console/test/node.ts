@@ -1,4 +1,4 @@
-// A real node in a temporary folder, and what tests do to it beside the browser.
+// A real node in a temporary directory, and what tests do to it beside the browser.
 import { spawn, type ChildProcess } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

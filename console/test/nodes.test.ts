@@ -36,7 +36,7 @@ test("a node whose disk hangs is named, with its oldest work, and so is one that
   await page.close();
 });
 
-test("an empty backup folder of one node does not mean that the cluster has no backups", async () => {
+test("an empty backup directory of one node does not mean that the cluster has no backups", async () => {
   const page = await console.open("/nodes");
   const backups = page.getByRole("region", { name: "Backups" });
   await backups.getByText("Other nodes may have backups").waitFor();

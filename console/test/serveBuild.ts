@@ -1,5 +1,5 @@
-// The console as it is shipped, in front of a node: built from the sources into a temporary folder, or before, by
-// `npx vite build --outDir FOLDER`.
+// The console as it is shipped, in front of a node: built from the sources into a temporary directory, or before, by
+// `npx vite build --outDir DIR`.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -57,7 +57,7 @@ class Site:
                 self.urls[page] = f"{self.name(page)}.html"
                 continue
             if f"{self.name(page)}.html" in self.urls.values():
-                sys.exit(f"{page}: another page has this name, and the site has no folders")
+                sys.exit(f"{page}: another page has this name, and the site has no directories")
             self.urls[page] = f"{self.name(page)}.html"
             if (ROOT / translation_path(page)).exists():
                 self.urls[translation_path(page)] = f"zh/{self.name(page)}.html"

@@ -26,7 +26,7 @@ hosts:
   # here: {local: true}     # this machine, without SSH
   # far: {address: 10.1.0.5, sudo: false, ssh: {user: root, port: 2222, key: ~/.ssh/far, jump: lb1}}
 
-# packages: ./debs          # a folder of .deb files, from which alone hosts install that reach no archive of packages
+# packages: ./debs          # a directory of .deb files, from which alone hosts install that reach no archive of packages
 
 components:
   load_balancer:
@@ -210,9 +210,9 @@ backup:
   # archive: referenced     # included: backups also contain the history of the archive
   # priority: idle
   # verify: {restored_every: 7d}                  # a trial restore; default: never
-  # storage:                # default: a folder in the node's data_dir
+  # storage:                # default: a directory in the node's data_dir
   #   type: s3              # local, s3, azure or gcs
-  #   path: backups/shop    # a bucket and a prefix; for local a folder, such as /backups
+  #   path: backups/shop    # a bucket and a prefix; for local a directory, such as /backups
   #   endpoint: https://s3.example.org
   #   region: us-east-1
   #   addressing: automatic

@@ -34,7 +34,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} will be full within a day"
-          description: "This assumes the growth of the last six hours. For large folders: du -xh --max-depth=2 {{ $labels.mountpoint }} | sort -h | tail"
+          description: "This assumes the growth of the last six hours. For large directories: du -xh --max-depth=2 {{ $labels.mountpoint }} | sort -h | tail"
           runbook_url: /docs/runbooks.html#diskfillingup
 
       - alert: DiskOutOfFiles

@@ -11,8 +11,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The maintenance of the data folder on {{ $labels.host }} has failed"
-          description: "Possible causes include a damaged index. The log of the node shows the reason."
+          summary: "The maintenance of the data directory on {{ $labels.host }} has failed"
+          description: "Possible causes include a corrupt index. The log of the node shows the reason."
           runbook_url: /docs/runbooks.html#configcentermaintenancefails
 
       - alert: ConfigCenterHostNotMaintained

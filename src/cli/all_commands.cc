@@ -28,8 +28,8 @@ constexpr CommandSpec kReleaseCommands[] = {
     {"change", add_change_request_command, "Open and review change requests"},
     {"gray", add_gray_command, "Publish to some instances first"},
     {"promote", add_promote_command, "Copy configs to another environment"},
-    {"apply", add_apply_command, "Publish a folder, or import configs"},
-    {"export", add_export_command, "Write configs to a folder or a zip file"},
+    {"apply", add_apply_command, "Publish a directory, or import configs"},
+    {"export", add_export_command, "Write configs to a directory or zip file"},
 };
 
 constexpr CommandSpec kClientCommands[] = {

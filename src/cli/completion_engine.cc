@@ -17,7 +17,7 @@ namespace {
 const std::map<std::string_view, CompletionResult::Source> kCompletionSources = {
     {"CONFIG", CompletionResult::Source::config_addresses},
     {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
-    {"WHERE", CompletionResult::Source::config_addresses},
+    {"PREFIX", CompletionResult::Source::config_addresses},
     {"SCOPE", CompletionResult::Source::config_addresses},
     {"FILE", CompletionResult::Source::files},
     {"DIR|ZIP", CompletionResult::Source::files},

@@ -150,7 +150,7 @@ enum class NameKind { other, scope, prefix, application, user, team, access_key,
 
 NameKind classify_option(const CLI::App& command, const CLI::Option& option) {
   const std::string type = option_value_name(option), group = command.get_parent()->get_name();
-  if (type == "WHERE" || type == "CONFIG|PREFIX") return NameKind::prefix;
+  if (type == "PREFIX" || type == "CONFIG|PREFIX") return NameKind::prefix;
   if (type == "CONFIG" || type.starts_with("SCOPE") || type == "ENV" || type.starts_with("CONFIG... "))
     return NameKind::scope;
   if (type == "APP") return NameKind::application;

@@ -1,5 +1,5 @@
 // Finds typing mistakes in the names that a command was given. The value names of --help say what a word names: CONFIG,
-// WHERE, SCOPE, ENV, APP, USER and others. So a new command needs no code for this.
+// PREFIX, SCOPE, ENV, APP, USER and others. So a new command needs no code for this.
 //
 // Names are compared only with lists that the caller may read: a hidden name is treated like one that does not exist.
 // A list that cannot be read finds no mistake. These requests are made only after an empty answer or an error.

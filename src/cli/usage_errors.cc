@@ -38,8 +38,8 @@ constexpr Synonyms kSynonyms[] = {
     {"explain", "blame"},
     {"secret encrypt", "seal"},
     {"secret decrypt", "unseal"},
-    {"apply SOURCE --to WHERE", "import"},
-    {"apply SOURCE --to WHERE --verify-only", "verify-import"},
+    {"apply SOURCE --to PREFIX", "import"},
+    {"apply SOURCE --to PREFIX --verify-only", "verify-import"},
     {"user roles", "role"},
     {"--version", "version"},
     {"node settings", "config"},
@@ -197,7 +197,8 @@ std::string format_parse_error(const CLI::App& command, const CLI::ParseError& e
   if (constexpr std::string_view kNoFile = ": File does not exist: "; text.contains(kNoFile))
     return rewrite(kNoFile, [](const auto& a, const auto& b) { return tr("{}: file not found: {}", a, b); });
   if (constexpr std::string_view kDirectory = ": File is actually a directory: "; text.contains(kDirectory))
-    return rewrite(kDirectory, [](const auto& a, const auto& b) { return tr("{}: {} is a folder, not a file", a, b); });
+    return rewrite(kDirectory,
+                   [](const auto& a, const auto& b) { return tr("{}: {} is a directory, not a file", a, b); });
   if (constexpr std::string_view kRepeated = ": At Most 1 required"; text.contains(kRepeated))
     return rewrite(kRepeated, [](const auto& name, const auto&) { return tr("{} can be used only once", name); });
   if (constexpr std::string_view kNotConverted = "Could not convert: "; text.starts_with(kNotConverted))

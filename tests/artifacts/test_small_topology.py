@@ -147,7 +147,7 @@ def ready_at(port):
 
 
 def restore_backup(small, directory, key):
-    """Restores a backup from a file of the operator: one of this installation, a damaged one, and one of another
+    """Restores a backup from a file of the operator: one of this installation, a corrupt one, and one of another
     installation."""
     binary = "/opt/config-center/current/bin/config-center"
     taken = small.json("deploy", "backup", directory)
@@ -156,7 +156,7 @@ def restore_backup(small, directory, key):
     (directory / "more").mkdir()
     assert "created and verified on" in small("deploy", "backup", directory / "more")
     assert list(pathlib.Path("/var/lib/config-center/before-deployments").glob("taken-*")) == []
-    assert "is not a folder" in small("deploy", "backup", directory / "nowhere", expect=1)
+    assert "is not a directory" in small("deploy", "backup", directory / "nowhere", expect=1)
     assert small.request("PUT", key, b"a: 3\n")[0] == 200
 
     corrupt = directory / "damaged.ccbackup"

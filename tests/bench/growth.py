@@ -29,8 +29,8 @@ PROGRESS_INTERVAL = 180  # seconds
 PEAKS = {
     "memory": "anonymous memory, KiB",
     "descriptors": "descriptors",
-    "files": "files in the data folders",
-    "kilobytes": "size of the data folders without reserves, kB",
+    "files": "files in the data directories",
+    "kilobytes": "size of the data directories without reserves, kB",
     "rows": "rows of the states",
     "metrics": "lines of /metrics",
 }

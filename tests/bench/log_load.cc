@@ -61,7 +61,7 @@ std::string resident_memory() {
 
 int main(int argc, char** argv) {
   if (argc < 2) {
-    fmt::print(stderr, "usage: {} FOLDER [SECONDS] [IN_FLIGHT] [BYTES]\n", argv[0]);
+    fmt::print(stderr, "usage: {} DIR [SECONDS] [IN_FLIGHT] [BYTES]\n", argv[0]);
     return 2;
   }
   const auto number = [&](int index, int fallback) { return argc > index ? std::atoi(argv[index]) : fallback; };

@@ -1,4 +1,4 @@
-"""A node whose state is damaged, or differs from those of the others, stops serving it and fetches another one."""
+"""A node whose state is corrupt, or differs from those of the others, stops serving it and fetches another one."""
 
 import collections
 import contextlib

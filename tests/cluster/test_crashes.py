@@ -1,4 +1,4 @@
-"""Random schedules of nodes that fail, hang, or have a wrong clock, a full disk, a damaged log or no data."""
+"""Random schedules of nodes that fail, hang, or have a wrong clock, a full disk, a corrupt log or no data."""
 
 import pytest
 

@@ -20,7 +20,7 @@ from harness.token_issuer import FakeIssuer
 
 def pytest_addoption(parser):
     parser.addoption("--subjects", default=",".join(SUBJECTS), help="test only these, separated by commas")
-    parser.addoption("--builds", default=ROOT / "build/conformance", help="the folder that keeps the built programs")
+    parser.addoption("--builds", default=ROOT / "build/conformance", help="the directory that keeps the built programs")
 
 
 def pytest_configure(config):

@@ -1,4 +1,4 @@
-"""OpenStack Swift as one process with objects in memory. It supports S3 and checks signatures: swift_server.py FOLDER
+"""OpenStack Swift as one process with objects in memory. It supports S3 and checks signatures: swift_server.py DIR
 PORT REGION. The user is test:tester with the key testing."""
 
 import pathlib

@@ -1,4 +1,4 @@
-"""What a node does for a proxy before it: short waits, its outer URL, and refusals. The requests are those that proxies
+"""What a node does for a proxy before it: short waits, its external URL, and refusals. The requests are those that proxies
 send; tests/proxies has the real ones."""
 
 import contextlib
@@ -123,7 +123,7 @@ def test_event_stream_outlasts_the_longest_wait_with_heartbeats(with_path_prefix
             heartbeats += line == b":\n"
 
 
-# --- the outer URL ---
+# --- the external URL ---
 
 
 def test_only_a_trusted_proxy_can_name_host_and_path(node):

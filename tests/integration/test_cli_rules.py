@@ -102,8 +102,8 @@ OLD_WORDS = {
     f"blame {ADDRESS}": "explain",
     "seal prod/shop": "secret encrypt",
     "unseal prod/shop": "secret decrypt",
-    "import prod ./prod": "apply SOURCE --to WHERE",
-    "verify-import prod http://nacos --from nacos": "apply SOURCE --to WHERE --verify-only",
+    "import prod ./prod": "apply SOURCE --to PREFIX",
+    "verify-import prod http://nacos --from nacos": "apply SOURCE --to PREFIX --verify-only",
     "role list": "user roles",
     "version": "--version",
     "config check config.yaml": "node settings check",
@@ -174,7 +174,7 @@ def test_wrong_usage_reports_what_was_probably_meant(run, words, hint):
         ("list --content=maybe", '--content: invalid value "maybe"'),
         ("env set dev --production --no-production", "--production cannot be used with --no-production"),
         ("deploy check --package /missing.deb", "--package: file not found: /missing.deb"),
-        ("deploy check --package /", "--package: / is a folder, not a file"),
+        ("deploy check --package /", "--package: / is a directory, not a file"),
     ],
 )
 def test_a_misused_option_is_explained_in_plain_words(run, words, message):
@@ -306,7 +306,7 @@ def test_no_command_that_reads_a_place_responds_to_a_mistyped_one(run, all_comma
     others = {("backup", "export"), ("secret", "encrypt"), ("secret", "decrypt"), ("watch",), ("promote",)}
     values = {"WORDS": "pool", "DIR|ZIP": "out"}
     extra = {("diff",): ["--left-at", "1"], ("explain",): ["pool.size"], ("rollback",): ["--to", "1h"]}
-    scopes = {"WHERE", "PLACE", "CONFIG|PREFIX"}
+    scopes = {"PREFIX", "SCOPE", "CONFIG|PREFIX"}
     tried = 0
     for path, text in all_commands.items():
         arguments = parse_arguments(text)

@@ -152,7 +152,7 @@ def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(m
     assert "are both node 1" in cli("cluster", "status", "--checksum", "--server", twice, expect=2).stderr
     apart = cli("cluster", "status", "--checksum", "--server", f"{nodes[0].url},{nodes[1].url}", expect=1)
     assert "different at log entry" in apart.stdout
-    assert "delete its data folder" in apart.stderr
+    assert "delete its data directory" in apart.stderr
 
 
 def test_a_list_of_members_is_checked_before_anything_is_changed(cli):

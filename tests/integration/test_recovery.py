@@ -1,4 +1,4 @@
-"""A node with damaged, old, missing or foreign files, with a full disk, and after kill -9."""
+"""A node with corrupt, old, missing or foreign files, with a full disk, and after kill -9."""
 
 import os
 import random

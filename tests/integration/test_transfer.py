@@ -107,7 +107,7 @@ def test_export_and_import_round_trip_any_names(cli, empty, admin, app, tmp_path
 def test_export_rejects_names_that_a_zip_would_change(cli, admin, app, tmp_path):
     admin.publish(f"dev/{app}/default/a\\b", b"x")
     to = tmp_path / "out.zip"
-    assert "export to a folder" in cli("export", f"dev/{app}/default", to, expect=1).stderr
+    assert "export to a directory" in cli("export", f"dev/{app}/default", to, expect=1).stderr
     assert not to.exists()
     cli("export", f"dev/{app}/default", tmp_path / "out")
     assert (tmp_path / "out" / "a\\b").read_bytes() == b"x"

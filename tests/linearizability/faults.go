@@ -35,7 +35,7 @@ type fault struct {
 
 func (f *faultInjector) enabledFaults() []fault {
 	kinds := []fault{
-		{"folder lost", 9, f.loseDataDir},
+		{"directory lost", 9, f.loseDataDir},
 		{"kill", 18, f.kill}, {"kill all", 8, f.killAll}, {"restart", 6, f.restart}, {"pause", 14, f.pause},
 		{"cut", 28, f.partition}, {"delay", 9, f.delay}, {"transfer", 9, f.transferLeadership},
 		{"replace", 9, f.replaceMember}, {"lag", 8, f.lag}, {"demote", 3, f.demote},
@@ -56,7 +56,7 @@ func (f *faultInjector) enabledFaults() []fault {
 func (f *faultInjector) schedule() []fault {
 	var first, rest []fault
 	for _, k := range f.enabledFaults() {
-		if k.name == "folder lost" || k.name == "power failure" || k.name == "full disk" {
+		if k.name == "directory lost" || k.name == "power failure" || k.name == "full disk" {
 			first = append(first, k)
 		}
 		for i := 0; i < k.weight; i++ {

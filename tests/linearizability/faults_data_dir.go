@@ -19,11 +19,11 @@ func (f *faultInjector) loseDataDir() {
 		first = 1 // the node that once was the whole cluster, if it began with one
 	}
 	for _, n := range f.reservePreferring(first, 1) {
-		f.count("folder lost, node starts again under its old number")
+		f.count("directory lost, node starts again under its old number")
 		if n.mode == startAlone || f.randomInt(2) == 0 {
 			n.mode = startJoining // else raft.peers, as before
 		}
-		f.cluster.log("node %d loses its folder", n.id)
+		f.cluster.log("node %d loses its directory", n.id)
 		n.kill()
 		if err := os.RemoveAll(n.dir); err != nil {
 			panic(err)
@@ -36,7 +36,7 @@ func (f *faultInjector) loseDataDir() {
 			before := f.cluster.network.bytesReceived(n.id)
 			waitFor(3*time.Second, func() bool { return f.cluster.network.bytesReceived(n.id)-before >= limit })
 			f.cluster.log("kill and start node %d after %d bytes from other nodes", n.id, f.cluster.network.bytesReceived(n.id)-before)
-			f.count("kill -9 while a lost folder is filled again")
+			f.count("kill -9 while a lost directory is filled again")
 			n.kill()
 			f.cluster.start(n)
 			f.wait(f.randomDuration(0, 2000))

@@ -87,8 +87,8 @@ func (f *faultInjector) replaceMember() {
 		return
 	}
 	for _, n := range f.reserve(1) {
-		f.count("folder lost, node replaced under a new number")
-		f.cluster.log("node %d loses its folder and does not come back", n.id)
+		f.count("directory lost, node replaced under a new number")
+		f.cluster.log("node %d loses its directory and does not come back", n.id)
 		f.cluster.setUnavailable(n)
 		n.kill()
 		os.RemoveAll(n.dir)

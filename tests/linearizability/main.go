@@ -23,7 +23,7 @@ func main() {
 	seconds := flag.Int("seconds", 45, "how long faults are injected in a round")
 	flag.StringVar(&options.binary, "binary", "build/release/config-center", "the server to test")
 	flag.StringVar(&options.preload, "disk-faults", "", "the library built from disk_faults.cc; without it there are no disk faults")
-	flag.BoolVar(&options.keep, "keep", false, "keep the folder of successful rounds, too")
+	flag.BoolVar(&options.keep, "keep", false, "keep the directory of successful rounds, too")
 	flag.StringVar(&options.only, "only", "", "inject only faults whose name contains this")
 	sites := flag.Bool("sites", true, "first check that a client reads its changes at all nodes of its site")
 	flag.Parse()

@@ -166,7 +166,7 @@ func (r *result) print(options options) {
 			fmt.Println("    " + line)
 		}
 	}
-	fmt.Printf("  Data folders and logs of the nodes, faults.log and history.json: %s\n", r.dir)
+	fmt.Printf("  Data directories and logs of the nodes, faults.log and history.json: %s\n", r.dir)
 	binary, _ := filepath.Abs(options.binary)
 	fmt.Printf("  Repeat: tests/linearizability/run -seed %d -seconds %.0f (tested: %s)\n", options.seed, options.duration.Seconds(), binary)
 }

@@ -171,7 +171,7 @@ func (r *round) injectFaults() error {
 	select {
 	case <-done:
 	case <-time.After(recoveryTimeout):
-		err := fmt.Errorf("a change of members, or a node with a lost folder, was not complete %v after the last fault: %s", recoveryTimeout, r.faults.unhealthyReason())
+		err := fmt.Errorf("a change of members, or a node with a lost directory, was not complete %v after the last fault: %s", recoveryTimeout, r.faults.unhealthyReason())
 		close(r.faults.abort)
 		<-done
 		return err
@@ -233,7 +233,7 @@ func (r *round) awaitWatchers(releases map[string][]release) {
 					}
 				}
 				if w.latest(address) < latest {
-					missing = fmt.Sprintf("%s: %s did not receive revision %d, the newest, within a minute; it has revision %d", address, w.name, latest, w.latest(address))
+					missing = fmt.Sprintf("%s: %s did not receive revision %d, the latest, within a minute; it has revision %d", address, w.name, latest, w.latest(address))
 				}
 			}
 		}

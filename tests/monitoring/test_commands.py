@@ -59,7 +59,7 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
 
 
 def test_render_and_check_report_missing_values(command):
-    assert "folder" in command("deploy", "topology", "render", expect=2).stderr.lower()
+    assert "directory" in command("deploy", "topology", "render", expect=2).stderr.lower()
     assert "nowhere.yaml" in command("deploy", "monitoring", "check", "-t", "nowhere.yaml", expect=2).stderr
 
 

@@ -59,7 +59,7 @@ def test_failed_upload_leaves_nothing(make_storage, name):
 
 
 def test_detects_a_changed_response(make_storage):
-    """The stored backup is correct: the damaged response is not used, and the next one is."""
+    """The stored backup is correct: the corrupt response is not used, and the next one is."""
     storage = make_storage("s3")
     created = storage.cli.json("backup", "create")
     storage.proxy.fault("forged", method="GET", path=f"{created['name']}.ccbackup")

@@ -225,5 +225,5 @@ def test_killed_test_leaves_nothing():
     with subprocess.Popen([sys.executable, "-c", KILLED], cwd=TESTS, stdout=subprocess.PIPE, text=True) as test:
         postgres, redis, *processes = test.stdout.readline().split()
         test.kill()
-    wait_until(lambda: not os.path.exists(postgres) and not os.path.exists(redis), "the folders are gone")
+    wait_until(lambda: not os.path.exists(postgres) and not os.path.exists(redis), "the directories are gone")
     wait_until(lambda: not any(map(is_alive, processes)), "the processes have ended")

@@ -248,7 +248,8 @@ class WatchLoop {
     try {
       if (!copy_path_.empty()) write_private_file(copy_path_, snapshot.body);
     } catch (const std::system_error& error) {
-      warn(std::string("Cannot write the copy ") + error.what() + ". Set CONFIG_CENTER_COPIES to a writable folder.");
+      warn(std::string("Cannot write the copy ") + error.what() +
+           ". Set CONFIG_CENTER_COPIES to a writable directory.");
     }
     return true;
   }

@@ -148,7 +148,7 @@ class RemoteClient<T> extends BaseConfig<T> {
     } catch (error) {
       this.log(
         "warn",
-        `Cannot save the copy on disk: ${errorMessage(error)}. Set CONFIG_CENTER_COPIES to another folder.`,
+        `Cannot save the copy on disk: ${errorMessage(error)}. Set CONFIG_CENTER_COPIES to another directory.`,
       );
     }
     return true;

@@ -2,7 +2,7 @@
 import { unzipSync, zipSync } from "fflate";
 
 export interface SelectedFile {
-  path: string; // with the folder's own name, when a folder was chosen
+  path: string; // with the directory's own name, when a directory was chosen
   file: File;
 }
 
@@ -16,7 +16,7 @@ async function readEntry(entry: FileSystemEntry): Promise<SelectedFile[]> {
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader();
   const result: SelectedFile[] = [];
-  // A browser gives a folder's entries in portions, and nothing when there are no more.
+  // A browser gives a directory's entries in portions, and nothing when there are no more.
   for (;;) {
     const batch = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
     if (batch.length === 0) return result;

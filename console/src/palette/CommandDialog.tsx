@@ -14,7 +14,7 @@ import classes from "./CommandDialog.module.css";
 import { usePaletteEntries, type Dialog, type PaletteEntry } from "./entries";
 import { messages } from "./messages";
 
-// The node is asked when typing pauses for a moment; only the answer to the newest text counts.
+// The node is asked when typing pauses for a moment; only the answer to the latest text counts.
 function useHits(query: string) {
   const environments = useQuery(environmentsQuery).data;
   const applications = useQuery(applicationsQuery).data;
@@ -40,7 +40,7 @@ export default function CommandDialog({ onClose, show }: { onClose: () => void; 
   const navigate = useNavigate();
   const [text, setText] = useState("");
   const [selected, setSelected] = useState(0);
-  const [isEntered, setEntered] = useState(false); // Enter was pressed before the hits of the newest text were there
+  const [isEntered, setEntered] = useState(false); // Enter was pressed before the hits of the latest text were there
   const query = text.trim();
   const { parsedQuery, hits, error, isPending } = useHits(query);
   const groups = usePaletteEntries(query, hits, parsedQuery.words, show);

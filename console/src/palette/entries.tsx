@@ -40,7 +40,7 @@ export interface PaletteEntry {
   icon: Icon;
   content: ReactNode;
   run: () => void;
-  isHit?: boolean; // of the node: it takes a moment until they are those of the newest text
+  isHit?: boolean; // of the node: it takes a moment until they are those of the latest text
 }
 
 export interface PaletteGroup {

@@ -98,7 +98,7 @@ void add_app_cluster_command(CLI::App& parent, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List clusters");
-  command->add_option("where", options->scope, "environment[/application]; default: all")->type_name("WHERE");
+  command->add_option("prefix", options->scope, "environment[/application]; default: all")->type_name("PREFIX");
   command->footer(format_examples({"config-center app cluster list", "config-center app cluster list dev/shop"}));
   set_handler(*command, session, [&session, options] { return list_clusters(session, *options); });
 

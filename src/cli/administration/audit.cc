@@ -150,12 +150,12 @@ Result<> run_audit(Session& session, const AuditOptions& options) {
 
 void add_audit_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<AuditOptions>();
-  CLI::App* command = add_command(root, "audit", "Show the audit log, newest first");
+  CLI::App* command = add_command(root, "audit", "Show the audit log, latest first");
   command->add_option("--actor", options->filter.actor, "Only actions by this user or access key")->type_name("NAME");
   command->add_option("--action", options->filter.action, "Action, such as config.publish or login")
       ->type_name("ACTION");
   command->add_option("--target", options->filter.target, "Only targets that start with this prefix")
-      ->type_name("PREFIX");
+      ->type_name("TARGET");
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergencies_only, "Only emergency publishes");

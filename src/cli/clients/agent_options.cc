@@ -47,10 +47,11 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
                   "How long to try the servers at startup before falling back to the last copy (default: 10s)")
       ->type_name("DURATION");
   command
-      .add_option("--copies", options.cache_dir,
-                  "Folder for the last copy of the configs, readable only by its owner (default: CONFIG_CENTER_COPIES, "
-                  "or ~/.cache/config-center)")
-      ->type_name("FOLDER");
+      .add_option(
+          "--copies", options.cache_dir,
+          "Directory for the last copy of the configs, readable only by its owner (default: CONFIG_CENTER_COPIES, "
+          "or ~/.cache/config-center)")
+      ->type_name("DIR");
   command.add_flag("--no-copy", options.no_cache,
                    "Do not save a copy of the configs: the program then cannot start without a server");
   command.add_option("--log-format", options.log_format, "text, json, or automatic: text on a terminal")

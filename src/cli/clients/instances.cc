@@ -165,7 +165,7 @@ void add_instances_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
   CLI::App* command =
       add_command(root, "instances", "Show the instances that read a config, with their releases and states");
-  command->add_option("where", options->scope, "Config, or environment[/application[/cluster]]")->type_name("SCOPE");
+  command->add_option("scope", options->scope, "Config, or environment[/application[/cluster]]")->type_name("SCOPE");
   command->add_flag("--behind", options->only_behind, "Only instances with an outdated release");
   command->footer(format_examples({
       "config-center instances prod/shop/default/application.yaml",

@@ -109,8 +109,8 @@ Result<> run_history(Session& session, const HistoryOptions& options) {
 
 void add_history_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<HistoryOptions>();
-  CLI::App* command = add_command(root, "history", "List recent changes or a config's releases, newest first");
-  command->add_option("where", options->scope, "An environment, an application in it, or a config; default: everywhere")
+  CLI::App* command = add_command(root, "history", "List recent changes or a config's releases, latest first");
+  command->add_option("scope", options->scope, "An environment, an application in it, or a config; default: everywhere")
       ->type_name("SCOPE");
   add_time_range_options(*command, options->period);
   command->add_option("--author", options->author, "Only actions by this user or access key")->type_name("NAME");

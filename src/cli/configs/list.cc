@@ -41,8 +41,8 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
 void add_list_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ConfigListOptions>();
   CLI::App* command = add_command(root, "list", "List and search published configs");
-  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
-      ->type_name("WHERE");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
+      ->type_name("PREFIX");
   command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
       ->type_name("WORDS");
   command->add_flag("--content", options->in_content, "Search the content instead of the addresses");

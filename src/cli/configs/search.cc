@@ -48,8 +48,8 @@ void add_search_command(CLI::App& root, Session& session) {
   command->add_option("text", options->text, "Text to search for; server.port also finds port under server")
       ->required()
       ->type_name("WORDS");
-  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
-      ->type_name("WHERE");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
+      ->type_name("PREFIX");
   command->add_flag("--keys", options->keys_only, "Search keys only");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);

@@ -68,8 +68,8 @@ void add_find_secrets_command(CLI::App& group, Session& session) {
   auto options = std::make_shared<FindSecretsOptions>();
   CLI::App* command =
       add_command(group, "find", "List plaintext passwords in published configs, without showing their values");
-  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
-      ->type_name("WHERE");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
+      ->type_name("PREFIX");
   add_page_options(*command, options->page);
   command->footer(format_examples({"config-center secret find prod"}));
   set_handler(*command, session, [options, &session] { return find_secrets(session, *options); });

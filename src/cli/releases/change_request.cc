@@ -609,8 +609,8 @@ void add_change_request_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return open_change(session, *options); });
 
-  command = add_command(*group, "list", "List change requests, newest first");
-  command->add_option("where", options->scope, "environment[/application]; default: all")->type_name("WHERE");
+  command = add_command(*group, "list", "List change requests, latest first");
+  command->add_option("prefix", options->scope, "environment[/application]; default: all")->type_name("PREFIX");
   command->add_option("--status", options->status, "Filter by status; default: open and sent back")
       ->check(one_of({"open", "sent-back", "published", "withdrawn", "all"}))
       ->type_name("STATUS");

@@ -265,8 +265,8 @@ void add_draft_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return run_draft_discard(session, *options); });
 
   command = add_command(*group, "list", "List drafts");
-  command->add_option("where", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
-      ->type_name("WHERE");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
+      ->type_name("PREFIX");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({"config-center draft list", "config-center draft list dev/shop"}));

@@ -314,7 +314,7 @@ void add_gray_command(CLI::App& root, Session& session) {
   set_handler(*command, session, [&session, options] { return change_gray(session, *options, true); });
 
   command = add_command(*group, "list", "List gray releases and their instance counts");
-  command->add_option("where", options->scope, "Config, or environment[/application[/cluster]]; default: all")
+  command->add_option("scope", options->scope, "Config, or environment[/application[/cluster]]; default: all")
       ->type_name("SCOPE");
   command->footer(format_examples({
       "config-center gray list",

@@ -22,7 +22,7 @@ RecordDescriptor describe(TypeTag<ListBackupsResponse> tag) {
           "successes": 1, "failures": 0, "items": [{"name": "20260102T030000Z-r42.ccbackup",
           "size": 81920, "time": "2026-01-02T03:00:00.120Z", "revision": 42, "outcome": "verified",
           "verified": "2026-01-02T03:00:01.300Z"}]})"},
-      member<&T::location>("location", "The folder or the object store"), member<&T::backups>("items"),
+      member<&T::location>("location", "The directory or the object store"), member<&T::backups>("items"),
       member<&T::successes>("successes",
                             "The number of this node's successful backups since it started; failures likewise"),
       member<&T::failures>("failures"),

@@ -48,7 +48,7 @@ RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
           "retired",
           "Whether all old keys are deleted from the keyring, and from the log and the snapshots of "
           "this node"),
-      member<&T::key_usage>("uses", "For each key, newest first"),
+      member<&T::key_usage>("uses", "For each key, latest first"),
       member<&T::archive_error>("archive_error", "Why the archive was not counted completely; absent: it was")
           .omit_empty(),
       member<&T::observers>("observers"));

@@ -83,7 +83,7 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
       member<&T::is_leader>("is_leader").formerly("leads"),
       member<&T::reachable>("reachable",
                             "Whether it responded within the election timeout. This and the following members "
-                            "come from the leader. Absent: unknown, because there is no answer from a leader."),
+                            "come from the leader. Absent: unknown, because there is no response from a leader."),
       member<&T::match_index>("match", "The index up to which the node has the log"),
       member<&T::lag_entries>("behind", "The number of log entries that the node lacks"),
       member<&T::clock_skew>("clock_ahead_ms",
@@ -172,7 +172,7 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
                            "The checksum of the whole state: nodes that have applied the log up to the same entry have "
                            "the same one. Only with ?checksum=true"),
       member<&T::missing_nodes>("missing_nodes",
-                                "The members whose state is unknown, because there is no answer from a leader")
+                                "The members whose state is unknown, because there is no response from a leader")
           .omit_empty());
 }
 

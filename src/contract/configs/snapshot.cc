@@ -12,7 +12,7 @@ RecordDescriptor describe(TypeTag<SnapshotRequest> tag) {
       member<&T::profiles>("profiles", "The last one has priority").omit_empty(),
       member<&T::resolve_placeholders>("resolve", "Replaces placeholders such as ${server.port}").omit_empty(),
       member<&T::after_cursor>("after",
-                               "The cursor of the newest snapshot that the program has received. No response is older")
+                               "The cursor of the latest snapshot that the program has received. No response is older")
           .omit_empty(),
       member<&T::wait_timeout>(
           "wait", "How long to wait for a snapshot other than `after`: 10s, at most 5m. Default: do not wait")

@@ -46,7 +46,7 @@ Result<bool> recover_if_requested(const Settings& settings, const DataDirectory&
   }
   TRYV(consensus::Log::force_new_cluster(options, consensus::Log::PeerRecoveryMode::rejoin));
   kLog.warn(
-      "recovered: this node is the only voter now. Delete the data folders of the other nodes that still have one",
+      "recovered: this node is the only voter now. Delete the data directories of the other nodes that still have one",
       {{"value", requested_code}});
   return true;
 }

@@ -306,7 +306,7 @@ Error NodeRunner::handle_start_failure(Error error, const ErrorValue& reason) {
   const auto data_dir = DataDirectory::open(settings_.data_dir);
   const Result<bool> restored = data_dir ? restore_quarantined_state(*data_dir) : fail(data_dir.error());
   if (!restored) {
-    kLog.error("cannot put the damaged state back", {{"reason", restored.error()}});
+    kLog.error("cannot put the corrupt state back", {{"reason", restored.error()}});
   } else if (*restored) {
     kLog.error("cannot rebuild the state", {{"reason", error}});
     return errors::StateCannotBeRebuilt{.damage = reason, .folder = settings_.data_dir.string()};
@@ -387,7 +387,7 @@ void NodeRunner::on_ready(Revision revision) {
   if (waited_ && !read_pending_admin_password(settings_.data_dir) && settings_.backup.restore_from.empty()) {
     kLog.info(
         "the leader has created the cluster. The administrator's password is CONFIG_CENTER_ADMIN_PASSWORD of that "
-        "node, or in the file admin-password in its data folder",
+        "node, or in the file admin-password in its data directory",
         {{"leader", node_->leader().text()}});
   }
   notify_systemd("READY=1");

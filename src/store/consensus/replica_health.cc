@@ -45,7 +45,7 @@ void Replica::compare_latencies() {
   kLog.error("this node is much slower than the others, and steps aside: check its disk and its processors",
              {{"write_ms", to_ms(latency_monitor_.max_latencies().write)},
               {"apply_ms", to_ms(latency_monitor_.max_latencies().apply)},
-              {"folder", options_.directory.string()}});
+              {"directory", options_.directory.string()}});
 }
 
 // A transfer needs no write of this node: the successor has all entries, and the others elect it. One that fails holds
@@ -131,7 +131,7 @@ void Replica::check_disk_space() {
                                       .folder = options_.directory.string(),
                                       .least = format_size(options_.min_free_bytes)};
       kLog.error("the disk is nearly full; changes are refused",
-                 {{"folder", options_.directory.string()}, {"free", *free_bytes}});
+                 {{"directory", options_.directory.string()}, {"free", *free_bytes}});
     } else {
       error_ = {};
       kLog.info("the disk has enough space again; changes are accepted");

@@ -1,4 +1,4 @@
-"""apollo.py META_SERVER KEY FOLDER: prints the value of greeting five times a second"""
+"""apollo.py META_SERVER KEY DIR: prints the value of greeting five times a second"""
 
 import json
 import sys

@@ -320,7 +320,7 @@ class CorruptTail(Fault):
             corrupt[self.rng.randrange(last.start, last.end)] ^= 1 << self.rng.randrange(8)
             segment.write_bytes(corrupt)
             reason = node.expect_start_failure()
-            assert "damaged" in reason and str(segment) in reason, reason
+            assert "corrupt" in reason and str(segment) in reason, reason
             node.wipe()
 
     def end(self):

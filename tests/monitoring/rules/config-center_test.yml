@@ -334,8 +334,8 @@ tests:
         exp_alerts:
           - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
             exp_annotations:
-              summary: 'The node on app1 had a damaged or differing state'
-              description: 'It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder.'
+              summary: 'The node on app1 had a corrupt or differing state'
+              description: 'It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data directory.'
               runbook_url: '/docs/runbooks.html#configcenterstatereplaced'
   - name: 'ConfigCenterStateReplaced is silent: before, and more than an hour later'
     interval: 1m
@@ -355,7 +355,7 @@ tests:
           - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
             exp_annotations:
               summary: 'The node on app1 has other results than another node'
-              description: 'The difference was not repaired. Clients may get different answers from the nodes.'
+              description: 'The difference was not repaired. Clients may get different responses from the nodes.'
               runbook_url: '/docs/runbooks.html#configcenternodesdiffer'
   - name: 'ConfigCenterNodesDiffer is silent: the other node has repaired itself'
     interval: 1m

@@ -59,7 +59,7 @@ tests:
           - exp_labels: {device: '/dev/vda1', fstype: 'ext4', host: 'db1', instance: '10.0.0.31:9100', job: 'node', mountpoint: '/', severity: 'warning'}
             exp_annotations:
               summary: '/ on db1 will be full within a day'
-              description: 'This assumes the growth of the last six hours. For large folders: du -xh --max-depth=2 / | sort -h | tail'
+              description: 'This assumes the growth of the last six hours. For large directories: du -xh --max-depth=2 / | sort -h | tail'
               runbook_url: '/docs/runbooks.html#diskfillingup'
   - name: 'DiskFillingUp is silent: 1 % of it a day; as fast, and much is free'
     interval: 1m

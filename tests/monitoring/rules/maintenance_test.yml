@@ -13,8 +13,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: 'config-center', instance: '10.0.0.21:8849', host: 'app1', severity: 'warning'}
             exp_annotations:
-              summary: 'The maintenance of the data folder on app1 has failed'
-              description: 'Possible causes include a damaged index. The log of the node shows the reason.'
+              summary: 'The maintenance of the data directory on app1 has failed'
+              description: 'Possible causes include a corrupt index. The log of the node shows the reason.'
               runbook_url: '/docs/runbooks.html#configcentermaintenancefails'
   - name: 'ConfigCenterMaintenanceFails is silent: the next one went well'
     interval: 10m

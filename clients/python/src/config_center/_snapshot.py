@@ -75,7 +75,7 @@ class DiskCopy:
                 os.unlink(temp_path)
                 raise
         except OSError as error:
-            self._logger.warning("Cannot write the copy on disk: %s. Set CONFIG_CENTER_COPIES to a folder.", error)
+            self._logger.warning("Cannot write the copy on disk: %s. Set CONFIG_CENTER_COPIES to a directory.", error)
 
 
 def _open_nofollow(path: str, flags: int) -> int:

@@ -5,7 +5,7 @@ import { session } from "../../api/session";
 
 // The release and draft on which unsaved text is based. Each base has a separate autosave.
 export interface AutosaveBase {
-  from: { version: number; revision: number } | null; // a release; null: the newest
+  from: { version: number; revision: number } | null; // a release; null: the latest
   draft: number | null; // the revision of the draft that it continues
 }
 

@@ -22,7 +22,7 @@ const nullIfNotFound = (error: unknown) => {
   throw error;
 };
 
-// The newest line of the history: a release or a deletion; null: there never was such a config.
+// The latest line of the history: a release or a deletion; null: there never was such a config.
 export const latestReleaseQuery = (address: ConfigAddress) => ({
   queryKey: ["config", formatAddress(address), "newest"],
   queryFn: async (): Promise<Release | null> => {

@@ -17,7 +17,7 @@ export interface Filters {
   only?: "emergencies" | undefined;
 }
 
-// Newest first, a page at a time.
+// Latest first, a page at a time.
 export function useRecentChanges(filters: Filters) {
   const { environment, application, author, since, only } = filters;
   return useInfiniteQuery({

@@ -76,7 +76,7 @@ function Projection({ status }: { status: Schemas["Projection"] }) {
 
 function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingleNode: boolean }) {
   const t = useMessages(messages);
-  // Unlike an object store, a folder can be a different one on each node.
+  // Unlike an object store, a directory can be a different one on each node.
   const isPartial = !isSingleNode && !status.location.includes("://");
   const latest = status.items.find((backup) => backup.time);
   const hasFailed =

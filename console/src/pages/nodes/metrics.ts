@@ -67,7 +67,7 @@ export const formatClockTime = (seconds: number) => formatHourMinute(new Date(se
 export const sampleTimes = ({ start, step_seconds, series }: RecentMetrics): number[] =>
   series.requests_per_second.map((_, index) => Date.parse(start) / 1000 + index * step_seconds);
 
-// The newest, the mean, and the highest with its time.
+// The latest, the mean, and the highest with its time.
 export function summarize(values: (number | null)[], times: number[]) {
   const known = values.flatMap((value, index) => (value === null ? [] : [{ value, time: times[index] ?? 0 }]));
   if (known.length === 0) return undefined;

@@ -284,8 +284,8 @@ groups:
     labels:
       severity: critical
     annotations:
-      summary: The node on {{ $labels.host }} had a damaged or differing state
-      description: It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder.
+      summary: The node on {{ $labels.host }} had a corrupt or differing state
+      description: It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data directory.
       runbook_url: /docs/runbooks.html#configcenterstatereplaced
   - alert: ConfigCenterNodesDiffer
     expr: config_center_state_differing_nodes > 0
@@ -294,7 +294,7 @@ groups:
       severity: critical
     annotations:
       summary: The node on {{ $labels.host }} has other results than another node
-      description: The difference was not repaired. Clients may get different answers from the nodes.
+      description: The difference was not repaired. Clients may get different responses from the nodes.
       runbook_url: /docs/runbooks.html#configcenternodesdiffer
   - alert: ConfigCenterDiskLow
     expr: config_center_disk_free_bytes < 2 * config_center_disk_free_min_bytes
@@ -398,8 +398,8 @@ groups:
     labels:
       severity: warning
     annotations:
-      summary: The maintenance of the data folder on {{ $labels.host }} has failed
-      description: Possible causes include a damaged index. The log of the node shows the reason.
+      summary: The maintenance of the data directory on {{ $labels.host }} has failed
+      description: Possible causes include a corrupt index. The log of the node shows the reason.
       runbook_url: /docs/runbooks.html#configcentermaintenancefails
   - alert: ConfigCenterHostNotMaintained
     expr: time() - config_center_maintenance_of_hosts_last_success_timestamp_seconds > 35 * 86400

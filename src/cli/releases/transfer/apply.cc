@@ -288,7 +288,7 @@ Result<> validate_import_options(Session& session, const ImportOptions& options,
   if (!foreign && is_server_url(options.source_path))
     return usage_error(tr("specify which product this server runs: --from apollo, consul, nacos or spring"));
   if (foreign && options.prune) return usage_error(tr("--prune cannot be used with --from"));
-  if (options.source_path.empty()) return usage_error(tr("specify the source: a folder, a .zip file, or -"));
+  if (options.source_path.empty()) return usage_error(tr("specify the source: a directory, a .zip file, or -"));
   if (options.split_by_application && !scope.application.empty())
     return usage_error(tr("--by-application requires a whole environment"));
   if (options.prune &&
@@ -329,7 +329,8 @@ Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const
 
 void warn_if_not_recorded(Session& session, const Result<>& recorded) {
   if (!recorded)
-    session.notice_text = tr("{}: export again before you import this folder again", localize_error(recorded.error()));
+    session.notice_text =
+        tr("{}: export again before you import this directory again", localize_error(recorded.error()));
 }
 
 // Opens or updates a change request instead of publishing.
@@ -434,7 +435,7 @@ Result<int> verify_earlier_import(Session& session, const ImportOptions& options
 Result<std::string> default_target(const ImportOptions& options) {
   std::error_code error;
   if (!options.source.product.empty() || !std::filesystem::is_directory(options.source_path, error))
-    return usage_error(tr("--to is required, unless {} is a folder of configs", options.source_path));
+    return usage_error(tr("--to is required, unless {} is a directory of configs", options.source_path));
   TRY(const ExportManifest manifest, read_directory_manifest(options.source_path));
   if (!manifest.origin.scope.empty()) return manifest.origin.scope;
   return std::filesystem::weakly_canonical(std::filesystem::absolute(options.source_path)).filename().string();
@@ -464,17 +465,18 @@ void add_apply_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
   CLI::App* command = add_command(
       root, "apply",
-      "Publish a folder or zip file, or import from another product; uses one revision unless steps are required");
+      "Publish a directory or zip file, or import from another product; uses one revision unless steps are required");
   command
-      ->add_option("source", options->source_path,
-                   "Folder, .zip file, - for a zip on standard input, Nacos or Apollo export, or migration plan. With "
-                   "--from, it can also be the URL of a running server")
+      ->add_option(
+          "source", options->source_path,
+          "Directory, .zip file, - for a zip on standard input, Nacos or Apollo export, or migration plan. With "
+          "--from, it can also be the URL of a running server")
       ->required()
       ->type_name("DIR|ZIP|URL|PLAN");
   command
       ->add_option("--to", options->target_scope,
-                   "environment[/application[/cluster]]; default: where it was exported from, or the folder name")
-      ->type_name("WHERE");
+                   "environment[/application[/cluster]]; default: where it was exported from, or the directory name")
+      ->type_name("PREFIX");
   command->add_option("-m,--message", options->message, "Reason to record in the history, such as the commit")
       ->type_name("TEXT");
   command->add_option("--include", options->read_options.include_glob, "Only files whose names match")
@@ -487,7 +489,7 @@ void add_apply_command(CLI::App& root, Session& session) {
       "--force", options->force,
       "Overwrite rollbacks, manual changes and changes since the export, and let empty files replace content");
   command->add_flag("--prune", options->prune,
-                    "Delete configs that are not in the folder or zip, or no longer on a plan's source server; asks "
+                    "Delete configs that are not in the directory or zip, or no longer on a plan's source server; asks "
                     "for confirmation");
   command->add_flag("--draft", options->as_drafts, "Save drafts instead of publishing");
   command->add_flag("--diff", options->show_diff,
@@ -525,8 +527,8 @@ void add_apply_command(CLI::App& root, Session& session) {
       "config-center apply ./configs --to dev                   layout: application/cluster/name",
       "config-center apply shop.zip --to dev/shop               layout: cluster/name",
       "config-center apply ./petclinic-config --to dev/petclinic/default --include '*.yml'",
-      "config-center apply http://nacos:8848 --from nacos --user nacos --plan move.yaml",
-      "config-center apply move.yaml                            migrates the entire server",
+      "config-center apply http://nacos:8848 --from nacos --user nacos --plan plan.yaml",
+      "config-center apply plan.yaml                            migrates the entire server",
       "config-center apply http://apollo-config:8080 --to prod --from apollo --verify-only",
   }));
   set_handler(*command, session, [&session, options] { return run_apply(session, *options); });

@@ -40,7 +40,7 @@ struct SkippedFiles {
                                        : tr("hidden: {}", format_names_truncated(hidden)));
     }
     if (!system.empty()) out.push_back(tr("created by an operating system: {}", format_names_truncated(system)));
-    if (!links.empty()) out.push_back(tr("links to folders or outside: {}", format_names_truncated(links)));
+    if (!links.empty()) out.push_back(tr("links to directories or outside: {}", format_names_truncated(links)));
     if (!others.empty()) out.push_back(tr("not regular files: {}", format_names_truncated(others)));
     return out;
   }
@@ -87,7 +87,7 @@ class ConfigFileScanner {
     }
     if (error) {
       return fail(error == std::errc::no_such_file_or_directory ? Code::not_found : Code::internal,
-                  tr("read folder {}: {}", directory_.string(), translate_term("system", error.message())));
+                  tr("read directory {}: {}", directory_.string(), translate_term("system", error.message())));
     }
     std::ranges::sort(files_);
     return std::move(files_);
@@ -127,7 +127,7 @@ Result<> check_path_conflicts(std::vector<std::string> names) {
     const auto child = std::lower_bound(names.begin() + static_cast<std::ptrdiff_t>(i), names.end(), directory);
     if (child == names.end() || !child->starts_with(directory)) continue;
     return fail(Code::invalid_argument,
-                tr("a folder cannot contain both {} and {}: export to a .zip file instead", names[i], *child));
+                tr("a directory cannot contain both {} and {}: export to a .zip file instead", names[i], *child));
   }
   return {};
 }
@@ -255,7 +255,7 @@ Result<std::string> build_zip(const ConfigTree& tree) {
   if (!tree.manifest.empty()) entries.push_back({std::string(kManifestFile), serialize_manifest(tree.manifest)});
   auto zip = write_zip(entries);
   if (!zip && zip.error().code == Code::invalid_argument)
-    zip = fail(std::move(zip).error().with_advice(tr("; export to a folder")));
+    zip = fail(std::move(zip).error().with_advice(tr("; export to a directory")));
   return zip;
 }
 

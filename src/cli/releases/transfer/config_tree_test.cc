@@ -63,7 +63,7 @@ TEST(Folder, FollowsOnlyLinksInsideTheFolder) {
   std::filesystem::create_symlink("nowhere", directory / "dangling");
   const auto read = read_directory_tree(directory, {}, {}).value();
   EXPECT_THAT(entry_names(read.entries), ElementsAre("inside", "real/a"));
-  EXPECT_THAT(read.skip_messages, ElementsAre("links to folders or outside: dangling, outside, to-a-folder"));
+  EXPECT_THAT(read.skip_messages, ElementsAre("links to directories or outside: dangling, outside, to-a-folder"));
   EXPECT_THAT(read.unread_paths, testing::UnorderedElementsAre("dangling", "outside", "to-a-folder"));
 }
 

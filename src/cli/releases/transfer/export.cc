@@ -70,7 +70,7 @@ Result<ConfigTree> filter_to_cluster(ConfigTree tree, const std::string& scope, 
     entry.name.erase(0, directory.size());
     if (entry.name == kManifestFile) {
       return fail(Code::invalid_argument, tr("{0} contains a config named {1}, which is also the name of the "
-                                             "manifest in the folder: export {2} instead",
+                                             "manifest in the directory: export {2} instead",
                                              scope, kManifestFile, scope.substr(0, scope.rfind('/'))));
     }
     out.entries.push_back(std::move(entry));
@@ -92,9 +92,9 @@ Result<> check_no_local_edits(const ExportOptions& options, const ConfigTree& tr
   return fail(Code::conflict,
               tr_plural(edited.size(),
                         "{} file in {} was edited since the last export and would be replaced; import the "
-                        "changes, export to another folder, or use --force:\n{}",
+                        "changes, export to another directory, or use --force:\n{}",
                         "{} files in {} were edited since the last export and would be replaced; import the "
-                        "changes, export to another folder, or use --force:\n{}",
+                        "changes, export to another directory, or use --force:\n{}",
                         edited.size(), options.destination,
                         escape_lines_for_terminal(fmt::format("{}", fmt::join(edited, "\n")))));
 }
@@ -114,7 +114,7 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
     return usage_error(
         tr("specify what to export: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
   }
-  if (options.destination.empty()) return usage_error(tr("specify the target: a folder, a .zip file, or -"));
+  if (options.destination.empty()) return usage_error(tr("specify the target: a directory, a .zip file, or -"));
   if (options.by_application && !scope.application.empty())
     return usage_error(tr("--by-application requires a whole environment"));
   TRY(ConfigTree tree, options.by_application ? fetch_by_application(session, scope.environment)
@@ -146,9 +146,9 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
 
 void add_export_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ExportOptions>();
-  CLI::App* command = add_command(root, "export", "Write published configs to a folder or a zip file");
-  command->add_option("where", options->scope, "environment[/application[/cluster]]")->required()->type_name("WHERE");
-  command->add_option("to", options->destination, "A folder, a .zip file, or - for a zip on standard output")
+  CLI::App* command = add_command(root, "export", "Write published configs to a directory or a zip file");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster]]")->required()->type_name("PREFIX");
+  command->add_option("to", options->destination, "A directory, a .zip file, or - for a zip on standard output")
       ->required()
       ->type_name("DIR|ZIP");
   command->add_flag("--by-application", options->by_application,

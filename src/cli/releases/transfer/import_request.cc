@@ -27,7 +27,7 @@ Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree t
   for (ZipEntry& entry : tree.entries) {
     const std::size_t slash = entry.name.find('/');
     if (slash == std::string::npos) {
-      return fail(Code::invalid_argument, tr("{} is not in an application folder", escape_for_terminal(entry.name)));
+      return fail(Code::invalid_argument, tr("{} is not in an application directory", escape_for_terminal(entry.name)));
     }
     out[entry.name.substr(0, slash)].entries.push_back({entry.name.substr(slash + 1), std::move(entry.content)});
   }

@@ -168,7 +168,7 @@ void add_import_source_options(CLI::App& command, ImportSourceOptions& source_op
       "Apollo environment or Nacos namespace; default: the name of the target environment");
   add("--profile", source_options.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
   add("--label", source_options.label, "NAME", "Branch or tag of a Spring server");
-  add("--strip", source_options.strip_prefix, "PREFIX", "Only Consul keys with this prefix, which is stripped");
+  add("--strip", source_options.strip_prefix, "PATH", "Only Consul keys with this prefix, which is stripped");
   add("--layout", source_options.layout, "HOW",
       "Consul key layout: values (each is a config) or spring (NAME,PROFILE/data, or one key per property)")
       ->check(one_of({"values", "spring"}));

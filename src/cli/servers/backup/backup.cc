@@ -368,7 +368,7 @@ void add_backup_command(CLI::App& root, Session& session) {
       add_command(*group, "create", "Back up the state of the node on this machine, running or stopped");
   command
       ->add_option("to", options->file,
-                   "File to create, or a folder for a file named by time and revision; default: backup.storage")
+                   "File to create, or a directory for a file named by time and revision; default: backup.storage")
       ->type_name("FILE|DIR");
   add_node_options(*command, options->node);
   add_setting_option(*command, options->node, "--archive", "backup.archive",
@@ -397,7 +397,7 @@ void add_backup_command(CLI::App& root, Session& session) {
   add_backup_argument(*command, options);
   command
       ->add_option("to", options->destination,
-                   "File to create, or a folder; default: the backup's name, in the current folder")
+                   "File to create, or a directory; default: the backup's name, in the current directory")
       ->type_name("FILE|DIR");
   command->footer(format_examples({
       "config-center backup download 20261128T031500Z-r1042 --config /etc/config-center/config.yaml",
@@ -438,7 +438,7 @@ void add_backup_command(CLI::App& root, Session& session) {
       ->add_option("--level", options->level,
                    "checksums: reads the whole file; rows: also reads all rows of the state, and restores any included "
                    "history into temporary tables of the database; restored: also restores a node in a temporary "
-                   "folder, which must start and respond")
+                   "directory, which must start and respond")
       ->check(one_of({"checksums", "rows", "restored"}))
       ->capture_default_str()
       ->type_name("LEVEL");
@@ -454,12 +454,12 @@ void add_backup_command(CLI::App& root, Session& session) {
   options = std::make_shared<BackupOptions>();
   command = add_command(*group, "export", "Export configs from a backup, to publish them again with `apply`");
   add_backup_argument(*command, options);
-  command->add_option("where", options->scope, "environment[/application[/cluster[/name]]]")
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name]]]")
       ->required()
-      ->type_name("WHERE");
+      ->type_name("PREFIX");
   command
       ->add_option("to", options->destination,
-                   "Folder, .zip file, or - for a zip on standard output; for a single config: its content")
+                   "Directory, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
   command->footer(format_examples(

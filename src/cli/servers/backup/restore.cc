@@ -32,7 +32,7 @@ std::string restore_instructions() {
       "To restore a whole cluster, stop all nodes of raft.peers, restore the same backup with the same options on each "
       "of\n"
       "them, and then start them. If only one node has lost its data, do not restore it: start it without a data "
-      "folder,\n"
+      "directory,\n"
       "and it copies the data from the other nodes.\n");
 }
 
@@ -140,7 +140,7 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
   if (request.later_changes == ClientState::none) return {};
   std::string note = changed_teams_warning(request.changes_since_backup) + revocations_preserved_notice();
   if (request.later_changes == ClientState::known) return note;
-  return note + tr("They are read from the data folder. If the node was killed, start and stop it "
+  return note + tr("They are read from the data directory. If the node was killed, start and stop it "
                    "first: its last changes may be only in its log.\n");
 }
 
@@ -207,7 +207,7 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
 void add_restore_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<RestoreOptions>();
   CLI::App* command = add_command(
-      parent, "restore", "Restore the data folder of a stopped node, or the archive in PostgreSQL, from a backup");
+      parent, "restore", "Restore the data directory of a stopped node, or the archive in PostgreSQL, from a backup");
   command->add_option("file", options->file, "Backup: a file, or a name from `backup list`")
       ->required()
       ->type_name("FILE|NAME");

@@ -79,7 +79,7 @@ Result<> wait_until_caught_up(Session& session, const std::string& node, millise
 
 std::string format_join_instructions(const AddMemberRequest& member) {
   return tr(
-      "start the node on its machine, with an empty data folder and the same secret as the other nodes:\n"
+      "start the node on its machine, with an empty data directory and the same secret as the other nodes:\n"
       "  config-center serve --raft-node-id {} --raft-address {} --raft-join true --raft-secret-file FILE\n",
       member.node, member.address);
 }
@@ -139,7 +139,7 @@ Result<> remove_member(Session& session, const MembershipOptions& options) {
     cluster = status.json;
   }
   return session.print(cluster, [&] {
-    return tr("removed node {0}; stop it now, and delete its data folder before you start a node there again\n",
+    return tr("removed node {0}; stop it now, and delete its data directory before you start a node there again\n",
               options.node);
   });
 }

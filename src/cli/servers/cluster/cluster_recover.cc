@@ -16,11 +16,11 @@ namespace json = boost::json;
 std::string recovery_instructions() {
   return tr(
       "If a majority of voters is permanently lost, one of the remaining nodes can become a single-node cluster.\n"
-      "  * Data that only the lost nodes had is lost. Choose the node with the newest log: run --dry-run on each "
+      "  * Data that only the lost nodes had is lost. Choose the node with the latest log: run --dry-run on each "
       "remaining\n"
       "    node. The highest term of the last entry decides; for equal terms, the highest entry.\n"
-      "  * All nodes must be stopped. Never start the other nodes again with their old data folders: delete the "
-      "folders,\n"
+      "  * All nodes must be stopped. Never start the other nodes again with their old data directories: delete the "
+      "directories,\n"
       "    and add the nodes again with: config-center cluster add\n");
 }
 

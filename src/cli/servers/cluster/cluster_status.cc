@@ -277,7 +277,7 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
     return fail(
         Code::corruption,
         tr("the nodes have different states for the same log entry: please report this. To repair a node with a wrong "
-           "state, stop it, delete its data folder, and start it again: it then copies the data from the leader"));
+           "state, stop it, delete its data directory, and start it again: it then copies the data from the leader"));
   }
   if (missing.empty()) return {};
   return fail(Code::unavailable,

@@ -114,12 +114,12 @@ void add_container_command(CLI::App& parent, Session& session) {
       [](const deploy::Topology& topology) { return deploy::render_env_file(topology, CC_VERSION); });
 
   auto directory = std::make_shared<std::string>();
-  CLI::App* write_command = add("write", "Write all these files, and the settings of the components, to a folder",
+  CLI::App* write_command = add("write", "Write all these files, and the settings of the components, to a directory",
                                 {"config-center deploy container write shop",
                                  "config-center deploy container write shop -t topology.yaml --dry-run"});
-  write_command->add_option("folder", *directory, "Target folder; files that you edit are kept")
+  write_command->add_option("directory", *directory, "Target directory; files that you edit are kept")
       ->required()
-      ->type_name("FOLDER");
+      ->type_name("DIR");
   add_dry_run_flag(*write_command, session);
   set_handler(*write_command, session, [&session, topology_file, directory]() -> Result<> {
     return run_container_write(session, *topology_file, *directory);

@@ -42,7 +42,7 @@ Result<std::string> build_package() {
   const Path script = std::filesystem::current_path() / "script/package";
   std::error_code error;
   if (!std::filesystem::exists(script, error))
-    return usage_error(tr("--build must run in the source folder of config-center: script/package is missing here"));
+    return usage_error(tr("--build must run in the source directory of config-center: script/package is missing here"));
   const WaitIndicator waiting(tr("building, testing and packaging: script/package"));
   const SystemClock clock;
   TRY(const ProcessResult finished, run_process({script.string()}, "", {clock, clock.now() + kBuildTimeout}));
@@ -166,7 +166,7 @@ void add_deploy_apply_command(CLI::App& parent, Session& session) {
       add_command(parent, "apply", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
   add_topology_option(*command, options->file);
   CLI::Option* package = add_package_option(*command, *options);
-  command->add_flag("--build", options->build, "Build the package first, with script/package in this folder")
+  command->add_flag("--build", options->build, "Build the package first, with script/package in this directory")
       ->excludes(package);
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   command->add_flag("--no-check", options->no_check, "Skip the host checks on the first deployment");

@@ -130,7 +130,7 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   std::error_code error;
   if (!std::filesystem::is_directory(options.directory, error))
-    return fail(Code::not_found, tr("{} is not a folder: create it first", options.directory));
+    return fail(Code::not_found, tr("{} is not a directory: create it first", options.directory));
   std::optional<deploy::FetchedBackup> fetched;
   {
     const WaitIndicator waiting(tr("creating and verifying a backup"));
@@ -213,8 +213,8 @@ void add_deployment_commands(CLI::App& parent, Session& session) {
 
   command = add_command(parent, "backup", "Create a backup of all data, and download it");
   command
-      ->add_option("folder", options->directory,
-                   "Target folder; the file name contains time and revision. Default: the current folder")
+      ->add_option("directory", options->directory,
+                   "Target directory; the file name contains time and revision. Default: the current directory")
       ->type_name("DIR");
   add_topology_option(*command, options->file);
   command->footer(

@@ -209,7 +209,7 @@ void add_maintenance_command(CLI::App& parent, Session& session) {
   command
       ->add_option("--calendar", options->calendar, "Schedule in the format of systemd.time(7); default: \"Sun 03:00\"")
       ->type_name("WHEN");
-  command->add_option("--to", options->output_dir, "Folder for both files; default: print them")->type_name("DIR");
+  command->add_option("--to", options->output_dir, "Directory for both files; default: print them")->type_name("DIR");
   command->footer(
       format_examples({"config-center deploy maintenance schedule",
                        "config-center deploy maintenance schedule --calendar 'Mon 02:30' --to /etc/systemd/system"}));

@@ -117,7 +117,7 @@ std::string format_endpoints(const boost::json::object& endpoints) {
   }
   line(tr("administrator"),
        tr("admin, password in {}", endpoints.at("administrator").at("password_file").as_string().c_str()));
-  line(tr("folder"), endpoints.at("directory").as_string());
+  line(tr("directory"), endpoints.at("directory").as_string());
   line(tr("logs"), endpoints.at("logs").as_string());
   return text;
 }
@@ -214,7 +214,7 @@ void add_playground_command(CLI::App& parent, Session& session) {
   command->add_option("--port-base", options->port_base, "First port; default: free ports")
       ->check(in_range(1024, 65000))
       ->type_name("PORT");
-  command->add_option("--dir", options->directory, "Folder to keep data in between runs")->type_name("DIR");
+  command->add_option("--dir", options->directory, "Directory to keep data in between runs")->type_name("DIR");
   command->footer(
       format_examples({"config-center deploy playground                            three nodes on free ports",
                        "config-center deploy playground --full --port-base 20000   a complete installation",

@@ -24,9 +24,9 @@ Result<pg::Layout> load_or_create_layout(const PlaygroundOptions& options, const
       return usage_error(tr_plural(
           existing->node_count,
           "{} already contains a playground of {} node with other options: omit --nodes, --full and --port-base, or "
-          "choose another folder",
+          "choose another directory",
           "{} already contains a playground of {} nodes with other options: omit --nodes, --full and --port-base, or "
-          "choose another folder",
+          "choose another directory",
           directory.path().string(), existing->node_count));
     }
     TRYV(pg::check_ports_free(existing->ports));

@@ -185,8 +185,8 @@ void add_topology_command(CLI::App& parent, Session& session) {
   set_handler(*command, session, [&session, options] { return check_topology(session, *options); });
 
   command = add_topology_subcommand(
-      *group, "render", "Write each host's files to a local folder, including alert rules and dashboards", *options);
-  command->add_option("folder", options->directory, "Output folder")->required()->type_name("FOLDER");
+      *group, "render", "Write each host's files to a local directory, including alert rules and dashboards", *options);
+  command->add_option("directory", options->directory, "Output directory")->required()->type_name("DIR");
   command->footer(format_examples({"config-center deploy topology render ./rendered",
                                    "config-center deploy topology render ./rendered -t prod.yaml"}));
   set_handler(*command, session, [&session, options] { return render_topology(session, *options); });

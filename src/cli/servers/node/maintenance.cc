@@ -46,7 +46,7 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
 void add_node_maintenance_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* command =
-      add_command(parent, "maintenance", "Reclaim unused space in the data folder, and remove old copies");
+      add_command(parent, "maintenance", "Reclaim unused space in the data directory, and remove old copies");
   add_node_options(*command, options);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center node maintenance --data-dir ./data --dry-run",

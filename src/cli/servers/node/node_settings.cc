@@ -21,8 +21,8 @@ CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeOption
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options) {
   command.add_option("--config", options->config_path, "The node's settings file (YAML; or CONFIG_PATH)")
       ->type_name("FILE");
-  add_setting_option(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings",
-                     "DIR");
+  add_setting_option(command, options, "--data-dir", "data_dir",
+                     "The node's data directory; default: from its settings", "DIR");
 }
 
 Result<node::Settings> load_node_settings(const NodeOptions& options) {

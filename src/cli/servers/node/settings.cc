@@ -138,8 +138,9 @@ void add_settings_command(CLI::App& parent, Session& session) {
   check_command->add_option("file,--config", *file, description)->type_name("FILE");
   auto mounts = std::make_shared<std::vector<std::string>>();
   check_command
-      ->add_option("--if-mounted", *mounts,
-                   "If this file is missing or this folder is empty, skip checking files and secrets; may be repeated")
+      ->add_option(
+          "--if-mounted", *mounts,
+          "If this file is missing or this directory is empty, skip checking files and secrets; may be repeated")
       ->allow_extra_args(false)
       ->type_name("FILE");
   check_command->footer(format_examples({"config-center node settings check /etc/config-center/config.yaml",

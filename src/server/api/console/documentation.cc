@@ -35,7 +35,7 @@ void add_directory_routes(http::Router& router, const std::string& directory, co
 Task<http::Response> handle_missing_documentation(http::Request&) {
   return make_ready_task(http::Response::text(404,
                                               "This build of config-center has no documentation: it was built with "
-                                              "CC_CONSOLE=OFF. The pages are in the folder docs of its sources.\n"));
+                                              "CC_CONSOLE=OFF. The pages are in the directory docs of its sources.\n"));
 }
 
 }  // namespace

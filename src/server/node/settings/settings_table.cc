@@ -88,14 +88,15 @@ std::vector<SettingDescriptor> make_table() {
                                     AT(app_env), {"development", "production"}),
                      "APP_ENV"),
       with_env_alias(with_non_empty_check(make_setting("data_dir", "config-center-data",
-                                                       "folder that holds the log, state and secrets", AT(data_dir)),
+                                                       "directory that holds the log, state and secrets", AT(data_dir)),
                                           errors::GiveDataDir{}),
                      "DATA_DIR"),
       with_env_alias(
-          make_setting("temp_dir", "",
-                       "folder for temporary files; a backup needs free space equal to the size of the state. Empty: "
-                       "tmp under data_dir",
-                       AT(temp_dir)),
+          make_setting(
+              "temp_dir", "",
+              "directory for temporary files; a backup needs free space equal to the size of the state. Empty: "
+              "tmp under data_dir",
+              AT(temp_dir)),
           "TEMP_DIR"),
       with_env_alias(choice_setting("log.level", "info", "log level; reloaded on SIGHUP", AT(log.level),
                                     {"trace", "debug", "info", "warn", "error", "off"}),
@@ -638,11 +639,11 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("backup.retention.max_age", "30d", "maximum age of backups", AT(backup.max_age)),
       choice_setting(
           "backup.storage.type", "local",
-          "where to store backups: a local folder or an object store (s3 works with any S3-compatible store)",
+          "where to store backups: a local directory or an object store (s3 works with any S3-compatible store)",
           AT(backup.type), {"local", "s3", "azure", "gcs"}),
       make_setting(
           "backup.storage.path", "",
-          "local folder (empty: backups under data_dir), or a bucket or Azure container with an optional /prefix",
+          "local directory (empty: backups under data_dir), or a bucket or Azure container with an optional /prefix",
           AT(backup.path)),
       make_setting("backup.storage.endpoint", "",
                    "object store URL (http:// or https://); empty: the provider's default", AT(backup.endpoint)),
@@ -663,7 +664,7 @@ std::vector<SettingDescriptor> make_table() {
                     milliseconds(1s), milliseconds(10min)),
 
       with_validator(make_setting("maintenance.schedule.cron", "0 4 * * sun",
-                                  "schedule for data folder maintenance, in cron syntax", AT(maintenance.cron)),
+                                  "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
                      backup::validate_cron),
       make_setting("maintenance.schedule.enabled", "true", "enable scheduled maintenance", AT(maintenance.enabled)),
       range_setting("maintenance.keep", "30d", "how long to keep data that a restore has set aside",

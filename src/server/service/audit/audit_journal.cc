@@ -82,7 +82,8 @@ AuditJournal::AuditJournal(Path directory, consensus::Log& log, const Clock& clo
     files.push_back(name);
   }
   if (error && error != std::errc::no_such_file_or_directory)
-    kJournalLog.error("cannot list the audit journal", {{"folder", directory_.string()}, {"reason", error.message()}});
+    kJournalLog.error("cannot list the audit journal",
+                      {{"directory", directory_.string()}, {"reason", error.message()}});
   std::ranges::sort(files);
   for (const std::string& file : files)
     load_file(file);
@@ -118,7 +119,7 @@ void AuditJournal::load_file(const std::string& file) {
     rest.remove_prefix(kFrameHeaderBytes + size);
   }
   if (rest.empty()) return;
-  kJournalLog.warn("the end of the audit journal is incomplete or damaged, and is skipped",
+  kJournalLog.warn("the end of the audit journal is incomplete or corrupt, and is skipped",
                    {{"file", (directory_ / file).string()}, {"bytes", rest.size()}});
 }
 

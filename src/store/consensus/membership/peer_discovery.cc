@@ -59,7 +59,7 @@ void PeerDiscovery::reconcile_members(RaftNode& raft) {
       if (info->bootstrapped && has_connected(member.id)) continue;  // reject_replaced_members()
       const NodeId node = member.node_id;
       if (!raft.replace_member_id(node, info->member_id)) continue;  // the leader has just been elected
-      kLog.info("a node has a new data folder, and is catching up", {{"node", node.text()}});
+      kLog.info("a node has a new data directory, and is catching up", {{"node", node.text()}});
       return;
     }
     if (const std::string& site = self ? options_.site : info->site; is_leader && site != member.site) {
@@ -117,7 +117,7 @@ void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raf
     network.reject_peer(
         node,
         {kRemovedCode, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
-                                   "folder, and add it with: config-center cluster add",
+                                   "directory, and add it with: config-center cluster add",
                                    node)});
   }
 }

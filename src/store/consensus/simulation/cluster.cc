@@ -195,7 +195,7 @@ void Cluster::check_staleness() {
     throw_violation(node->id(),
                     fmt::format("is not stale, but has only entry {} instead of {}, which {}", node->visible_index(),
                                 std::max(site_index, old_index),
-                                site_index > old_index ? "is settled in its site" : "was applied long ago"));
+                                site_index > old_index ? "has propagated in its site" : "was applied long ago"));
   }
 }
 

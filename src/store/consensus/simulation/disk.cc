@@ -208,7 +208,7 @@ Result<> SimulatedSnapshots::initialize() const {
 Result<> SimulatedSnapshots::verify(const Path& file, const SnapshotReference& reference) const {
   const auto found = disk_.snapshots.find(file);
   if (found != disk_.snapshots.end() && state_digest(found->second) == reference.sha256) return {};
-  return fail(Code::corruption, fmt::format("the snapshot {} is missing or damaged", file.string()));
+  return fail(Code::corruption, fmt::format("the snapshot {} is missing or corrupt", file.string()));
 }
 
 void SimulatedSnapshots::on_committed(const SnapshotReference& reference) {

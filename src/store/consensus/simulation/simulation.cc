@@ -409,7 +409,8 @@ std::string FaultSchedule::describe() const {
         raft->error(), raft->members_index());
     for (const Member& member : raft->members().items) {
       const bool same_directory = cluster_.node(member.node_id).disk.member_id == member.id;
-      out += fmt::format(" {} ({}{})", member.node_id, to_string(member.type), same_directory ? "" : ", other folder");
+      out +=
+          fmt::format(" {} ({}{})", member.node_id, to_string(member.type), same_directory ? "" : ", other directory");
     }
   }
   return out;

@@ -56,9 +56,9 @@ void run(const Scenario& scenario) {
   std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.responses
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
             << " snapshots restored, " << sum.membership_changes << " membership changes, " << sum.lost_directories
-            << " folders lost, " << sum.lost_states << " states lost, " << sum.leadership_transfers << " transfers, "
-            << sum.reopens << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site"
-            << std::endl;
+            << " directories lost, " << sum.lost_states << " states lost, " << sum.leadership_transfers
+            << " transfers, " << sum.reopens << " logs reopened, " << sum.lagging_steps
+            << " steps with a node behind its site" << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {

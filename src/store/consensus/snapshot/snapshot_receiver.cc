@@ -35,7 +35,7 @@ void SnapshotReceiver::on_verified() {
   if (closing_) return;
   transfer_->verified = transfer_->verify_result.has_value();
   if (transfer_->verified) return;
-  kLog.error("the fetched snapshot is damaged; it will be fetched again",
+  kLog.error("the fetched snapshot is corrupt; it will be fetched again",
              {{"reason", transfer_->verify_result.error()}});
   abort_transfer();
 }

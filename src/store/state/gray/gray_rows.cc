@@ -177,7 +177,7 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
   for (const GrayRelease& entry : find_gray_releases(database, published.address_text))
     contents.push_back(load_gray_content(database, entry, published));
   if (contents.size() != history->latest().assignments.size())
-    throw SQLite::Exception("the gray releases of " + published.address_text + " are damaged", SQLITE_CORRUPT);
+    throw SQLite::Exception("the gray releases of " + published.address_text + " are corrupt", SQLITE_CORRUPT);
   return std::make_shared<const GrayReleases>(published.address_text, *std::move(history), std::move(contents));
 }
 

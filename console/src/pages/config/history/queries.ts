@@ -3,7 +3,7 @@ import { dependsOn } from "../../../api/dependencies";
 import { formatAddress, type ConfigAddress } from "../../../api/address";
 import type { Release } from "../queries";
 
-// Newest first. Old versions come from the archive in the same way.
+// Latest first. Old versions come from the archive in the same way.
 export const historyQuery = (address: ConfigAddress) => ({
   queryKey: ["config", formatAddress(address), "history"],
   queryFn: async ({ pageParam }: { pageParam: string | undefined }) => {

@@ -36,7 +36,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.host }} will be full within a day"
-          description: "This assumes the growth of the last six hours. For large folders: du -xh --max-depth=2 {{ $labels.mountpoint }} | sort -h | tail"
+          description: "This assumes the growth of the last six hours. For large directories: du -xh --max-depth=2 {{ $labels.mountpoint }} | sort -h | tail"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#diskfillingup"
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#diskfillingup"
 

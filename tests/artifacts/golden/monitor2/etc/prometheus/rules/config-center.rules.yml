@@ -1,4 +1,4 @@
-# Alerting rules for the nodes and their Raft group. Written by config-center deploy: add your own rules in
+# Alerting rules for the nodes and their Raft cluster. Written by config-center deploy: add your own rules in
 # /etc/prometheus/custom.d.
 groups:
   - name: config-center
@@ -194,8 +194,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The node on {{ $labels.host }} had a damaged or differing state"
-          description: "It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data folder."
+          summary: "The node on {{ $labels.host }} had a corrupt or differing state"
+          description: "It stopped serving that state, and fetches another one by itself. The reason is in damaged-state/reason in its data directory."
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterstatereplaced"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterstatereplaced"
 
@@ -206,7 +206,7 @@ groups:
           severity: critical
         annotations:
           summary: "The node on {{ $labels.host }} has other results than another node"
-          description: "The difference was not repaired. Clients may get different answers from the nodes."
+          description: "The difference was not repaired. Clients may get different responses from the nodes."
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternodesdiffer"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternodesdiffer"
 

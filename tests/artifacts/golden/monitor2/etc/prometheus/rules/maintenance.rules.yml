@@ -11,8 +11,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The maintenance of the data folder on {{ $labels.host }} has failed"
-          description: "Possible causes include a damaged index. The log of the node shows the reason."
+          summary: "The maintenance of the data directory on {{ $labels.host }} has failed"
+          description: "Possible causes include a corrupt index. The log of the node shows the reason."
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcentermaintenancefails"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcentermaintenancefails"
 
