@@ -78,7 +78,7 @@ Result<CacheEntry> read_cache_entry(const Path& file) {
     }
     return entry;
   } catch (const std::exception& e) {
-    return fail(errors::AgentCopyDamaged{.file = file.string(), .cause = e.what()});
+    return fail(errors::AgentCopyCorrupt{.file = file.string(), .cause = e.what()});
   }
 }
 

@@ -44,7 +44,7 @@ void add_ambiguity_notes(const SourceOptions& options, ImportedConfigs& result) 
                                           .names = escape_unprintable(fmt::format("{}", fmt::join(candidates, ", ")))});
   }
   for (const std::string& directory : directories) {
-    result.notes.emplace_back(errors::ImportNoteFolderWithoutKeys{.folder = escape_unprintable(directory)});
+    result.notes.emplace_back(errors::ImportNoteDirectoryWithoutKeys{.directory = escape_unprintable(directory)});
   }
 }
 

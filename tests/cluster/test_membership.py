@@ -226,7 +226,7 @@ def test_recovers_after_the_permanent_loss_of_the_majority(make_cluster, cluster
     recover = ("cluster", "recover", "--data-dir", left.data, "--address", cluster.raft_addresses[1])
     command = Command(tmp_path / "home")
     assert has_reason(
-        command(*recover, "--node-id", 2, "--dry-run", expect=1).stderr, "raft_folder_of_other_node", owner=1
+        command(*recover, "--node-id", 2, "--dry-run", expect=1).stderr, "raft_directory_of_other_node", owner=1
     )
     polled = command.json(*recover, "--node-id", 1, "--dry-run")
     recovered = command.json(*recover, "--node-id", 1, "--yes")

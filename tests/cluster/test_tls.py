@@ -60,7 +60,7 @@ def test_node_with_a_certificate_of_another_name_reports_what_to_do(make_cluster
     cluster[1].settings.update(peer_tls_settings(authority, 2))
     cluster[1].start(wait=False)
     assert cluster[1].wait_for_exit() == 2
-    assert has_reason(cluster[1].log() + cluster[1].output(), "raft_certificate_lacks_node_id", node=1)
+    assert has_reason(cluster[1].log() + cluster[1].output(), "raft_certificate_missing_node_id", node=1)
 
 
 @pytest.mark.parametrize(

@@ -199,7 +199,7 @@ def test_run_uses_the_last_copy_while_no_server_answers(reader, offline_cli, adm
     assert parse_variables(result.stdout)["PORT"] == "80" and "no server responds" in result.stderr
     assert has_reason(offline_cli("run", "--no-copy", *arguments[1:], expect=1).stderr, "agent_copy_disabled")
     copies[0].write_text("{")
-    assert has_reason(offline_cli(*arguments, expect=1).stderr, "agent_copy_damaged")
+    assert has_reason(offline_cli(*arguments, expect=1).stderr, "agent_copy_corrupt")
 
 
 def test_run_finds_its_copy_with_another_list_of_servers(reader, admin, address):

@@ -84,11 +84,11 @@ def test_is_encrypted_unless_disabled(cli, node, tmp_path):
     admin = log_in(node)
     admin.publish("dev/shop/default/a", b"the content of a config that is secret " * 50)
     backup = back_up(cli, node, tmp_path / "backups")
-    assert has_reason(cli("backup", "show", backup["file"], expect=1).stderr, "backup_sealed")
+    assert has_reason(cli("backup", "show", backup["file"], expect=1).stderr, "backup_encrypted")
     other = Command(
         tmp_path / "other", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY="the key of another installation altogether"
     )
-    assert has_reason(other("backup", "verify", backup["file"], expect=1).stderr, "backup_sealed_with_other_key")
+    assert has_reason(other("backup", "verify", backup["file"], expect=1).stderr, "backup_encrypted_with_other_key")
     cli("backup", "create", tmp_path / "open.tar.zst", "--data-dir", node.data, "--unencrypted")
     unpacked = subprocess.run(
         ["tar", "--zstd", "-xOf", tmp_path / "open.tar.zst", "manifest.json"], capture_output=True, check=True
@@ -107,7 +107,7 @@ def test_restores_nothing_from_a_corrupt_backup(cli, node, tmp_path):
         file.write(bytes([byte ^ 1]))
     before = sorted(path.name for path in node.data.iterdir())
     rejected = cli("backup", "restore", backup["file"], "--data-dir", node.data, "--replace", "--yes", expect=1).stderr
-    assert has_reason(rejected, "backup_damaged")
+    assert has_reason(rejected, "backup_corrupt")
     assert sorted(path.name for path in node.data.iterdir()) == before
     node.start()
 
@@ -129,7 +129,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     since = tmp_path / "since.json"
     since.write_text(cli("backup", "compare", backup["file"], "--data-dir", node.data, "-o", "json").stdout)
     restore = ("backup", "restore", backup["file"], "--data-dir", node.data, "--since", since)
-    assert has_reason(cli(*restore, "--replace", "--yes", expect=1).stderr, "data_folder_in_use_by_process")
+    assert has_reason(cli(*restore, "--replace", "--yes", expect=1).stderr, "data_directory_in_use_by_process")
     node.stop()
     assert has_reason(cli(*restore, "--yes", expect=1).stderr, "restore_over_existing_data")
     stderr = cli(*restore, "--replace", expect=2).stderr
@@ -245,7 +245,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     assert "is good" in with_both("backup", "verify", *backup).stdout
     assert "1 config" in with_both("backup", "compare", *backup).stdout
     restore = ("backup", "restore", *backup, "--replace", "--yes")
-    assert has_reason(with_new(*restore, expect=1).stderr, "backup_sealed_with_other_key")
+    assert has_reason(with_new(*restore, expect=1).stderr, "backup_encrypted_with_other_key")
     assert has_reason(with_old(*restore, expect=1).stderr, "restore_would_lose_keys")
     with_both(*restore)
     node.start()
@@ -321,7 +321,7 @@ def test_explains_invalid_arguments(cli, node, tmp_path):
     )
     assert has_reason(
         cli("backup", "create", tmp_path / "x", "--data-dir", tmp_path / "nowhere", expect=1).stderr,
-        "data_folder_has_no_state",
+        "data_directory_has_no_state",
     )
     (tmp_path / "text").write_text("no backup")
     assert has_reason(

@@ -174,7 +174,7 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
         unreachable("deploy", "scale", "out", "--host", "a", expect=2).stderr, "topology_list_has_host", host="a"
     )
     assert has_reason(
-        unreachable("deploy", "scale", "in", "--host", "b", expect=2).stderr, "topology_list_lacks_host", host="b"
+        unreachable("deploy", "scale", "in", "--host", "b", expect=2).stderr, "topology_list_missing_host", host="b"
     )
     assert "no database replica" in unreachable("deploy", "failover", "database", expect=2).stderr
     assert "deploys no database" in unreachable("deploy", "failover", "database", "--move-to", "a", expect=2).stderr
@@ -196,7 +196,9 @@ def test_rejects_an_invalid_package_with_the_reason(unreachable, tmp_path):
         entry.size = len(manifest)
         packing.addfile(entry, io.BytesIO(manifest))
     assert has_reason(
-        unreachable("deploy", "plan", "--package", archive, expect=1).stderr, "package_manifest_lacks", key="depends"
+        unreachable("deploy", "plan", "--package", archive, expect=1).stderr,
+        "package_manifest_missing_key",
+        key="depends",
     )
 
 

@@ -180,11 +180,11 @@ def test_changes_of_members_show_their_effect_and_ask(cli):
 
 def test_recover_needs_a_stopped_node(cli, node, tmp_path):
     assert has_reason(
-        cli("cluster", "recover", "--data-dir", node.data, "--yes", expect=1).stderr, "data_folder_in_use_by_process"
+        cli("cluster", "recover", "--data-dir", node.data, "--yes", expect=1).stderr, "data_directory_in_use_by_process"
     )
     assert has_reason(
         cli("cluster", "recover", "--data-dir", tmp_path / "mistyped", "--yes", expect=1).stderr,
-        "data_folder_has_no_log",
+        "data_directory_has_no_log",
     )
     assert not (tmp_path / "mistyped").exists()
     output = cli("cluster", "recover", "--data-dir", node.data, expect=2).stderr

@@ -71,7 +71,7 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     marks = (MAGIC + old_id, base64.urlsafe_b64encode(MAGIC + old_id), value.encode())
     assert not [cell for cell in stored_cells(node) if any(mark in cell for mark in marks)], "also in future tables"
     assert has_reason(
-        admin.put(config_path(VALUES), f"password={value}\n".encode(), expect=400), "sealed_value_out_of_scope"
+        admin.put(config_path(VALUES), f"password={value}\n".encode(), expect=400), "encrypted_value_out_of_scope"
     )
     (renewed,) = re.findall(
         r"SEALED\(.*\)", admin.get(config_path(VALUES), headers={"X-Config-Values": "encrypted"}).text

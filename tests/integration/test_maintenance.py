@@ -62,7 +62,7 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
     assert not cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")["due"]
     assert log_in(node).read("dev/shop/default/a").body == b"kept"
     assert has_reason(
-        cli("node", "maintenance", "--data-dir", node.data / "nothing", expect=1).stderr, "data_folder_has_no_state"
+        cli("node", "maintenance", "--data-dir", node.data / "nothing", expect=1).stderr, "data_directory_has_no_state"
     )
 
 

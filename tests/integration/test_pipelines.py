@@ -51,13 +51,13 @@ def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, a
     admin.publish(address, b"a: 1\n")
     assert has_reason(
         pipeline("publish", f"prod/{app}/default/application.yaml", "--file", "-", input="a: 1\n", expect=1).stderr,
-        "access_key_lacks_permission",
+        "access_key_missing_permission",
     )
     admin.put(config_path(address), b"password: x\n", query={"secret": "true"}, expect=200)
     assert "reveal permission" in pipeline("get", address, expect=1).stderr, (
         "a pipeline publishes, and is no application"
     )
-    assert has_reason(pipeline("user", "list", expect=1).stderr, "access_key_lacks_permission")
+    assert has_reason(pipeline("user", "list", expect=1).stderr, "access_key_missing_permission")
 
     publisher = make_user("publisher")
     publisher.post("/v1/keys", {"environment": "dev", "role": "publisher"}, expect=403)
@@ -74,7 +74,7 @@ def test_access_key_with_a_role_only_reads_the_shared_application(node, cli, adm
     pipeline("publish", address, "--file", "-", input="a: 1\n")
     assert pipeline("get", shared).stdout == "a: 1\n"
     assert has_reason(
-        pipeline("publish", shared, "--file", "-", input="a: 2\n", expect=1).stderr, "access_key_lacks_permission"
+        pipeline("publish", shared, "--file", "-", input="a: 2\n", expect=1).stderr, "access_key_missing_permission"
     )
 
 

@@ -256,7 +256,7 @@ def test_rejects_corrupt_acknowledged_entries_and_changes_nothing(make_node):
     content[used - 40] ^= 1
     segment.write_bytes(content)
     output = expect_start_failure(node)
-    assert has_reason(output, "raft_log_damaged") and str(segment) in output
+    assert has_reason(output, "raft_log_corrupt") and str(segment) in output
     assert segment.read_bytes() == content
     content[used - 40] ^= 1
     segment.write_bytes(content)
@@ -268,7 +268,7 @@ def test_two_nodes_cannot_share_a_data_directory(make_node):
     node = make_node()
     second = make_node(start=False, name="second", variables={"DATA_DIR": str(node.data)})
     output = expect_start_failure(second)
-    assert has_reason(output, "data_folder_in_use_by_process")
+    assert has_reason(output, "data_directory_in_use_by_process")
     log_in(node).publish("dev/shop/default/a", b"x")
 
 

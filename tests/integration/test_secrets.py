@@ -638,7 +638,7 @@ def test_value_that_is_read_and_published_again_stays_encrypted(admin, viewer, c
     cli("set", config_with_secret, "pool=40")
     assert viewer.get(config_path(config_with_secret), expect=200).text == before.replace("pool: 20", "pool: 40")
     rejected = admin.put(config_path(config_with_secret), b"pool: 20\npassword: staple\n", expect=400)
-    assert has_reason(rejected, "sealed_value_replaced_by_plain", key="password")
+    assert has_reason(rejected, "encrypted_value_replaced_by_plain", key="password")
     admin.put(config_path(config_with_secret), b"pool: 20\npassword: staple\n", query={"force": "true"}, expect=200)
 
 
@@ -655,7 +655,7 @@ def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, ap
     rejected = {
         publisher.put(config_path(config_with_secret), content, expect=400).error[1] for content in (right, invalid)
     }
-    assert len(rejected) == 1 and has_reason(rejected.pop(), "sealed_value_replaced_by_plain", key="password")
+    assert len(rejected) == 1 and has_reason(rejected.pop(), "encrypted_value_replaced_by_plain", key="password")
     assert (
         not publisher.put(config_path(config_with_secret), right, query={"force": "true"}, expect=200)
         .json()
@@ -698,7 +698,7 @@ def test_no_user_replaces_an_encrypted_value_with_plain_text_by_mistake(
     ):
         for client in (admin, make_user("publisher", application=app)):
             rejected = PUBLISH_METHODS[method](client, config_with_secret, content)
-            assert rejected.status == 400 and has_reason(rejected, "sealed_value_replaced_by_plain"), rejected
+            assert rejected.status == 400 and has_reason(rejected, "encrypted_value_replaced_by_plain"), rejected
             client.send("DELETE", draft_path(config_with_secret))
 
 
@@ -715,7 +715,7 @@ def test_encrypted_value_belongs_to_its_application(admin, make_user, app, addre
     """Users who can publish in other places could otherwise read it there."""
     encrypted = admin.get(config_path(config_with_secret), headers={"X-Config-Values": "encrypted"}, expect=200).body
     rejected = admin.put(config_path(f"staging/{app}/default/application.yaml"), encrypted, expect=400)
-    assert has_reason(rejected, "sealed_value_out_of_scope", line=2, scope=f"staging/{app}")
+    assert has_reason(rejected, "encrypted_value_out_of_scope", line=2, scope=f"staging/{app}")
     make_user("viewer", application=app).post(f"/v1/encrypt/dev/{app}", b"x", expect=403)
 
 

@@ -75,7 +75,7 @@ def test_shared_application_is_below_each_own_config(make_node):
 
 def test_mistyped_name_is_refused(program, publish):
     publish("order.yaml", "a: 1\n")
-    assert program.fetch(expect=404, configs=["order"])["error"]["reason"] == "snapshot_lacks_config"
+    assert program.fetch(expect=404, configs=["order"])["error"]["reason"] == "snapshot_missing_config"
     program.app = "another"
     program.fetch(expect=403)
 

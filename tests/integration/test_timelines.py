@@ -145,10 +145,10 @@ def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
     [existing], [local] = cli.json("backup", "list"), laptop.json("backup", "list")
     assert local["timeline"] and local == {name: existing[name] for name in local}
     assert has_reason(
-        laptop("backup", "list", "--data-dir", tmp_path / "typo", expect=1).stderr, "data_folder_has_no_state"
+        laptop("backup", "list", "--data-dir", tmp_path / "typo", expect=1).stderr, "data_directory_has_no_state"
     )
     settings = tmp_path / "config.yaml"
     settings.write_text(f"data_dir: {tmp_path / 'lost'}\n")
-    assert has_reason(laptop("backup", "list", "--config", settings, expect=1).stderr, "data_folder_has_no_state")
+    assert has_reason(laptop("backup", "list", "--config", settings, expect=1).stderr, "data_directory_has_no_state")
     laptop.variables["DATA_DIR"] = str(tmp_path / "lost")
-    assert has_reason(laptop("backup", "list", expect=1).stderr, "data_folder_has_no_state")
+    assert has_reason(laptop("backup", "list", expect=1).stderr, "data_directory_has_no_state")

@@ -311,11 +311,11 @@ def test_detects_a_changed_byte_in_the_dump(make_archiving_node, make_command, t
         file.seek(-1, 1)
         file.write(bytes([byte ^ 1]))
     for level in ("checksums", "rows"):
-        assert has_reason(cli("backup", "verify", created["file"], "--level", level, expect=1).stderr, "backup_damaged")
+        assert has_reason(cli("backup", "verify", created["file"], "--level", level, expect=1).stderr, "backup_corrupt")
     before = ArchiveRows.load(postgres)
     assert has_reason(
         cli("backup", "restore", created["file"], "--only-archive", "--replace", "--yes", expect=1).stderr,
-        "backup_damaged",
+        "backup_corrupt",
     )
     assert ArchiveRows.load(postgres) == before and schemas(postgres) == ["config_center"]
 
@@ -408,7 +408,7 @@ def test_failed_restore_changes_nothing(make_archiving_node, make_command, tmp_p
     arguments = ("backup", "restore", tmp_path / "today.tar.zst", "--replace", "--yes")
     for mode in ("--only-archive", "--with-archive"):
         rejected = cli(*arguments, mode, expect=1).stderr
-        assert has_reason(rejected.partition(format_message("database_unchanged") + ": ")[2], "archive_dump_damaged")
+        assert has_reason(rejected.partition(format_message("database_unchanged") + ": ")[2], "archive_dump_corrupt")
         assert schemas(postgres) == ([] if empty else ["config_center"])
         assert empty or ArchiveRows.load(postgres) == before
         assert not (node.data / "restoring").exists() and not list(node.data.glob("before-restore-*"))

@@ -63,7 +63,7 @@ def test_detects_a_changed_response(make_storage):
     storage = make_storage("s3")
     created = storage.cli.json("backup", "create")
     storage.proxy.fault("forged", method="GET", path=f"{created['name']}.ccbackup")
-    assert has_reason(storage.cli("backup", "verify", created["name"], expect=1).stderr, "backup_damaged")
+    assert has_reason(storage.cli("backup", "verify", created["name"], expect=1).stderr, "backup_corrupt")
     assert storage.proxy.clear() == 0 and not storage.list()[0]["verified"]
     storage.cli("backup", "verify", created["name"])
 

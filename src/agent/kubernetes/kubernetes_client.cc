@@ -125,7 +125,7 @@ Result<json::value> KubernetesClient::send(std::string_view verb, const Resource
                                             .verb = verb,
                                             .object = resource.to_string(),
                                             .resources = fmt::format("{}s", resource.kind_name()),
-                                            .place = namespace_});
+                                            .namespace_name = namespace_});
   }
   return fail(http::status_to_error_code(response->status),
               errors::KubernetesRefused{

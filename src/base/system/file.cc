@@ -287,15 +287,16 @@ Result<> make_directories(const Path& path, unsigned mode) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) return {};
   if (path.has_parent_path() && path.parent_path() != path) TRYV(make_directories(path.parent_path(), mode));
-  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST) return errno_error<errors::FolderCreateFailed>(path, errno);
-  if (!std::filesystem::is_directory(path, error)) return errno_error<errors::FolderCreateFailed>(path, ENOTDIR);
+  if (::mkdir(path.c_str(), mode) != 0 && errno != EEXIST)
+    return errno_error<errors::DirectoryCreateFailed>(path, errno);
+  if (!std::filesystem::is_directory(path, error)) return errno_error<errors::DirectoryCreateFailed>(path, ENOTDIR);
   return sync_directory(parent_directory(path));
 }
 
 Result<> sync_directory(const Path& path) {
   const UniqueFd directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (directory.get() < 0) return errno_error<errors::FolderOpenFailed>(path, errno);
-  if (::fsync(directory.get()) != 0) return errno_error<errors::FolderSyncFailed>(path, errno);
+  if (directory.get() < 0) return errno_error<errors::DirectoryOpenFailed>(path, errno);
+  if (::fsync(directory.get()) != 0) return errno_error<errors::DirectorySyncFailed>(path, errno);
   return {};
 }
 
@@ -324,7 +325,7 @@ std::uint64_t directory_size_bytes(const Path& path) noexcept {
 Result<TempDirectory> TempDirectory::create() {
   const char* directory = std::getenv("TMPDIR");
   std::string pattern = Path(directory != nullptr && *directory != '\0' ? directory : "/tmp") / "config-center-XXXXXX";
-  if (::mkdtemp(pattern.data()) == nullptr) return errno_error<errors::FolderCreateFailed>(pattern, errno);
+  if (::mkdtemp(pattern.data()) == nullptr) return errno_error<errors::DirectoryCreateFailed>(pattern, errno);
   return TempDirectory(Path(pattern));
 }
 

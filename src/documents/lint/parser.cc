@@ -68,7 +68,7 @@ Result<Parser> resolve_parser(std::string_view spec) {
     if (parser.name == name) latest = &parser;
   }
   if (latest == nullptr) {
-    return fail(errors::ReaderUnknown{.name = name, .names = names});
+    return fail(errors::ParserUnknown{.name = name, .names = names});
   }
   Parser parser = *latest;
   parser.is_user_specified = true;
@@ -80,7 +80,7 @@ Result<Parser> resolve_parser(std::string_view spec) {
   if (dot != std::string_view::npos)
     minor = parse_version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
   if (!major || (dot != std::string_view::npos && !minor)) {
-    return fail(errors::ReaderVersionInvalid{.version = version, .name = name});
+    return fail(errors::ParserVersionInvalid{.version = version, .name = name});
   }
   for (const Parser& candidate : known_parsers()) {
     if (candidate.name == name && candidate.version.major == *major) {

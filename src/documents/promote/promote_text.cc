@@ -462,8 +462,8 @@ Result<std::string> copy_selected_keys(Format format, std::string_view merged, s
     const KeyMatching matching(old, source_document, is_chosen, deadline, rules.name_normalizer());
     for (const std::string& key : keys_to_copy(source_documents[i].keys, is_chosen)) {
       const auto other = matching.counterpart_key(KeyMatching::after, 0, key);
-      if (!counterpart && (i > 0 || !target_documents.empty())) return fail(errors::TargetLacksDocument{.key = key});
-      if (!other) return fail(errors::TargetLacksListItem{.key = key});
+      if (!counterpart && (i > 0 || !target_documents.empty())) return fail(errors::TargetMissingDocument{.key = key});
+      if (!other) return fail(errors::TargetMissingListItem{.key = key});
       copied.push_back({.target_document_index = counterpart.value_or(0),
                         .target_key = *other,
                         .source_document_index = i,

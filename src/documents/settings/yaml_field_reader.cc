@@ -60,7 +60,7 @@ void YamlErrorCollector::add_at_line(int line, const ErrorValue& problem) {
 }
 
 void YamlErrorCollector::add_field_error(std::string_view path, const ErrorValue& problem) {
-  add_at_path(path, errors::FieldPlace{.place = path, .problem = problem});
+  add_at_path(path, errors::FieldLocation{.location = path, .problem = problem});
 }
 
 Error YamlErrorCollector::make_line_error(int line, const ErrorValue& problem) const {

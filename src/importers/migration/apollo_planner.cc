@@ -121,7 +121,7 @@ class ApolloPlanBuilder {
     const std::string& url = config_service_url.empty() ? options_.url : config_service_url;
     TRY(SourceClient server, SourceClient::create(url, options_.ca_file));
     TRY(const http::ClientResponse response, server.send("GET", "/services/admin"));
-    if (response.status != 200) return fail(errors::ApolloMoveSourceUnknown{.url = url});
+    if (response.status != 200) return fail(errors::ApolloMigrationSourceUnknown{.url = url});
     const std::string name = options_.environment.empty() ? std::string(kUnnamedEnvironment) : options_.environment;
     const std::string& target = options_.target.environment;
     plan_.environments[name] = {.target = target.empty() ? target_environment_name(options_.environment) : target,

@@ -136,7 +136,7 @@ class PlanReader {
     root.read("exclude", plan_.exclude);
     root.read_map("environments",
                   [&](const std::string& name, YamlFieldReader& fields) { read_environment(name, fields); });
-    if (targets_.empty()) root.add_error("environments", errors::PlanMovesNothing{});
+    if (targets_.empty()) root.add_error("environments", errors::PlanMigratesNothing{});
     root.read_map("users", [&](const std::string& name, YamlFieldReader& fields) {
       fields.read("name", plan_.users[name].display_name);
       fields.read("existing", plan_.users[name].use_existing);

@@ -26,7 +26,7 @@ std::string render_tls_settings(const Path& directory) {
 std::string render_node_config(const PlaygroundSpec& spec, unsigned number, const Path& directory) {
   const std::string name = indexed_name("node", number);
   std::string text = fmt::format(
-      "data_dir: {folder}\n"
+      "data_dir: {directory}\n"
       "server:\n"
       "  port: {port}\n"
       "  drain: 0s\n"  // all nodes stop together, so clients cannot switch
@@ -43,7 +43,7 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       "  schedule: {{enabled: false}}\n"
       "monitoring:\n"
       "  prometheus_port: {metrics}\n",
-      fmt::arg("folder", (directory / "data").string()),
+      fmt::arg("directory", (directory / "data").string()),
       fmt::arg("tls", spec.layout.full_stack ? "  trusted_proxies: 127.0.0.1\n" + render_tls_settings(directory) : ""),
       fmt::arg("port", spec.port(name)), fmt::arg("number", number), fmt::arg("raft", spec.endpoint(name + ".raft")),
       fmt::arg("raft_secret", spec.secrets.raft_secret), fmt::arg("peers", render_peers(spec)),

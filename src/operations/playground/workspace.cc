@@ -38,7 +38,7 @@ Result<Workspace> Workspace::make_temporary() {
   std::string pattern =
       Path(tmpdir != nullptr && *tmpdir != '\0' ? tmpdir : "/tmp") / "config-center-playground-XXXXXX";
   if (::mkdtemp(pattern.data()) == nullptr)
-    return fail(errors::PlaygroundFolderNotMade{.folder = pattern, .cause = std::strerror(errno)});
+    return fail(errors::PlaygroundDirectoryCreateFailed{.directory = pattern, .cause = std::strerror(errno)});
   Workspace workspace(Path(pattern), true);
   ::chmod(pattern.c_str(), kTraversableMode);
   TRYV(make_directories(workspace.log_dir(), 0700));
@@ -50,7 +50,7 @@ Result<Workspace> Workspace::open(const Path& path) {
   const Path absolute = std::filesystem::absolute(path, error).lexically_normal();
   // These characters need different escapes in YAML, SQL and the settings of Redis.
   if (absolute.string().find_first_of(" \t\n'\"\\:#{}") != std::string::npos)
-    return fail(errors::PlaygroundFolderName{.folder = path.string()});
+    return fail(errors::PlaygroundDirectoryName{.directory = path.string()});
   TRYV(make_directories(absolute, kTraversableMode));
   Workspace workspace(absolute, false);
   TRYV(make_directories(workspace.log_dir(), 0700));
@@ -74,7 +74,7 @@ Result<std::optional<SystemUser>> find_database_user(const Path& directory) {
   for (Path ancestor = directory; ancestor != ancestor.root_path(); ancestor = ancestor.parent_path()) {
     struct stat status{};
     if (::stat(ancestor.c_str(), &status) == 0 && (status.st_mode & S_IXOTH) == 0) {
-      return fail(errors::PlaygroundFolderPrivate{.folder = ancestor.string()});
+      return fail(errors::PlaygroundDirectoryPrivate{.directory = ancestor.string()});
     }
   }
   return SystemUser{.uid = found->pw_uid, .gid = found->pw_gid};

@@ -129,7 +129,7 @@ Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services,
   if (!bytes && consensus::is_definitely_not_applied(bytes.error()))
     co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedErrorDetails));
   peer::ForwardedResponse in;
-  if (!bytes || !in.ParseFromString(*bytes)) co_return fail(errors::VoterDidNotAnswer{});
+  if (!bytes || !in.ParseFromString(*bytes)) co_return fail(errors::VoterDidNotRespond{});
   http::Response response(in.status());
   response.add_header_lines(in.head());
   response.set_body(std::move(*in.mutable_body()));
@@ -149,7 +149,7 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
   request.request_id = ctx.request_id;
   CO_TRY(const http::Response response, co_await forward_to_voter(services, request));
   boost::json::object body = cc::parse_json_object_or_empty(response.body());
-  if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotAnswer{}));
+  if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotRespond{}));
   contract::LoginResponse login;
   CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login,
                                    contract::DecodeMode::lenient));

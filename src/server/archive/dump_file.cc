@@ -20,7 +20,7 @@ std::unexpected<Error> dump_file_error(const ErrorValue& operation, const Path& 
 }  // namespace
 
 std::unexpected<Error> corrupt_dump_error(const ErrorValue& reason) {
-  return fail(errors::ArchiveDumpDamaged{.problem = reason});
+  return fail(errors::ArchiveDumpCorrupt{.problem = reason});
 }
 
 // The backup itself is compressed. The lightest compression here saves disk space until then.

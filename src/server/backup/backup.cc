@@ -187,7 +187,7 @@ class TarReader {
     if (archive_read_next_header(tar_.get(), &entry) != ARCHIVE_OK) return fail(last_error().error());
     const char* found = archive_entry_pathname(entry);
     if (found == nullptr || found != name) {
-      return corruption_error(location_, errors::DamageEntryMissing{.entry = name});
+      return corruption_error(location_, errors::CorruptionEntryMissing{.entry = name});
     }
     return archive_entry_size(entry);
   }
@@ -201,7 +201,7 @@ class TarReader {
   Result<> finish() {
     archive_entry* entry = nullptr;
     const int found = archive_read_next_header(tar_.get(), &entry);
-    if (found == ARCHIVE_OK) return corruption_error(location_, errors::DamageExtraEntry{});
+    if (found == ARCHIVE_OK) return corruption_error(location_, errors::CorruptionExtraEntry{});
     if (found != ARCHIVE_EOF) return last_error();
     while (true) {
       TRY(const std::string_view rest, reader_.read_chunk());
@@ -224,7 +224,8 @@ class TarReader {
   Result<> last_error() {
     if (!status_) return status_;
     const char* text = archive_error_string(tar_.get());
-    return text != nullptr ? corruption_error(location_, text) : corruption_error(location_, errors::DamageUnknown{});
+    return text != nullptr ? corruption_error(location_, text)
+                           : corruption_error(location_, errors::CorruptionUnknown{});
   }
 
   std::string location_;
@@ -243,7 +244,7 @@ Result<std::unique_ptr<TarReader>> open_tar(const FileRef& file, std::string_vie
 
 Result<Manifest> read_manifest_entry(TarReader& tar) {
   TRY(const std::int64_t size, tar.next_entry(kManifestEntry));
-  if (size < 0 || size > kMaxManifestBytes) return fail(errors::BackupManifestDamaged{.how = errors::DamageSize{}});
+  if (size < 0 || size > kMaxManifestBytes) return fail(errors::BackupManifestCorrupt{.how = errors::CorruptionSize{}});
   std::string text;
   while (true) {
     TRY(const std::string_view chunk, tar.read());
@@ -285,11 +286,11 @@ Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, 
   };
   TRY(const FileChecksum state, read_entry(kStateEntry, on_state_chunk));
   if (state.bytes != manifest.state_bytes || state.sha256 != manifest.state_sha256)
-    return corruption_error(file.location(), errors::DamageState{});
+    return corruption_error(file.location(), errors::CorruptionState{});
   if (const auto& history = manifest.archive; history && history->has_dump()) {
     TRY(const FileChecksum dump, read_entry(kDumpEntry, on_dump_chunk));
     if (dump.bytes != history->dump_bytes || dump.sha256 != history->dump_sha256)
-      return corruption_error(file.location(), errors::DamageDump{});
+      return corruption_error(file.location(), errors::CorruptionDump{});
   }
   TRYV(tar->finish());
   return manifest;
@@ -410,7 +411,7 @@ Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_
   TRY(Manifest manifest,
       extract_backup(file, encryption_key, temp.state_file(), on_progress, reads_dump ? temp.dump_file() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(temp.state_file(), stop));
-  if (!(contents == manifest.state_summary)) return corruption_error(file.location(), errors::DamageCounts{});
+  if (!(contents == manifest.state_summary)) return corruption_error(file.location(), errors::CorruptionCounts{});
   if (reads_dump) TRYV(dump_verifier(manifest, temp.dump_file()));
   return manifest;
 }

@@ -186,8 +186,8 @@ TEST_F(BackupTest, StopsTheVerification) {
 TEST_F(BackupTest, NeedsItsEncryptionKey) {
   ASSERT_TRUE(create_test_backup(file_));
   EXPECT_THAT(verified(file_, VerifyLevel::checksums, "another key").error(),
-              HasReason("backup_sealed_with_other_key"));
-  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("backup_sealed"));
+              HasReason("backup_encrypted_with_other_key"));
+  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("backup_encrypted"));
 }
 
 TEST_F(BackupTest, IsAnOrdinaryTarWithoutEncryption) {
@@ -338,10 +338,10 @@ TEST_F(BackupTest, RejectsFilesThatAreNotInTheManifest) {
   EXPECT_EQ(verified(file_, VerifyLevel::checksums, "").error().code, Code::corruption) << "its dump is missing";
   std::ofstream(directory_.path() / "other") << "something else";
   pack_by_hand({"manifest.json", "state.db", "archive.dump", "other"});
-  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("damage_extra_entry"));
+  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("corruption_extra_entry"));
   std::ofstream(directory_.path() / "archive.dump") << "A dump";
   pack_by_hand({"manifest.json", "state.db", "archive.dump"});
-  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("damage_dump"));
+  EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("corruption_dump"));
 }
 
 TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {

@@ -10,7 +10,7 @@ namespace cc::backup {
 
 // `detail`: a phrase, or the text of a library.
 inline std::unexpected<Error> corruption_error(const std::string& location, const ErrorValue& detail) {
-  return fail(errors::BackupDamaged{.backup = location, .how = detail});
+  return fail(errors::BackupCorrupt{.backup = location, .how = detail});
 }
 
 }  // namespace cc::backup

@@ -168,15 +168,15 @@ Result<EncryptedFileReader> EncryptedFileReader::open(const FileRef& file, std::
   impl->encrypted = true;
   header.clear();
   TRYV(impl->read(header, kKeyIdBytes + kHeaderBytes));
-  if (header.size() < kKeyIdBytes + kHeaderBytes) return corruption_error(location, errors::DamageTruncated{});
-  if (encryption_key.empty()) return fail(errors::BackupSealed{.backup = location});
+  if (header.size() < kKeyIdBytes + kHeaderBytes) return corruption_error(location, errors::CorruptionTruncated{});
+  if (encryption_key.empty()) return fail(errors::BackupEncrypted{.backup = location});
   if (header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key))
-    return fail(errors::BackupSealedWithOtherKey{.backup = location});
+    return fail(errors::BackupEncryptedWithOtherKey{.backup = location});
   if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
   const StreamKey stream = derive_stream_key(encryption_key);
   if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, as_uchars(header) + kKeyIdBytes, stream.data()) !=
       0)
-    return corruption_error(location, errors::DamageBeginning{});
+    return corruption_error(location, errors::CorruptionHeader{});
   header.clear();
   return EncryptedFileReader(std::move(impl));
 }
@@ -189,26 +189,26 @@ Result<std::string_view> EncryptedFileReader::read_chunk() {
 Result<std::string_view> EncryptedFileReader::Impl::next_encrypted() {
   in.clear();
   TRYV(read(in, sizeof(std::uint32_t)));
-  if (in.size() < sizeof(std::uint32_t)) return corruption_error(file.location(), errors::DamageTruncated{});
+  if (in.size() < sizeof(std::uint32_t)) return corruption_error(file.location(), errors::CorruptionTruncated{});
   const std::size_t size = get_little_endian<std::uint32_t>(in);
   if (size < kTagBytes || size > kChunkBytes + kTagBytes)
-    return corruption_error(file.location(), errors::DamagePieceLength{});
+    return corruption_error(file.location(), errors::CorruptionChunkLength{});
   in.clear();
   TRYV(read(in, size));
-  if (in.size() < size) return corruption_error(file.location(), errors::DamageTruncated{});
+  if (in.size() < size) return corruption_error(file.location(), errors::CorruptionTruncated{});
   out.resize(size - kTagBytes);
   unsigned char tag = 0;
   if (crypto_secretstream_xchacha20poly1305_pull(&state, as_uchars(out), nullptr, &tag, as_uchars(in), in.size(),
                                                  nullptr, 0) != 0) {
-    return corruption_error(file.location(), errors::DamagePieceChanged{});
+    return corruption_error(file.location(), errors::CorruptionChunkChanged{});
   }
   if (tag == crypto_secretstream_xchacha20poly1305_TAG_FINAL) {
     eof = true;
     in.clear();
     TRYV(read(in, 1));
-    if (!in.empty()) return corruption_error(file.location(), errors::DamageTrailingBytes{});
+    if (!in.empty()) return corruption_error(file.location(), errors::CorruptionTrailingBytes{});
   } else if (out.empty()) {
-    return corruption_error(file.location(), errors::DamageEmptyPiece{});
+    return corruption_error(file.location(), errors::CorruptionEmptyChunk{});
   }
   return std::string_view(out);
 }
@@ -223,12 +223,12 @@ Result<std::string_view> EncryptedFileReader::Impl::next_plain() {
     return std::string_view(out);
   }
   eof = true;
-  if (in.size() < kTrailerBytes) return corruption_error(file.location(), errors::DamageTruncated{});
+  if (in.size() < kTrailerBytes) return corruption_error(file.location(), errors::CorruptionTruncated{});
   out = in.substr(0, in.size() - kTrailerBytes);
   checksum.update(out);
   const std::string_view trailer = std::string_view(in).substr(in.size() - kTrailerBytes);
   if (!trailer.starts_with(kChecksumFrame) || trailer.substr(kChecksumFrame.size()) != checksum.finish())
-    return corruption_error(file.location(), errors::DamageChecksum{});
+    return corruption_error(file.location(), errors::CorruptionChecksum{});
   return std::string_view(out);
 }
 

@@ -136,20 +136,20 @@ std::string Manifest::encode() const {
 
 Result<Manifest> Manifest::decode(std::string_view text) {
   const auto corrupt = [](const LocalizedMessage& detail) {
-    return fail(errors::BackupManifestDamaged{.how = detail});
+    return fail(errors::BackupManifestCorrupt{.how = detail});
   };
   const auto at = text.rfind(kChecksumField);
-  if (at == std::string_view::npos) return corrupt(errors::DamageNoChecksum{});
+  if (at == std::string_view::npos) return corrupt(errors::CorruptionNoChecksum{});
   if (text.substr(at + kChecksumField.size()) != sha256_hex(text.substr(0, at)) + "\"}\n")
-    return corrupt(errors::DamageChecksum{});
+    return corrupt(errors::CorruptionChecksum{});
   boost::system::error_code error;
   const json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return corrupt(errors::DamageNotJson{});
+  if (error || !value.is_object()) return corrupt(errors::CorruptionNotJson{});
   try {
     TRYV(check_format_supported(value.get_object()));
     return parse_manifest(value.get_object());
   } catch (const std::exception&) {
-    return corrupt(errors::DamageMember{});
+    return corrupt(errors::CorruptionMember{});
   }
 }
 

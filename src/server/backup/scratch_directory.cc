@@ -42,7 +42,7 @@ Result<ScratchDirectory> ScratchDirectory::create(const Path& parent) {
   Path path = parent / (std::string(kPrefix) + to_hex(random_bytes(6)));
   TRYV(make_directories(path, 0700));
   const int lock_fd = try_lock_directory(path);
-  if (lock_fd < 0) return fail(errors::BackupFolderLocked{.folder = path.string()});
+  if (lock_fd < 0) return fail(errors::BackupDirectoryLocked{.directory = path.string()});
   return ScratchDirectory(std::move(path), lock_fd);
 }
 

@@ -248,17 +248,17 @@ Result<> Caller::require_permission(Permission permission, std::string_view envi
       original = original->narrowed_from.get();
     if (original->has_permission(permission, environment, application))
       return fail(errors::WorkloadChangeNeedsOneKey{.name = list_key_ids(*this).front(), .action = scoped_action});
-    return fail(errors::WorkloadKeysLackPermission{.action = scoped_action, .names = list_key_ids(*original)});
+    return fail(errors::WorkloadKeysMissingPermission{.action = scoped_action, .names = list_key_ids(*original)});
   }
   if (kind == Kind::access_key) {
-    return fail(errors::AccessKeyLacksPermission{
+    return fail(errors::AccessKeyMissingPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
         .action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text},
         .why = access_key_hint(*this, permission)});
   }
   const std::string_view role = to_string(min_role(permission));
-  if (is_global) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
-  return fail(errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope_text, .role = role});
+  if (is_global) return fail(errors::UserMissingPermission{.name = name, .action = action, .role = role});
+  return fail(errors::UserMissingPermissionInScope{.name = name, .action = action, .scope = scope_text, .role = role});
 }
 
 Caller merge_key_callers(std::vector<CallerPtr> key_callers) {

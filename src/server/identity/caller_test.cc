@@ -121,7 +121,7 @@ TEST(Caller, IsToldThatAnApplicationIsTheSharedOne) {
   ann.shared_application = "application";
   EXPECT_THAT(
       ann.require_permission(Permission::publish, "prod", "application").error().message,
-      HasReason("user_lacks_permission_in_scope",
+      HasReason("user_missing_permission_in_scope",
                 {{"action", errors::ActionPublish{}}, {"scope", errors::SharedApplicationIn{.environment = "prod"}}}));
 }
 
@@ -131,14 +131,14 @@ TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
   EXPECT_EQ(refused.error().code, Code::permission_denied);
   const ErrorValue shop = localize_scope(Scope{.environment = "prod", .application = "shop", .team = {}});
   const ErrorValue publish = errors::ActionPublish{};
-  EXPECT_EQ(refused.error().message, english_message(errors::UserLacksPermissionInScope{
+  EXPECT_EQ(refused.error().message, english_message(errors::UserMissingPermissionInScope{
                                          .name = "ann", .action = publish, .scope = shop, .role = "publisher"}));
   EXPECT_EQ(user_with({}).require_permission(Permission::manage_users).error().message,
             english_message(
-                errors::UserLacksPermission{.name = "ann", .action = errors::ActionManageUsers{}, .role = "admin"}));
+                errors::UserMissingPermission{.name = "ann", .action = errors::ActionManageUsers{}, .role = "admin"}));
   const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .application_teams = {}};
   EXPECT_THAT(key.require_permission(Permission::publish, "prod", "shop").error().message,
-              HasReason("access_key_lacks_permission",
+              HasReason("access_key_missing_permission",
                         {{"name", "ck_1"}, {"action", errors::ActionInScope{.action = publish, .scope = shop}}}));
 }
 

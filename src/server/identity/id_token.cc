@@ -29,7 +29,7 @@ bool audience_contains(const json::value* audience, std::string_view client) {
 
 Result<Timestamp> claim_time(const json::object& claims, std::string_view name) {
   if (const auto time = get_time_member(claims, name)) return *time;
-  return id_token_error(errors::IdTokenLacksClaim{.claim = name});
+  return id_token_error(errors::IdTokenMissingClaim{.claim = name});
 }
 
 Result<> check_claims(const json::object& claims, const IdTokenExpectations& expected) {
@@ -42,7 +42,7 @@ Result<> check_claims(const json::object& claims, const IdTokenExpectations& exp
   if (party != nullptr && get_string_member(claims, "azp") != expected.client_id)
     return id_token_error(errors::IdTokenOtherParty{});
   if (get_string_member(claims, "nonce") != expected.nonce) return id_token_error(errors::IdTokenOtherLogin{});
-  if (get_string_member(claims, "sub").empty()) return id_token_error(errors::IdTokenLacksClaim{.claim = "sub"});
+  if (get_string_member(claims, "sub").empty()) return id_token_error(errors::IdTokenMissingClaim{.claim = "sub"});
   TRY(const Timestamp expires, claim_time(claims, "exp"));
   TRY(const Timestamp issued, claim_time(claims, "iat"));
   if (expires + kIdTokenClockSkew <= expected.now) return id_token_error(errors::IdTokenExpired{});

@@ -104,10 +104,10 @@ TEST_F(IdTokenTest, ChecksEachClaim) {
   EXPECT_THAT(with("aud", json::array{"another", "config-center"}), "accepted");
   EXPECT_THAT(with("azp", "another"), HasReason("id_token_other_party"));
   EXPECT_THAT(with("nonce", "n-2"), HasReason("id_token_other_login"));
-  EXPECT_THAT(with("sub", ""), HasReason("id_token_lacks_claim", {{"claim", "sub"}}));
+  EXPECT_THAT(with("sub", ""), HasReason("id_token_missing_claim", {{"claim", "sub"}}));
   EXPECT_THAT(with("exp", 1'699'999'000), HasReason("id_token_expired"));
   EXPECT_THAT(with("exp", 1'700'000'300.5), "accepted");
-  EXPECT_THAT(with("exp", "soon"), HasReason("id_token_lacks_claim", {{"claim", "exp"}}));
+  EXPECT_THAT(with("exp", "soon"), HasReason("id_token_missing_claim", {{"claim", "exp"}}));
   EXPECT_THAT(with("iat", 1'700'001'000), HasReason("id_token_not_valid_yet"));
 }
 

@@ -78,7 +78,7 @@ const std::string* first_mismatch(const WorkloadRule& rule, const WorkloadClaims
 
 LocalizedMessage explain_mismatch(const std::string& claim, const WorkloadClaims& claims) {
   const auto it = claims.find(claim);
-  if (it == claims.end()) return errors::IdTokenLacksClaim{.claim = claim};
+  if (it == claims.end()) return errors::IdTokenMissingClaim{.claim = claim};
   return errors::WorkloadClaimDiffers{.claim = claim, .value = it->second};
 }
 

@@ -94,7 +94,7 @@ Result<std::optional<Timestamp>> time_claim(const json::object& claims, std::str
 
 Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::string>& accepted) {
   const auto [first, last] = claims.equal_range("aud");
-  if (first == last) return workload_token_error(errors::IdTokenLacksClaim{.claim = "aud"});
+  if (first == last) return workload_token_error(errors::IdTokenMissingClaim{.claim = "aud"});
   if (std::any_of(first, last, [&](const auto& entry) { return std::ranges::count(accepted, entry.second) > 0; }))
     return {};
   return workload_token_error(errors::WorkloadOtherAudience{.audience = first->second});
@@ -112,7 +112,7 @@ Result<WorkloadPtr> parse_workload(const json::object& claims, const WorkloadVer
   TRY(const auto expires_at, time_claim(claims, "exp"));
   TRY(const auto not_before, time_claim(claims, "nbf"));
   TRY(const auto issued_at, time_claim(claims, "iat"));
-  if (!expires_at) return workload_token_error(errors::IdTokenLacksClaim{.claim = "exp"});
+  if (!expires_at) return workload_token_error(errors::IdTokenMissingClaim{.claim = "exp"});
   workload.expires_at = *expires_at;
   workload.not_before = not_before.value_or(Timestamp{});
   workload.issued_at = issued_at ? issued_at : not_before;

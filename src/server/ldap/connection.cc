@@ -55,7 +55,7 @@ Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts)
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int error = ::getaddrinfo(server.host.c_str(), std::to_string(server.port).c_str(), &hints, &found))
-    return fail(errors::LdapNoAnswer{.server = server.url(), .cause = ::gai_strerror(error)});
+    return fail(errors::LdapNoResponse{.server = server.url(), .cause = ::gai_strerror(error)});
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> addresses(found, ::freeaddrinfo);
   const SteadyTime connect_deadline = steady_now() + timeouts.operation_timeout;
   int last_error = ETIMEDOUT;
@@ -67,7 +67,7 @@ Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts)
     if (socket) return *std::move(socket);
     last_error = socket.error();
   }
-  return fail(errors::LdapNoAnswer{.server = server.url(), .cause = std::system_category().message(last_error)});
+  return fail(errors::LdapNoResponse{.server = server.url(), .cause = std::system_category().message(last_error)});
 }
 
 // libldap sets itself up at its first use, partly without a lock.
@@ -129,7 +129,7 @@ std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::v
 }  // namespace
 
 bool is_connection_error(const Error& error) {
-  return error.is<errors::LdapNoAnswer>() || error.is<errors::LdapTooSlow>();
+  return error.is<errors::LdapNoResponse>() || error.is<errors::LdapTooSlow>();
 }
 
 Connection::Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts)
@@ -164,7 +164,7 @@ std::optional<Error> Connection::connection_error(int result_code) const {
   if (timed_out_) return Error(errors::LdapTooSlow{.server = server_.url()});
   if (result_code != LDAP_SERVER_DOWN && result_code != LDAP_TIMEOUT && result_code != LDAP_DECODING_ERROR)
     return std::nullopt;
-  return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe_result(result_code)});
+  return Error(errors::LdapNoResponse{.server = server_.url(), .cause = describe_result(result_code)});
 }
 
 Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, const Timeouts& timeouts) {
@@ -172,17 +172,17 @@ Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, co
   const std::string url = server.url();
   UniqueFd library_socket(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
   if (library_socket.get() < 0)
-    return fail(errors::LdapNoAnswer{.server = url, .cause = std::system_category().message(errno)});
+    return fail(errors::LdapNoResponse{.server = url, .cause = std::system_category().message(errno)});
   std::unique_ptr<Connection> connection;
   try {
     connection.reset(new Connection(server, std::move(socket), timeouts));
   } catch (const std::system_error& error) {
-    return fail(errors::LdapNoAnswer{.server = url, .cause = error.what()});
+    return fail(errors::LdapNoResponse{.server = url, .cause = error.what()});
   }
   const MutexLock lock(setup_mutex());
   const int result = ldap_init_fd(library_socket.get(), LDAP_PROTO_TCP, url.c_str(), &connection->handle_);
   if (result != LDAP_SUCCESS || connection->handle_ == nullptr)
-    return fail(errors::LdapNoAnswer{.server = url, .cause = ldap_err2string(result)});
+    return fail(errors::LdapNoResponse{.server = url, .cause = ldap_err2string(result)});
   library_socket.release();
   // A new handle speaks version 2, and follows referrals without credentials.
   const int version = LDAP_VERSION3;

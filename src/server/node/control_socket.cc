@@ -172,14 +172,14 @@ namespace {
 Result<> send_control_request(const Path& data_dir, const std::string& request) {
   const UniqueFd directory(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (directory.get() < 0) {
-    return fail(
-        errors::DataFolderOpenFailed{.folder = data_dir.string(), .cause = std::system_category().message(errno)});
+    return fail(errors::DataDirectoryOpenFailed{.directory = data_dir.string(),
+                                                .cause = std::system_category().message(errno)});
   }
   const UniqueFd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
   const sockaddr_un address = control_socket_address(data_dir, directory);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
     if (errno == ECONNREFUSED || errno == ENOENT) {
-      return fail(errors::NoNodeOnDataFolder{.folder = data_dir.string()});
+      return fail(errors::NoNodeOnDataDirectory{.directory = data_dir.string()});
     }
     return socket_error(errors::ControlSocketConnect{}, data_dir);
   }

@@ -46,19 +46,19 @@ Result<> check_data_directory_version(const Path& path) {
 
 Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::milliseconds timeout) {
   if (auto created = make_directories(path, 0700); !created) {
-    return fail(errors::DataFolderUnusable{.cause = created.error()});
+    return fail(errors::DataDirectoryUnusable{.cause = created.error()});
   }
   const Path file = path / "lock";
   const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return fail(errors::DataFolderNotWritable{.folder = path.string(), .cause = errno_message()});
+  if (fd < 0) return fail(errors::DataDirectoryNotWritable{.directory = path.string(), .cause = errno_message()});
   DataDirectory directory(path, fd);
   if (!try_lock_file(fd, timeout)) {
     if (errno != EWOULDBLOCK) {
-      return fail(errors::DataFolderLockFailed{.file = file.string(), .cause = errno_message()});
+      return fail(errors::DataDirectoryLockFailed{.file = file.string(), .cause = errno_message()});
     }
     const std::string holder = read_file(file).value_or("");
-    return holder.empty() ? fail(errors::DataFolderInUse{.folder = path.string()})
-                          : fail(errors::DataFolderInUseByProcess{.folder = path.string(), .pid = trim(holder)});
+    return holder.empty() ? fail(errors::DataDirectoryInUse{.directory = path.string()})
+                          : fail(errors::DataDirectoryInUseByProcess{.directory = path.string(), .pid = trim(holder)});
   }
   const std::string pid = fmt::format("{}\n", ::getpid());
   // The file is only used for the message above, so a full disk must not prevent the start.

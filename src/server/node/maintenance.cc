@@ -89,7 +89,7 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
     if (set_aside_age(path, elapsed, write_marker) >= settings.maintenance.keep)
       found.push_back({.path = path,
                        .size_bytes = disk_usage(path),
-                       .reason = corrupt ? LocalizedMessage(errors::LeftoverDamagedState{})
+                       .reason = corrupt ? LocalizedMessage(errors::LeftoverCorruptState{})
                                          : LocalizedMessage(errors::LeftoverOfRestore{})});
   }
   std::ranges::sort(found, {}, &ObsoleteFile::path);

@@ -13,7 +13,7 @@ Result<DataDirectory> open_existing_data_dir(const Settings& settings) {
   const Path log = settings.data_dir / "raft";
   std::error_code error;
   if (!std::filesystem::is_directory(log, error)) {
-    return fail(errors::DataFolderHasNoLog{.folder = log.string()});
+    return fail(errors::DataDirectoryHasNoLog{.directory = log.string()});
   }
   return DataDirectory::open(settings.data_dir);
 }

@@ -206,7 +206,7 @@ Result<> NodeRunner::run(DataDirectory data_dir) {
       continue;
     }
     const std::optional<std::string> reason = take_corruption_reason();
-    if (!reason) return started ? outcome_ : fail(handle_start_failure(started.error(), errors::NodeStateDamaged{}));
+    if (!reason) return started ? outcome_ : fail(handle_start_failure(started.error(), errors::NodeStateCorrupt{}));
     TRYV(quarantine(*reason));
     if (shutting_down_ || !outcome_) return outcome_;
     started = start_without_state();
@@ -309,7 +309,7 @@ Error NodeRunner::handle_start_failure(Error error, const ErrorValue& reason) {
     kLog.error("cannot put the corrupt state back", {{"reason", restored.error()}});
   } else if (*restored) {
     kLog.error("cannot rebuild the state", {{"reason", error}});
-    return errors::StateCannotBeRebuilt{.damage = reason, .folder = settings_.data_dir.string()};
+    return errors::StateCannotBeRebuilt{.cause = reason, .directory = settings_.data_dir.string()};
   }
   return error;
 }

@@ -22,7 +22,7 @@ constexpr std::string_view kNotReplacedMarker = "not-replaced";
 Result<> quarantine_state(const DataDirectory& directory, const std::string& reason) {
   std::error_code error;
   if (!std::filesystem::exists(directory.path() / "raft" / "node", error)) {
-    return fail(errors::DamagedStateWithoutLog{.damage = reason, .folder = directory.path().string()});
+    return fail(errors::CorruptStateWithoutLog{.cause = reason, .directory = directory.path().string()});
   }
   const Path quarantine_dir = directory.path() / kQuarantineDirectory;
   TRYV(remove_tree(quarantine_dir));

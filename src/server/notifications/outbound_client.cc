@@ -135,7 +135,7 @@ Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::
   if (!bearer_token.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer_token);
   TRY(const SendResult sent, send_request(client_, options_, request, stop));
   if (sent.transfer.failure == curl::TransferFailure::too_large)
-    return fail(errors::ReceiverAnswerTooLarge{.size = format_size(kMaxResponseBytes)});
+    return fail(errors::ReceiverResponseTooLarge{.size = format_size(kMaxResponseBytes)});
   return to_response(sent, options_, stop, kMaxResponseBytes);
 }
 

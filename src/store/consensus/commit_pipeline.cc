@@ -112,8 +112,8 @@ void CommitPipeline::reset() {
 std::unexpected<Error> CommitPipeline::log_mismatch_error(const LocalizedMessage& location, Index index) const {
   return fail(errors::StateOfAnotherLog{
       .applied = recovered_position_.index,
-      .place = index == recovered_position_.index ? location : LocalizedMessage(errors::RaftPlaceLog{}),
-      .folder = directory_.string(),
+      .location = index == recovered_position_.index ? location : LocalizedMessage(errors::RaftLocationLog{}),
+      .directory = directory_.string(),
       .found = index == recovered_position_.index ? LocalizedMessage(errors::RaftAnotherCommand{})
                                                   : LocalizedMessage(errors::RaftNoCommand{})});
 }
@@ -122,11 +122,11 @@ Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command
   if (index < recovered_position_.index) return {};
   if (index == recovered_position_.index) {
     log_matches_ = crc32(command) == recovered_position_.crc;
-    if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
+    if (!log_matches_) return log_mismatch_error(errors::RaftLocationLog{}, index);
     return {};
   }
   // Must be checked before anything is applied: afterwards the state would seem to belong to this log.
-  if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
+  if (!log_matches_) return log_mismatch_error(errors::RaftLocationLog{}, index);
   // The commands before this one were acknowledged, and must not be rolled back with it again.
   if (index == failed_index_) TRYV(commit());
   CommittedEntry& entry = committed_entries_.emplace_back(index, std::string(command), std::nullopt);
@@ -150,7 +150,7 @@ Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verifi
   if (current.index > reference.last_applied.index) return {};
   if (current.index == reference.last_applied.index) {
     log_matches_ = current.crc == reference.last_applied.crc;
-    if (!log_matches_) return log_mismatch_error(errors::RaftPlaceSnapshot{}, current.index);
+    if (!log_matches_) return log_mismatch_error(errors::RaftLocationSnapshot{}, current.index);
     return {};
   }
   const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
@@ -180,10 +180,10 @@ Result<std::unique_ptr<StateMachine::Snapshot>> CommitPipeline::begin_snapshot()
 Result<> CommitPipeline::check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const {
   if (recovered_position_.index > last_index) {
     return fail(errors::StateAheadOfLog{
-        .applied = recovered_position_.index, .folder = directory_.string(), .last = last_index});
+        .applied = recovered_position_.index, .directory = directory_.string(), .last = last_index});
   }
   if (fully_replayed && recovered_position_.index > snapshot_index && !log_matches_)
-    return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
+    return log_mismatch_error(errors::RaftLocationLog{}, last_index);
   return {};
 }
 

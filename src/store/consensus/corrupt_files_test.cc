@@ -143,7 +143,7 @@ TEST_F(RecoveryTest, RejectsALogWithoutItsBeginning) {
   FakeStateMachine state_machine;
   const Error error = expect_open_error(options(), state_machine);
   EXPECT_EQ(error.code, Code::corruption);
-  EXPECT_THAT(error, HasReason("raft_log_lacks_beginning"));
+  EXPECT_THAT(error, HasReason("raft_log_missing_beginning"));
 }
 
 TEST_F(RecoveryTest, RejectsADamagedSegmentAndKeepsIt) {

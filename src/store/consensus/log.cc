@@ -57,7 +57,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
                                              .timeout = format_duration(options.election_timeout)});
   }
   if (!options.peers.empty() && std::ranges::find(options.peers, options.node_id, &Peer::id) == options.peers.end()) {
-    return fail(errors::RaftPeersLackThisNode{.node = options.node_id.text()});
+    return fail(errors::RaftPeersMissingThisNode{.node = options.node_id.text()});
   }
   cc_raft_set_panic_hook([](const char* message) { kLog.error("raft-rs failed", {{"reason", message}}); });
   TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));

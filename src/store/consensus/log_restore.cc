@@ -35,7 +35,7 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
       LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
   TRY(const bool exists, directory.recover());
   if (exists) {
-    return fail(errors::RestoreOverExistingLog{.folder = directory.path().string()});
+    return fail(errors::RestoreOverExistingLog{.directory = directory.path().string()});
   }
   if (options.restore_from_backup) {
     for (Member& member : initial_members.items) {

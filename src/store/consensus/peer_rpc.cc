@@ -16,7 +16,7 @@ namespace {
 constexpr Log::Timeout kMaxCallTimeout = std::chrono::seconds(30);
 
 std::unexpected<Error> no_response_error(const NodeId& node) {
-  return fail(errors::NodeDidNotAnswer{.node = node.text()});
+  return fail(errors::NodeDidNotRespond{.node = node.text()});
 }
 
 }  // namespace

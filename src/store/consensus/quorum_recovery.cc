@@ -18,7 +18,7 @@ Result<LogDirectory> open_existing(const Options& options) {
   TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
   TRY(const bool exists, directory.recover());
   if (exists) return directory;
-  return fail(errors::RaftLogNotFound{.folder = directory.path().string()});
+  return fail(errors::RaftLogNotFound{.directory = directory.path().string()});
 }
 
 Log::EntryId last_entry_id(const FileLogStorage::PersistentState& stored) {

@@ -47,7 +47,7 @@ Result<> RaftNode::open(Index applied_index) {
   TRY(const bool exists, storage_.recover());
   TRYV(snapshots_.initialize());
   if (!exists && applied_index > 0) {
-    return fail(errors::StateWithoutLog{.folder = storage_.path().string()});
+    return fail(errors::StateWithoutLog{.directory = storage_.path().string()});
   }
   return load(applied_index);
 }
@@ -91,7 +91,7 @@ Result<> RaftNode::load(Index applied_index) {
   if (missing_state_) {
     if (is_sole_voter()) {
       return fail(errors::StateBehindLogStart{
-          .folder = storage_.path().string(), .first = reference.last_applied.index, .applied = applied_index});
+          .directory = storage_.path().string(), .first = reference.last_applied.index, .applied = applied_index});
     }
     kLog.error("the state is missing, or older than the beginning of the log; requesting it from another node",
                {{"applied", applied_index}, {"needed", reference.last_applied.index}});
@@ -119,7 +119,7 @@ Result<> RaftNode::load(Index applied_index) {
   raft_.reset(cc_raft_new(&raft_options, loaded.state.term, loaded.state.voted_for, start.commit_index, &from,
                           start.entries.data(), start.entries.size()));
   if (raft_ == nullptr) {
-    return fail(errors::RaftLogLacksEntries{.folder = storage_.path().string()});
+    return fail(errors::RaftLogMissingEntries{.directory = storage_.path().string()});
   }
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
   if (metadata.index == 0 && loaded.state.first_index == 1 && !loaded.state.entries.empty()) {

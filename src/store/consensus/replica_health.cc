@@ -93,7 +93,7 @@ void Replica::mark_busy_peers_alive(SteadyTime now) {
 // is better, and requests wait.
 std::optional<Error> Replica::hung_disk_error(SteadyTime now) const {
   if (!latency_monitor_.is_disk_hung(now) || !read_lease_.is_behind_site_peers(now)) return std::nullopt;
-  return Error(errors::NodeDiskHangs{.folder = options_.directory.string()});
+  return Error(errors::NodeDiskHangs{.directory = options_.directory.string()});
 }
 
 void Replica::fail_fast_if_unavailable(SteadyTime now) {
@@ -128,7 +128,7 @@ void Replica::check_disk_space() {
     disk_full_ = full;
     if (full) {
       error_ = errors::DiskNearlyFull{.free = format_size(*free_bytes),
-                                      .folder = options_.directory.string(),
+                                      .directory = options_.directory.string(),
                                       .least = format_size(options_.min_free_bytes)};
       kLog.error("the disk is nearly full; changes are refused",
                  {{"directory", options_.directory.string()}, {"free", *free_bytes}});

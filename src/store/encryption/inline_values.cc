@@ -134,20 +134,20 @@ Result<> validate_positions(Format format, std::string_view content) {
   if (format == Format::xml) {
     for (const std::string_view token : find_all_values(content)) {
       if (is_within(content, static_cast<std::size_t>(token.data() - content.data()), "<![CDATA[", "]]>"))
-        return line_error(errors::SealedValueInCdata{.line = line_number_at(content, token)});
+        return line_error(errors::EncryptedValueInCdata{.line = line_number_at(content, token)});
     }
     return {};
   }
   const auto placeholder = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
   const auto decrypted = transform_string_values(
       format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
-  if (!decrypted) return fail(errors::SealedValueMisplaced{});
+  if (!decrypted) return fail(errors::EncryptedValueMisplaced{});
   FlatKeyValues expected = flatten_keys(format, content);
   for (FlatKeyValue& entry : expected) {
-    if (!find_encrypted_value(entry.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
+    if (!find_encrypted_value(entry.key, 0).empty()) return fail(errors::EncryptedValueMisplaced{});
     if (auto updated = replace_values(entry.value, placeholder)) entry.value = *std::move(updated);
   }
-  if (flatten_keys(format, *decrypted) != expected) return fail(errors::SealedValueMisplaced{});
+  if (flatten_keys(format, *decrypted) != expected) return fail(errors::EncryptedValueMisplaced{});
   return {};
 }
 
@@ -217,7 +217,7 @@ std::optional<std::string> replace_known_values(std::string_view text, const std
 
 // Between the passes over a document.
 Result<> check_encryption_deadline(const Deadline& deadline) {
-  if (deadline.is_expired()) return fail(errors::SealingTimeout{});
+  if (deadline.is_expired()) return fail(errors::EncryptionTimeout{});
   return {};
 }
 
@@ -269,17 +269,17 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
                                    std::string_view content) {
   const auto tokens = find_all_values(content);
   if (tokens.size() > kMaxEncryptedValuesPerConfig) {
-    return fail(errors::TooManySealedValues{.count = tokens.size(), .limit = kMaxEncryptedValuesPerConfig});
+    return fail(errors::TooManyEncryptedValues{.count = tokens.size(), .limit = kMaxEncryptedValuesPerConfig});
   }
   if (const std::string_view part = find_truncated_value(content); !part.empty())
-    return line_error(errors::SealedValueIncomplete{.line = line_number_at(content, part)});
+    return line_error(errors::EncryptedValueIncomplete{.line = line_number_at(content, part)});
   for (const std::string_view token : tokens) {
     if (decrypt_value(keyring, address, token)) continue;
     return line_error(
-        errors::SealedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
+        errors::EncryptedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
   if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
-    return fail(errors::TooLargeForSealedValues{.limit = format_size(kMaxDocumentParseCost)});
+    return fail(errors::TooLargeForEncryptedValues{.limit = format_size(kMaxDocumentParseCost)});
   return validate_positions(format, content);
 }
 
@@ -321,7 +321,7 @@ Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document pre
     if (std::ranges::all_of(encrypted,
                             [&](std::string_view token) { return count(current, token) >= count(old, token); }))
       continue;
-    return fail(errors::SealedValueReplacedByPlain{.key = old_entry.key, .scope = value_scope(address)});
+    return fail(errors::EncryptedValueReplacedByPlain{.key = old_entry.key, .scope = value_scope(address)});
   }
   return {};
 }

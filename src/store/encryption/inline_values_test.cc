@@ -59,18 +59,18 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
     EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + encrypted(value) + "@db\n"), "");
     const std::string as_key = "{\"" + encrypted(value) + "\": 1, \"" + encrypted(value) + "\": 2}";
-    EXPECT_EQ(refused(Format::json, as_key), english_message(errors::SealedValueMisplaced{}));
+    EXPECT_EQ(refused(Format::json, as_key), english_message(errors::EncryptedValueMisplaced{}));
     EXPECT_EQ(refused(Format::yaml, "key: |\n  " + encrypted(value) + "\n"),
-              english_message(errors::SealedValueMisplaced{}));
+              english_message(errors::EncryptedValueMisplaced{}));
     EXPECT_EQ(refused(Format::text, "a\n" + encrypted(value).substr(0, 60)),
-              english_message(errors::SealedValueIncomplete{.line = 2}));
+              english_message(errors::EncryptedValueIncomplete{.line = 2}));
     EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"),
-                HasReason("sealed_value_in_cdata"));
+                HasReason("encrypted_value_in_cdata"));
   }
   std::string many;
   for (std::size_t i = 0; i <= kMaxEncryptedValuesPerConfig; ++i)
     many += fmt::format("a{}={}\n", i, encrypted("x"));
-  EXPECT_THAT(refused(Format::properties, many), HasReason("too_many_sealed_values"));
+  EXPECT_THAT(refused(Format::properties, many), HasReason("too_many_encrypted_values"));
 }
 
 TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
@@ -84,7 +84,7 @@ TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
   for (const std::string& content : {at_limit + "#", aliases}) {
     const Result<> checked = validate_encrypted_values(kKeys, kAddress, Format::yaml, content);
     ASSERT_FALSE(checked);
-    EXPECT_THAT(checked.error(), HasReason("too_large_for_sealed_values", {{"limit", "64 KiB"}}));
+    EXPECT_THAT(checked.error(), HasReason("too_large_for_encrypted_values", {{"limit", "64 KiB"}}));
   }
 }
 
@@ -105,7 +105,7 @@ TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
     EXPECT_EQ(decrypt_values(kKeys, other, Format::yaml, content), content);
     EXPECT_EQ(validate_encrypted_values(kKeys, other, Format::yaml, content).error().message,
               english_message(
-                  errors::SealedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
+                  errors::EncryptedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
   }
   EXPECT_TRUE(has_encrypted_values(content));
   EXPECT_FALSE(has_encrypted_values("# write SEALED(…) here, or SEALED(abc)\n"));
@@ -156,7 +156,7 @@ TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
   const std::string before =
       "users:\n- " + encrypted("correct-horse") + "\n- ann\npassword: " + encrypted("battery") + "\n";
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n"),
-            english_message(errors::SealedValueReplacedByPlain{.key = "password", .scope = "dev/shop"}));
+            english_message(errors::EncryptedValueReplacedByPlain{.key = "password", .scope = "dev/shop"}));
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::allow), "password: staple\n");
   const std::string other = "password: " + encrypted("staple") + "\n";
   EXPECT_EQ(again(Format::yaml, before, other), other);

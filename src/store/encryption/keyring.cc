@@ -320,24 +320,24 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
 
 Result<Keyring> Keyring::unwrap(std::string_view wrapped_keyring, std::span<const std::string> encryption_keys) {
   const std::vector<WrappedEntry> wraps = parse_wrapped_entries(wrapped_keyring, kCompleteWrap);
-  if (wraps.empty()) return fail(errors::KeyringDamaged{});
+  if (wraps.empty()) return fail(errors::KeyringCorrupt{});
   for (const std::string& encryption_key : encryption_keys) {
     const auto wrap = std::ranges::find(wraps, derive_public_key(encryption_key), &WrappedEntry::public_key);
     if (wrap == wraps.end()) continue;
     const std::string_view bytes = wrap->bytes;
-    if (bytes.size() < kNonceBytes) return fail(errors::KeyringDamaged{});
+    if (bytes.size() < kNonceBytes) return fail(errors::KeyringCorrupt{});
     const std::vector<std::string> complete =
         decode_list(aead_decrypt(derive_wrapping_key(encryption_key), bytes.substr(0, kNonceBytes), kKeyringMagic,
                                  bytes.substr(kNonceBytes))
                         .value_or(""));
-    if (complete.size() < 2) return fail(errors::KeyringDamaged{});
+    if (complete.size() < 2) return fail(errors::KeyringCorrupt{});
     Keyring keyring;
     keyring.has_retired_keys_ = !complete[0].empty();
     for (std::string& secret : decode_list(complete[1]))
       keyring.keys_.push_back(Key::from_secret(std::move(secret)));
     for (const std::string& encoded : std::span(complete).subspan(2)) {
       const std::vector<std::string> texts = decode_list(encoded);
-      if (texts.size() != 3) return fail(errors::KeyringDamaged{});
+      if (texts.size() != 3) return fail(errors::KeyringCorrupt{});
       keyring.observer_grants_.push_back(
           {.node_id = texts[0], .public_key = texts[1], .environments = decode_list(texts[2])});
     }
@@ -368,7 +368,7 @@ std::string Keyring::encrypt(std::string_view encryption_context, std::string_vi
 Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, std::string_view ciphertext) const {
   if (!has_data_key(context_environment(encryption_context))) return fail(secret_not_served_error(encryption_context));
   if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes)
-    return decryption_error(encryption_context, errors::CiphertextDamaged{});
+    return decryption_error(encryption_context, errors::CiphertextCorrupt{});
   const Key* key = find_key(ciphertext.substr(kEncryptedMagic.size(), kKeyIdBytes));
   if (key == nullptr) return decryption_error(encryption_context, errors::CiphertextKeyMissing{});
   const std::string_view nonce = ciphertext.substr(kEncryptedMagic.size() + kKeyIdBytes, kNonceBytes);
@@ -378,7 +378,7 @@ Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, s
     return decryption_error(encryption_context, errors::CiphertextChanged{});
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kLengthBytes - kChecksumBytes)
-    return decryption_error(encryption_context, errors::CiphertextDamaged{});
+    return decryption_error(encryption_context, errors::CiphertextCorrupt{});
   DecryptedContent decrypted{.content = {},
                              .md5 = to_hex(std::string_view(*plain).substr(kLengthBytes, kMd5Bytes)),
                              .sha256 = to_hex(std::string_view(*plain).substr(kLengthBytes + kMd5Bytes, kSha256Bytes))};

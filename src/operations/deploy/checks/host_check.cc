@@ -141,7 +141,7 @@ class HostChecker {
 
   void check_limits() {
     if (!facts_.read_only_dirs.empty()) {
-      report(errors::CheckFolders{}, Verdict::fail, errors::FoundReadOnly{.folders = facts_.read_only_dirs});
+      report(errors::CheckDirectories{}, Verdict::fail, errors::FoundReadOnly{.directories = facts_.read_only_dirs});
     }
     if (!facts_.max_open_files) {
       report(errors::CheckOpenFiles{}, Verdict::not_tested, errors::FoundUnknown{});

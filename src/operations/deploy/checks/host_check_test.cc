@@ -148,9 +148,9 @@ TEST_F(HostCheckTest, ReportsAndCorrectsKernelLimits) {
 }
 
 TEST_F(HostCheckTest, RejectsFoldersThatCannotBeWritten) {
-  EXPECT_EQ(to_english(find(errors::CheckFolders{}).check_name), "nothing was told");
+  EXPECT_EQ(to_english(find(errors::CheckDirectories{}).check_name), "nothing was told");
   facts.read_only_dirs = {"/opt"};
-  EXPECT_EQ(verdict(errors::CheckFolders{}), Verdict::fail);
+  EXPECT_EQ(verdict(errors::CheckDirectories{}), Verdict::fail);
 }
 
 TEST(HostFacts, RejectIncompleteOutput) {

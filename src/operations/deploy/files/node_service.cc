@@ -271,8 +271,8 @@ std::chrono::seconds compute_stop_timeout(const NodeSettings& settings) {
 // applies ReadWritePaths to this first command.
 std::string render_writable_dir(const std::string& directory) {
   return fmt::format(
-      "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {folder}\nReadWritePaths=-{folder}\n",
-      fmt::arg("user", kNodeUser), fmt::arg("folder", directory));
+      "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {directory}\nReadWritePaths=-{directory}\n",
+      fmt::arg("user", kNodeUser), fmt::arg("directory", directory));
 }
 
 // systemd creates the default data directory.
@@ -303,7 +303,7 @@ std::string render_node_unit(const Topology& topology, const NodeSettings& setti
 Description=Node of the configuration center {name}
 Wants=network-online.target
 After=network-online.target
-RequiresMountsFor={folder}
+RequiresMountsFor={directory}
 # It is started again for as long as it takes: what it lacks (a disk, a name, a network) may come back at night.
 StartLimitIntervalSec=0
 
@@ -361,7 +361,7 @@ SystemCallErrorNumber=EPERM
 [Install]
 WantedBy=multi-user.target
 )",
-             fmt::arg("name", topology.name), fmt::arg("folder", directory), fmt::arg("user", kNodeUser),
+             fmt::arg("name", topology.name), fmt::arg("directory", directory), fmt::arg("user", kNodeUser),
              fmt::arg("binary", kBinaryPath), fmt::arg("administrator", kAdministratorFile),
              fmt::arg("settings_file", kNodeSettingsPath), fmt::arg("stop", compute_stop_timeout(settings).count()),
              fmt::arg("data_folder", render_data_dirs(settings)),

@@ -57,7 +57,7 @@ clone_primary() {
   primary=$(primary_system_id)
   [[ -n "$primary" ]] || exit 1
   if [[ "$primary" != "$(local_system_id)" ]] && has_user_database; then
-    die database_has_other_data folder="$database_data" command="$(print_reset_command)"
+    die database_has_other_data directory="$database_data" command="$(print_reset_command)"
   fi
   # The slots are deleted with the data. If this host becomes the primary again, they are created again.
   rm -f "$state_dir/database" "$state_dir/database-read-only"

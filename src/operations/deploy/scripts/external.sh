@@ -95,7 +95,7 @@ adopt_node_file() {
     chown -h config-center:config-center "$file"
     runuser -u config-center -- chmod 0600 "$file" || true # fails if the node cannot open a directory
   fi
-  node_can_read || die node_file_folder_unreadable
+  node_can_read || die node_file_directory_unreadable
   [[ ! -s "$start_record" ]] || sed -i '1s/.*/outdated/' "$start_record"
   install -d -m 0700 "$(dirname "$checksum_file")"
   sha256sum <"$file" >"$checksum_file"

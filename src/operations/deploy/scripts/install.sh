@@ -29,7 +29,7 @@ check_user() {
   : "${service_dir?}"
   id config-center >/dev/null 2>&1 || pending will_be_created
   [[ "$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)" == '700 config-center' && -d "$service_dir/releases" ]] ||
-    pending folders_will_be_created
+    pending directories_will_be_created
 }
 
 create_user() {
@@ -63,7 +63,7 @@ install_package_files() {
   tar -xf "$upload_file" --no-same-owner
   [[ ! -d "$release" ]] || find "$release" -maxdepth 1 -name '*.deb' -exec mv -t . {} +
   find . -mindepth 1 -maxdepth 1 ! -name '*.deb' -exec rm -rf {} +
-  compgen -G '*.deb' >/dev/null || die packages_lack_debian_release release="$release"
+  compgen -G '*.deb' >/dev/null || die packages_missing_debian_release release="$release"
   for file in *.deb; do
     dpkg-deb -f "./$file"
     printf 'Filename: ./%s\nSize: %s\nSHA256: %s\n\n' "$file" "$(stat -c %s "./$file")" "$(sha256sum <"$file" | cut -d' ' -f1)"

@@ -30,7 +30,7 @@ install_release() {
   trap "rm -rf '$upload_file' '$directory.new'" EXIT
   required_kb=$(($(stat -c %s "$upload_file") * 5 / 1024))
   free_kb=$(df -Pk "$service_dir" | awk 'NR == 2 {print $4}')
-  ((free_kb >= required_kb)) || die release_needs_disk_space free="$free_kb" folder="$service_dir" needed="$required_kb"
+  ((free_kb >= required_kb)) || die release_needs_disk_space free="$free_kb" directory="$service_dir" needed="$required_kb"
   # Renamed at the end, so that a release is complete or missing.
   rm -rf "$directory.new"
   install -d -m 0755 "$directory.new"

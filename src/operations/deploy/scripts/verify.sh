@@ -48,7 +48,7 @@ sentinels_have_quorum() {
 }
 
 verify_sentinel_quorum() {
-  retry_for 30 sentinels_have_quorum || die sentinels_lack_quorum
+  retry_for 30 sentinels_have_quorum || die sentinels_missing_quorum
 }
 
 # $observer: yes or no.

@@ -69,7 +69,7 @@ ErrorValue decode_phrase(const json::object& step, const std::string& name) {
 
 Result<DeploymentRecord> parse_record(const Path& file, std::string_view text) {
   const auto corrupt_error = [&](const ErrorValue& part) {
-    return fail(errors::DeploymentRecordDamaged{.file = file.string(), .part = part});
+    return fail(errors::DeploymentRecordCorrupt{.file = file.string(), .part = part});
   };
   boost::system::error_code error;
   const json::value value = json::parse(text, error);
@@ -216,7 +216,7 @@ Result<DeploymentRecord> DeploymentHistory::get(std::uint64_t run_number) const 
   if (found != records.end()) return std::move(*found);
   std::vector<std::uint64_t> existing;
   std::ranges::transform(records, std::back_inserter(existing), &DeploymentRecord::run_number);
-  if (existing.empty()) return fail(errors::NoDeploymentRecords{.folder = directory_.string()});
+  if (existing.empty()) return fail(errors::NoDeploymentRecords{.directory = directory_.string()});
   return fail(errors::DeploymentNotFound{.number = run_number, .numbers = existing});
 }
 

@@ -52,7 +52,7 @@ Result<PackageManifest> read_archive_manifest(const Path& package, const Deadlin
         std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
     const boost::json::value* value = error || !root.is_object() ? nullptr : root.get_object().if_contains(key);
     if (value == nullptr || !value->is_string())
-      return invalid_package_error(package, errors::PackageManifestLacks{.key = key});
+      return invalid_package_error(package, errors::PackageManifestMissingKey{.key = key});
     *out = value->get_string();
   }
   return manifest;

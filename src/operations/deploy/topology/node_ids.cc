@@ -25,7 +25,7 @@ Result<NodeIdRegistry> NodeIdRegistry::load(const Path& file) {
   auto text = read_file(file);
   if (!text && text.error().code == Code::not_found) return NodeIdRegistry();
   if (!text) return fail(std::move(text).error());
-  const auto corrupt_error = [&] { return fail(errors::NodeNumbersDamaged{.file = file.string()}); };
+  const auto corrupt_error = [&] { return fail(errors::NodeNumbersCorrupt{.file = file.string()}); };
   boost::system::error_code error;
   const json::value value = json::parse(*text, error);
   if (error || !value.is_object()) return corrupt_error();

@@ -136,7 +136,7 @@ Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_vi
       std::size_t index = 0;
       while (index < node.size() && node[index].Scalar() != host)
         ++index;
-      if (index == node.size()) return fail(errors::TopologyListLacksHost{.list = list_path, .host = host});
+      if (index == node.size()) return fail(errors::TopologyListMissingHost{.list = list_path, .host = host});
       changed = erase_list_item(std::move(changed), node, index);
     }
   } catch (const YAML::Exception&) {

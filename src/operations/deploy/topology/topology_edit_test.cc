@@ -89,7 +89,7 @@ TEST(TopologyEdit, ReportsHostsThatExistAlreadyOrAreMissing) {
   EXPECT_THAT(add_hosts_to_list(text, "app.hosts", {"a"}).error(),
               HasReason("topology_list_has_host", {{"host", "a"}}));
   EXPECT_THAT(remove_hosts_from_list(text, "app.hosts", {"x"}).error(),
-              HasReason("topology_list_lacks_host", {{"host", "x"}}));
+              HasReason("topology_list_missing_host", {{"host", "x"}}));
   EXPECT_FALSE(add_hosts_to_list(text, "cache.replicas", {"a"})) << "there is no cache";
 }
 

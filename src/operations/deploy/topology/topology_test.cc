@@ -168,7 +168,7 @@ TEST(Topology, RejectsTwoSourcesOfOneSecret) {
               HasReason("topology_secret_twice"));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
                                   "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
-              HasReason("topology_deployed_password", {{"section", "database"}, {"folder", "secrets"}}));
+              HasReason("topology_deployed_password", {{"section", "database"}, {"directory", "secrets"}}));
 }
 
 TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
@@ -279,7 +279,7 @@ TEST(Topology, RejectsContradictorySettings) {
               HasReason("topology_computed_setting", {{"setting", "port"}}));
   EXPECT_THAT(parse_error_message(
                   "name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a], data_dir: /home/x}}\n"),
-              HasReason("topology_hidden_folder", {{"folder", "/home"}}));
+              HasReason("topology_hidden_directory", {{"directory", "/home"}}));
   EXPECT_THAT(parse_error_message("name: x\nhosts: {db-1: {address: 1.1.1.1}, db_1: {address: 1.1.1.2}}\n"
                                   "components: {app: {hosts: [db-1]}, database: {primary: db-1, replicas: [db_1]}}\n"),
               HasReason("topology_same_slot"));

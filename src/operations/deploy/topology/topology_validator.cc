@@ -187,7 +187,7 @@ class TopologyValidator {
     // systemd hides these directories from the node's unit.
     for (const std::string_view hidden : {"/home", "/root", "/run/user", "/tmp", "/var/tmp"}) {
       if (directory == hidden || directory.starts_with(std::string(hidden) + "/"))
-        add_error("components.app.data_dir", errors::TopologyHiddenFolder{.folder = hidden});
+        add_error("components.app.data_dir", errors::TopologyHiddenDirectory{.directory = hidden});
     }
     for (const auto& dependency : topology_.requirements.software.dependencies) {
       if (!is_shell_safe(dependency.name))
@@ -230,7 +230,8 @@ class TopologyValidator {
         return settings.contains(fmt::format("{}.{}", prefix, key));
       };
       if (deployed && (has("password") || has("password_file")) && !has("host") && !has("sentinels")) {
-        add_error(path, errors::TopologyDeployedPassword{.section = section, .folder = topology_.security.secrets_dir});
+        add_error(path,
+                  errors::TopologyDeployedPassword{.section = section, .directory = topology_.security.secrets_dir});
       }
     }
   }

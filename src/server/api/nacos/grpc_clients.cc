@@ -307,7 +307,7 @@ Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
   CO_TRY(const http::Response response, co_await forward_to_voter(registry_.services_, request));
   if (response.status == 200) co_return std::string(response.body());
   co_return fail(
-      error_from_json(cc::parse_json_object_or_empty(response.body())["error"]).value_or(errors::VoterDidNotAnswer{}));
+      error_from_json(cc::parse_json_object_or_empty(response.body())["error"]).value_or(errors::VoterDidNotRespond{}));
 }
 
 Task<Result<std::string>> GrpcClient::handle_forwarded_write(std::string_view message) {

@@ -55,7 +55,7 @@ class AzureStorage final : public Storage {
           {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
-      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.place = location("")});
+      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});
       pugi::xml_document document;
       const bool read = document.load_buffer(response.body.data(), response.body.size());
       const pugi::xml_node result = document.child("EnumerationResults");
@@ -96,7 +96,7 @@ class AzureStorage final : public Storage {
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .blob = object_key(name)}));
     if (!response.is_success() && response.status != 404)
-      return http_response_error(response, errors::StoreRemoval{.place = location(name)});
+      return http_response_error(response, errors::StoreRemoval{.location = location(name)});
     return {};
   }
 
@@ -148,7 +148,7 @@ class AzureStorage final : public Storage {
     if (!response.is_success()) return http_response_error(response, location(name));
     if (!has_md5_mismatch(response, checksum)) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+    return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
   Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes,
@@ -174,7 +174,7 @@ class AzureStorage final : public Storage {
     if (!head.is_success()) return http_response_error(head, location(name));
     if (head.header("content-length") == std::to_string(bytes)) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+    return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
   const AzureOptions options_;

@@ -30,7 +30,7 @@ struct GcsOperation {
 Result<boost::json::object> parse_response_object(const HttpResponse& response, std::string_view location) {
   boost::system::error_code parse_error;
   auto parsed = boost::json::parse(response.body, parse_error);
-  if (parse_error || !parsed.is_object()) return fail(errors::StoreNotGcs{.place = location});
+  if (parse_error || !parsed.is_object()) return fail(errors::StoreNotGcs{.location = location});
   return std::move(parsed).as_object();
 }
 
@@ -57,7 +57,7 @@ class GcsStorage final : public Storage {
       Query query{{"prefix", options_.bucket.prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
       TRY(const HttpResponse response, send({.path = objects_path("/storage/v1"), .query = std::move(query)}));
-      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.place = location("")});
+      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});
       TRY(const boost::json::object result, parse_response_object(response, location("")));
       if (const auto* items = result.if_contains("items"); items != nullptr && items->is_array()) {
         for (const auto& item : items->get_array()) {
@@ -114,7 +114,7 @@ class GcsStorage final : public Storage {
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .path = object_path(name)}));
     if (!response.is_success() && response.status != 404)
-      return http_response_error(response, errors::StoreRemoval{.place = location(name)});
+      return http_response_error(response, errors::StoreRemoval{.location = location(name)});
     return {};
   }
 
@@ -231,7 +231,7 @@ class GcsStorage final : public Storage {
         next = last_byte + 1;
       }
       if (next == end) return response;
-      if (next < offset || next > end) return fail(errors::UploadDiscarded{.place = location(name)});
+      if (next < offset || next > end) return fail(errors::UploadDiscarded{.location = location(name)});
       uploaded = next;
       first = true;
     }
@@ -243,7 +243,7 @@ class GcsStorage final : public Storage {
     if (string_or_empty(metadata, "size") == std::to_string(bytes) && string_or_empty(metadata, "md5Hash") == checksum)
       return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumWrong{.place = location(name)});
+    return fail(errors::UploadChecksumWrong{.location = location(name)});
   }
 
   const GcsOptions options_;

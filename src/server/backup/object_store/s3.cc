@@ -96,7 +96,7 @@ class S3Storage final : public Storage {
       Query query{{"list-type", "2"}, {"prefix", options_.bucket.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("continuation-token", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
-      if (!response.is_success()) return s3_error(response, errors::StoreListing{.place = location("")});
+      if (!response.is_success()) return s3_error(response, errors::StoreListing{.location = location("")});
       pugi::xml_document document;
       TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListBucketResult"));
       for (const pugi::xml_node object : result.children("Contents")) {
@@ -130,13 +130,13 @@ class S3Storage final : public Storage {
     if (!response.is_success()) return s3_error(response, location(name));
     if (!has_etag_mismatch(response, to_hex(checksum))) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+    return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .key = object_key(name)}));
     if (!response.is_success() && response.status != 404)
-      return s3_error(response, errors::StoreRemoval{.place = location(name)});
+      return s3_error(response, errors::StoreRemoval{.location = location(name)});
     return {};
   }
 
@@ -144,7 +144,7 @@ class S3Storage final : public Storage {
     TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.prefix}}}));
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (response.status == 501 || (response.status == 404 && response.body.contains("NoSuchUpload"))) return {};
-    if (!response.is_success()) return s3_error(response, errors::StoreUploadListing{.place = location("")});
+    if (!response.is_success()) return s3_error(response, errors::StoreUploadListing{.location = location("")});
     pugi::xml_document document;
     TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListMultipartUploadsResult"));
     for (const pugi::xml_node upload : result.children("Upload")) {
@@ -240,7 +240,7 @@ class S3Storage final : public Storage {
                         checksum));
           if (!response.is_success()) return s3_error(response, location(name));
           if (has_etag_mismatch(response, to_hex(checksum)))
-            return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+            return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
           checksums += checksum;
           parts +=
               fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, response.header("etag"));
@@ -271,13 +271,13 @@ class S3Storage final : public Storage {
     }
     if (response.header("content-length") == std::to_string(bytes) && !differs) return {};
     TRYV(remove(name));
-    return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
+    return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
   Result<> abort(const std::string& key, const std::string& upload) {
     TRY(const HttpResponse response, send({.method = "DELETE", .key = key, .query = {{"uploadId", upload}}}));
     if (!response.is_success() && response.status != 404)
-      return s3_error(response, errors::StoreUploadRemoval{.place = location("")});
+      return s3_error(response, errors::StoreUploadRemoval{.location = location("")});
     return {};
   }
 

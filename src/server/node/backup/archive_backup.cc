@@ -197,7 +197,7 @@ Result<HistoryRestoreResult> restore_history(const Settings& settings, const bac
     if (const std::string& backup_cluster_id = stored_manifest.state_summary.position.cluster_id;
         local.cluster_id != backup_cluster_id) {
       return fail(errors::HistoryRestoreOfOtherCluster{
-          .folder = settings.data_dir.string(), .cluster = local.cluster_id, .backup_cluster = backup_cluster_id});
+          .directory = settings.data_dir.string(), .cluster = local.cluster_id, .backup_cluster = backup_cluster_id});
     }
   }
   TRY(const backup::ScratchDirectory scratch_dir, backup::ScratchDirectory::create(settings.temp_dir));

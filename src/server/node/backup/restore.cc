@@ -47,7 +47,7 @@ Result<> check_directory_owner(const Path& directory) {
   struct stat info{};
   if (::stat(directory.c_str(), &info) != 0 || info.st_uid == ::geteuid()) return {};
   const passwd* owner = ::getpwuid(info.st_uid);
-  return fail(errors::RestoreAsOtherUser{.folder = directory.string(),
+  return fail(errors::RestoreAsOtherUser{.directory = directory.string(),
                                          .user = owner != nullptr ? owner->pw_name : std::to_string(info.st_uid)});
 }
 
@@ -55,7 +55,7 @@ Result<std::string> select_backup_key(const Settings& settings, bool encrypt) {
   if (!encrypt) return std::string();
   TRY(std::string key, load_encryption_key(settings));
   if (!key.empty()) return key;
-  return fail(errors::BackupSealNeedsKey{});
+  return fail(errors::BackupEncryptionNeedsKey{});
 }
 
 // A node without configured secrets generates them. The restored data are encrypted with the key of this command, so
@@ -187,7 +187,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
 Result<Path> find_state_file(const Settings& settings) {
   Path file = settings.state_file();
   if (path_exists(file)) return file;
-  return fail(errors::DataFolderHasNoState{.folder = settings.data_dir.string()});
+  return fail(errors::DataDirectoryHasNoState{.directory = settings.data_dir.string()});
 }
 
 Result<std::string> load_encryption_key(Settings settings) {
@@ -262,7 +262,7 @@ Result<RestoreResult> restore_data(const Settings& settings, const RestoreReques
   TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRYV(resolve_pending_restore(directory));
   if (has_data(directory.path()) && !request.replace_existing) {
-    return fail(errors::RestoreOverExistingData{.folder = directory.path().string()});
+    return fail(errors::RestoreOverExistingData{.directory = directory.path().string()});
   }
   TRY(RestoreResult restored, prepare_restore(settings, request, clock, on_progress));
   TRY(restored.old_data_dir, commit_restore(settings, directory));

@@ -98,7 +98,7 @@ class LdapUserSync {
       if (groups) {
         if (auto change = service::make_ldap_user_update(user, {.user = person->second, .groups = *groups}))
           propose(*std::move(change));
-      } else if (groups.error().is<errors::LdapNoAnswer>() || groups.error().is<errors::LdapTooSlow>()) {
+      } else if (groups.error().is<errors::LdapNoResponse>() || groups.error().is<errors::LdapTooSlow>()) {
         return fail(groups.error());
       } else if (!std::exchange(has_warned, true)) {
         has_skipped_ = true;

@@ -40,7 +40,7 @@ Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const No
     peers.push_back({.id = id, .address = std::string(address)});
   }
   if (std::ranges::find(peers, self, &consensus::Peer::id) == peers.end()) {
-    return fail(errors::RaftPeersLackThisNode{.node = self.text()});
+    return fail(errors::RaftPeersMissingThisNode{.node = self.text()});
   }
   return peers;
 }

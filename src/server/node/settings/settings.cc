@@ -224,7 +224,7 @@ Result<> derive_join_settings(Settings& settings) {
   if (trim(raft.peers).empty())
     return raft.join && settings.is_observer() ? Result<>() : fail(errors::RaftJoinAsNeedsPeers{});
   const auto peers = parse_peers(raft.peers, raft.node_id);
-  const bool is_named = peers || !peers.error().is<errors::RaftPeersLackThisNode>();
+  const bool is_named = peers || !peers.error().is<errors::RaftPeersMissingThisNode>();
   if (!is_named) raft.peers += fmt::format(",{}@{}", raft.node_id, raft.address);
   if (!raft.join && (!is_named || raft.join_as == "observer")) {
     raft.join = true;

@@ -236,7 +236,7 @@ TEST_F(SettingsTest, RequiresPeersWithUniqueIdsAndAddresses) {
   EXPECT_THAT(refusal("1@a:1,1@b:1"), HasReason("raft_peer_given_twice", {{"node", 1}}));
   EXPECT_THAT(refusal("1@a:1,2@a:1"),
               AllOf(HasReason("raft_peers_share_address", {{"first", 1}, {"second", 2}}), HasSubstr("a:1")));
-  EXPECT_THAT(refusal("2@a:1,3@b:1"), HasReason("raft_peers_lack_this_node", {{"node", 1}}));
+  EXPECT_THAT(refusal("2@a:1,3@b:1"), HasReason("raft_peers_missing_this_node", {{"node", 1}}));
   for (const char* junk : {"a:1", "1@a", "1@:1", "1@a:0", "1@a:65536", "1@a:x"})
     EXPECT_THAT(refusal(junk), HasReason("raft_peer_malformed")) << junk;
 }

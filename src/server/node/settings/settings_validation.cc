@@ -42,10 +42,10 @@ Result<> check_host(const std::string& host) {
 // if not: the directory may be mounted later, so a service manager should start the node again.
 Result<> check_data_dir(const Path& directory) {
   const auto unusable_error = [&](const Path& path, int error) {
-    return path == directory ? fail(errors::DataDirNotWritable{.folder = directory.string(),
+    return path == directory ? fail(errors::DataDirNotWritable{.directory = directory.string(),
                                                                .path = path.string(),
                                                                .cause = std::system_category().message(error)})
-                             : fail(errors::DataDirNotCreatable{.folder = directory.string(),
+                             : fail(errors::DataDirNotCreatable{.directory = directory.string(),
                                                                 .path = path.string(),
                                                                 .cause = std::system_category().message(error)});
   };
@@ -82,7 +82,7 @@ Result<> check_name_in_certificate(const Settings& settings) {
   if (raft.tls_certificate_file.empty()) return {};
   TRY(const auto loaded, http::TlsContext::load(raft.tls_certificate_file, raft.tls_key_file));
   if (loaded->current_certificate().has_name(raft.node_id.text())) return {};
-  return fail(errors::RaftCertificateLacksNodeId{.file = raft.tls_certificate_file, .node = raft.node_id.text()});
+  return fail(errors::RaftCertificateMissingNodeId{.file = raft.tls_certificate_file, .node = raft.node_id.text()});
 }
 
 // If raft.address and raft.peers have different addresses for this node, one of them is wrong.

@@ -143,7 +143,7 @@ TEST_F(ChangeRequestsTest, RecordsWhyAScheduledRequestCannotBePublished) {
   node.clock().advance(3h);
   ASSERT_TRUE(node.run(publish_due_change_request(node.services(), {.number = 1, .due_at = due})));
   EXPECT_THAT(read(1).events.back().text,
-              HasReason("user_lacks_permission_in_scope", {{"name", "li"}, {"action", errors::ActionPublish{}}}));
+              HasReason("user_missing_permission_in_scope", {{"name", "li"}, {"action", errors::ActionPublish{}}}));
   EXPECT_EQ(content(), "a: 1\n");
 }
 

@@ -57,7 +57,7 @@ Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node)
   if (!services.keyring ||
       std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id) == 0)
     return {};
-  return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
+  return fail(errors::ObserverMissingVoterKey{.node = node.text()});
 }
 
 // Whether the group is already in the requested state.

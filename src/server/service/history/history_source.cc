@@ -26,7 +26,7 @@ Result<> check_tombstones_retained(const state::Queries& queries, const std::str
   if (std::holds_alternative<std::monostate>(as_of)) return {};
   TRY(const state::PurgeWatermark purged, queries.get_purge_watermark());
   if (purged.revision == 0 || is_committed_as_of(purged.revision, purged.deleted_at, as_of)) return {};
-  return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_timestamp(purged.deleted_at)});
+  return fail(errors::DeletedConfigsNotKept{.scope = scope, .time = format_timestamp(purged.deleted_at)});
 }
 
 Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,

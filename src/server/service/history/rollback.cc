@@ -406,7 +406,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
   }
   RollbackPlan plan{.revision = services.view.revision()};
   const auto latest = list_latest_releases(services, target);
-  if (latest.empty()) co_return fail(errors::RollbackPlaceEmpty{.place = target.scope});
+  if (latest.empty()) co_return fail(errors::RollbackScopeEmpty{.scope = target.scope});
   const bool should_warn = ctx.dry_run && target.release_number == 0;
   std::map<std::string, std::vector<view::PackedReleasePtr>> inherited;
   if (should_warn) {
@@ -425,7 +425,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
       // If that fails, it is not known to be the same.
       const bool is_known = plan_configs(ctx, services.limits, source, configs, moment, 0, other).has_value();
       if (!is_known || !other.configs.empty() || !other.warnings.empty())
-        plan.warnings.push_back(errors::RollbackLeavesOtherPlace{.place = scope, .to = target.restore_point});
+        plan.warnings.push_back(errors::RollbackLeavesOtherScope{.scope = scope, .to = target.restore_point});
     }
     // The name of a mapping could be that of a secret config.
     if (!should_warn || caller.kind == identity::Caller::Kind::anonymous) return {};

@@ -122,9 +122,9 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
     job.target = release;
   }
   if (!has_sources) {
-    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = source_scope.prefix});
+    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.scope = source_scope.prefix});
     return fail(
-        errors::PromotionConfigsNotFound{.place = source_scope.prefix, .names = format_alternatives(request.configs)});
+        errors::PromotionConfigsNotFound{.scope = source_scope.prefix, .names = format_alternatives(request.configs)});
   }
   if (size > services.limits.max_transfer_bytes) {
     return fail(

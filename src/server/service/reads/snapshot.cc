@@ -38,7 +38,7 @@ Result<> check_snapshot_exists(const ServiceContext& services, const RequestCont
                                const contract::SnapshotRequest& request, const ConfigInventory& inventory,
                                const SelectedSources& selected) {
   const std::string scope = request.environment + "/" + request.application;
-  if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = scope});
+  if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.scope = scope});
   for (const std::string& name : request.configs) {
     const auto has_keys = [&](const ConfigPrecedence& config) {
       const ReleasePtr release = split_config_address(config.address).name == name
@@ -47,7 +47,7 @@ Result<> check_snapshot_exists(const ServiceContext& services, const RequestCont
       return release && !release->deleted && can_flatten(release->format);
     };
     if (std::ranges::none_of(selected.config_ranks, has_keys))
-      return fail(errors::SnapshotLacksConfig{.place = scope, .name = name});
+      return fail(errors::SnapshotMissingConfig{.scope = scope, .name = name});
   }
   return {};
 }

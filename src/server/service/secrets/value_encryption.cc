@@ -28,16 +28,16 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
                                            application))  // also for one shared config
     TRYV(
         authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
-  if (value.empty()) return fail(errors::SealValueEmpty{});
+  if (value.empty()) return fail(errors::EncryptValueEmpty{});
   if (value.size() > kMaxValueBytes) {
-    return fail(errors::SealValueTooLarge{.limit = format_size(kMaxValueBytes)},
+    return fail(errors::EncryptValueTooLarge{.limit = format_size(kMaxValueBytes)},
                 boost::json::serialize(boost::json::object{{"limit_bytes", kMaxValueBytes}}));
   }
   const auto is_control = [](char c) {
     return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r';
   };
   if (find_invalid_utf8(value) != std::string_view::npos || std::ranges::any_of(value, is_control))
-    return fail(errors::SealValueForbiddenCharacters{});
+    return fail(errors::EncryptValueForbiddenCharacters{});
   if (!services.keyring) return fail(encryption_not_ready_error());
   if (!services.keyring->has_data_key(environment)) return fail(encryption::secret_not_served_error(target));
   return encryption::encrypt_value(*services.keyring, {.environment = environment, .application = application}, value);
@@ -55,7 +55,7 @@ Result<std::string> decrypt_value(ServiceContext& services, const RequestContext
   const bool is_too_long = ciphertext.size() > 2 * kMaxValueBytes;
   std::string value = is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, Format::text, ciphertext);
   if (value.empty() || value == ciphertext || find_invalid_utf8(value) != std::string_view::npos)
-    return fail(errors::UnsealValueForeign{.place = target});
+    return fail(errors::DecryptValueForeign{.scope = target});
   if (!try_reveal_values(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});
   // No application reads its configs in this way, so access keys get a record, too.
   if (ctx.caller->kind != identity::Caller::Kind::user)

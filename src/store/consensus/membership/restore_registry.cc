@@ -41,7 +41,7 @@ Result<> RestoreRegistry::load() {
     if (line.empty()) continue;
     const auto parts = split(line, ' ');
     if (parts.size() != 2)
-      return fail(errors::RecordOfRestoresDamaged{.file = file_.string(), .line = escape_unprintable(line, 80)});
+      return fail(errors::RestoreRecordCorrupt{.file = file_.string(), .line = escape_unprintable(line, 80)});
     TRY(const MemberId member, parse_uint(parts[0], file_.string()));
     TRY(restore_ids[member], parse_uint(parts[1], file_.string()));
   }

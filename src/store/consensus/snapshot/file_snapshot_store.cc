@@ -49,8 +49,8 @@ bool FileSnapshotStore::can_start_snapshot(std::uint64_t size_bytes) {
 Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const {
   const auto free_bytes = free_disk_bytes(directory_);
   if (!free_bytes || *free_bytes >= required_bytes + min_free_bytes_) return {};
-  return fail(errors::NoRoomForSnapshot{
-      .free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(required_bytes)});
+  return fail(errors::NoSpaceForSnapshot{
+      .free = format_size(*free_bytes), .directory = directory_.string(), .needed = format_size(required_bytes)});
 }
 
 Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snapshot) const {
@@ -125,7 +125,7 @@ Result<> FileSnapshotStore::verify(const Path& path, const SnapshotReference& re
       stop_);
   if (!read && read.error().code != Code::not_found) return read;
   if (read && bytes == reference.size_bytes && hash.finish() == reference.sha256) return {};
-  return read ? fail(errors::SnapshotDamaged{.file = path.string()})
+  return read ? fail(errors::SnapshotCorrupt{.file = path.string()})
               : fail(errors::SnapshotMissing{.file = path.string()});
 }
 

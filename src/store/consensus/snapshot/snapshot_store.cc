@@ -39,7 +39,7 @@ Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
   if (bytes.size() != kShaOffset + kSha256Bytes || (!in_place && !bytes.starts_with(kSnapshotMagic)))
     return fail(errors::SnapshotFormatUnknown{});
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcOffset)) != reference_checksum(std::string(bytes)))
-    return fail(errors::SnapshotReferenceDamaged{});
+    return fail(errors::SnapshotReferenceCorrupt{});
   return SnapshotReference{.last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
                                             .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
                            .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),

@@ -16,7 +16,7 @@ inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, cons
 }
 
 inline std::unexpected<Error> corrupt_log_error(const LocalizedMessage& detail) {
-  return fail(errors::RaftLogDamaged{.damage = detail});
+  return fail(errors::RaftLogCorrupt{.cause = detail});
 }
 
 }  // namespace cc::consensus

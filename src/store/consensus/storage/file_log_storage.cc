@@ -33,7 +33,7 @@ void run_for_result(FileLogStorage& files, Work work, Done on_done) {
 Result<> FileLogStorage::add_error_context(Result<> result, const LocalizedMessage& operation) const {
   if (result) return result;
   return fail(errors::RaftLogWriteFailed{
-      .operation = operation, .folder = directory_.path().string(), .cause = result.error()});
+      .operation = operation, .directory = directory_.path().string(), .cause = result.error()});
 }
 
 Result<> FileLogStorage::bootstrap(const MemberList& members) {
@@ -41,7 +41,7 @@ Result<> FileLogStorage::bootstrap(const MemberList& members) {
   TRY(const auto vote, read_vote(directory_.path()));
   // Term 1 without a vote is left by a crash in this function.
   if (vote && (vote->term > 1 || vote->voted_for != 0))
-    return corrupt_log_error(errors::RaftVoteWithoutLog{.folder = directory_.path().string()});
+    return corrupt_log_error(errors::RaftVoteWithoutLog{.directory = directory_.path().string()});
   TRYV(save_vote(1, 0));
   const std::string list = members.encode();
   return add_error_context(
@@ -57,7 +57,7 @@ Result<FileLogStorage::LoadResult> FileLogStorage::load() {
   next_index_ = log.first_index + log.entries.size();
   // Without it the node could vote twice in a term.
   if (!vote && next_index_ > 1)
-    return corrupt_log_error(errors::RaftLogLacksVote{.folder = directory_.path().string()});
+    return corrupt_log_error(errors::RaftLogMissingVote{.directory = directory_.path().string()});
   if (vote) TRYV(save_vote(vote->term, vote->voted_for));  // after a failed write, it may be in the page cache only
   return LoadResult{.state = {.term = vote ? vote->term : 0,
                               .voted_for = vote ? vote->voted_for : 0,

@@ -179,14 +179,14 @@ TEST_F(FileLogStorageTest, AcceptsAGapOnlyIfTheSnapshotCoversIt) {
   append({3});
   ASSERT_TRUE(reopen());
   std::filesystem::remove(directory.path() / "0000000000000002-0000000000000002");
-  expect_refused(HasReason("raft_log_lacks_segment", {{"entry", 3}}));
+  expect_refused(HasReason("raft_log_missing_segment", {{"entry", 3}}));
   ASSERT_TRUE(write_snapshot_record(directory.path(), {.metadata = make_metadata(2, 2)}));
   EXPECT_THAT(terms(), ElementsAre(3));
 }
 
 TEST_F(FileLogStorageTest, RefusesALogWithoutItsVote) {
   std::filesystem::remove(directory.path() / "vote");
-  expect_refused(HasReason("raft_log_lacks_vote"));
+  expect_refused(HasReason("raft_log_missing_vote"));
 }
 
 TEST_F(FileLogStorageTest, NoticesAFlippedBitInEveryByteOfEveryFile) {

@@ -51,7 +51,7 @@ MemberId generate_member_id() {
 
 Result<LogDirectory> LogDirectory::open(const Path& path, const NodeId& node, MemberId member) {
   if (auto created = make_directories(path, 0700); !created) {
-    return fail(errors::RaftFolderUnusable{.cause = created.error()});
+    return fail(errors::RaftDirectoryUnusable{.cause = created.error()});
   }
   const auto content = read_file(path / "node");
   if (!content && content.error().code == Code::not_found) {
@@ -62,10 +62,11 @@ Result<LogDirectory> LogDirectory::open(const Path& path, const NodeId& node, Me
   if (!content) return fail(content.error());
   const auto owner = parse_owner_file(*content);
   if (!owner) {
-    return fail(errors::RaftLogFormatUnknown{.folder = path.string()});
+    return fail(errors::RaftLogFormatUnknown{.directory = path.string()});
   }
   if (owner->node != node.text()) {
-    return fail(errors::RaftFolderOfOtherNode{.folder = path.string(), .owner = owner->node, .node = node.text()});
+    return fail(
+        errors::RaftDirectoryOfOtherNode{.directory = path.string(), .owner = owner->node, .node = node.text()});
   }
   return LogDirectory(path, owner->member);
 }

@@ -41,7 +41,7 @@ Result<std::optional<Metadata>> read_metadata(const Path& path, std::size_t numb
   if (!file) return fail(file.error());
   const std::string_view bytes = *file;
   if (bytes.size() < 4 + 8 * numbers || get_little_endian<std::uint32_t>(bytes) != crc32(bytes.substr(4)))
-    return corrupt_log_error(errors::RaftFileDamaged{.file = path.string()});
+    return corrupt_log_error(errors::RaftFileCorrupt{.file = path.string()});
   Metadata metadata{.bytes = std::string(bytes.substr(4 + 8 * numbers))};
   for (std::size_t i = 0; i < numbers; ++i)
     metadata.numbers.push_back(get_little_endian<std::uint64_t>(bytes.substr(4 + 8 * i)));

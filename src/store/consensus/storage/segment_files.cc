@@ -157,7 +157,7 @@ Result<bool> close_open_segments(const Path& directory) {
         list.closed.empty() || decoded.entries.empty() || decoded.first_index == list.closed.back().last + 1;
     if (used || !follows) return corrupt_log_error(errors::RaftSegmentDoesNotContinue{.file = path.string()});
     if (decoded.corrupt)
-      return corrupt_log_error(errors::RaftSegmentDamaged{.file = path.string(), .offset = decoded.end_offset});
+      return corrupt_log_error(errors::RaftSegmentCorrupt{.file = path.string(), .offset = decoded.end_offset});
     used = path;
     content = std::move(decoded);
   }
@@ -189,9 +189,10 @@ Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadat
     --begin;
   if (begin->first > snapshot.index + 1) {
     const bool missing_start = begin == list.closed.begin();
-    return missing_start
-               ? corrupt_log_error(errors::RaftLogLacksBeginning{.folder = directory.string(), .entry = begin->first})
-               : corrupt_log_error(errors::RaftLogLacksSegment{.folder = directory.string(), .entry = begin->first});
+    return missing_start ? corrupt_log_error(
+                               errors::RaftLogMissingBeginning{.directory = directory.string(), .entry = begin->first})
+                         : corrupt_log_error(
+                               errors::RaftLogMissingSegment{.directory = directory.string(), .entry = begin->first});
   }
   StoredEntries stored{.first_index = begin->first};
   for (const ClosedSegment& segment : std::ranges::subrange(begin, list.closed.end())) {
@@ -200,7 +201,7 @@ Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadat
     const std::size_t count = segment.last - segment.first + 1;
     if (content.first_index != segment.first || content.entries.size() < count)
       return corrupt_log_error(
-          errors::RaftSegmentDamaged{.file = segment.path(directory).string(), .offset = content.end_offset});
+          errors::RaftSegmentCorrupt{.file = segment.path(directory).string(), .offset = content.end_offset});
     content.entries.resize(count);
     std::ranges::move(content.entries, std::back_inserter(stored.entries));
   }

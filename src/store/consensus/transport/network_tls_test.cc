@@ -65,7 +65,7 @@ TEST_F(TlsTest, RequiresItsOwnNameInItsCertificate) {
   for (const char* names : {"DNS:localhost", "DNS:*", "DNS:11", "DNS:1.example.com"}) {
     const Result<> rejected = listens(names);
     ASSERT_FALSE(rejected) << names;
-    EXPECT_THAT(rejected.error(), HasReason("raft_certificate_lacks_node_id", {{"node", 1}}));
+    EXPECT_THAT(rejected.error(), HasReason("raft_certificate_missing_node_id", {{"node", 1}}));
   }
 }
 

@@ -16,7 +16,7 @@ Result<FileReader> open_snapshot_file(const Path& directory, std::string_view na
   const Path path = directory / name;
   std::error_code error;
   if (!is_snapshot_file_name(name) || !std::filesystem::is_regular_file(std::filesystem::symlink_status(path, error)))
-    return fail(errors::PeerLacksFile{});
+    return fail(errors::PeerMissingFile{});
   return FileReader::open(path);
 }
 

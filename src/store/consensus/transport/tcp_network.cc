@@ -46,7 +46,8 @@ Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId&
                                  options.secret, options.previous_secret));
   if (const auto certificate = certificate_info(tls->native_handle());
       certificate && !certificate->has_name(self.text()))
-    return fail(errors::RaftCertificateLacksNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
+    return fail(
+        errors::RaftCertificateMissingNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
   return tls;
 }
 

@@ -253,7 +253,7 @@ Result<state::ConfigFilter::SearchTarget> parse_search_target(std::string_view w
   if (word == "keys") return In::keys;
   if (word == "all") return In::all;
   if (word == "passwords") return In::passwords;
-  return fail(errors::SearchPlaceInvalid{.value = word});
+  return fail(errors::SearchTargetInvalid{.value = word});
 }
 
 Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& services,
